@@ -58,6 +58,7 @@ public final class RaftOptions {
     private final List<RegisteredMachine<?, ?>> machines;
     private final CompactionPolicy compaction;
     private final long snapshotBytesPerSecond;
+    private final long catchUpLogBytes;
     private final long scrubBytesPerSecond;
 
     private RaftOptions(Builder values) {
@@ -82,6 +83,7 @@ public final class RaftOptions {
         this.machines = values.machines;
         this.compaction = values.compaction;
         this.snapshotBytesPerSecond = values.snapshotBytesPerSecond;
+        this.catchUpLogBytes = values.catchUpLogBytes;
         this.scrubBytesPerSecond = values.scrubBytesPerSecond;
     }
 
@@ -316,6 +318,16 @@ public final class RaftOptions {
     }
 
     /**
+     * Sets the log size up to which this member, as leader, postpones compaction for a member that is fetching a
+     * snapshot or the entries after it: at least 64 KiB; default 1 GiB, or 64 MiB for an ephemeral member. Beyond that
+     * size the leader compacts and logs a warning, and the other member starts over with a newer snapshot.
+     */
+    public RaftOptions catchUpLogBytes(long bytes) {
+        require(bytes >= 64 << 10, "The catch-up log size must be at least 64 KiB, but was " + bytes + " bytes.");
+        return with(b -> b.catchUpLogBytes = bytes);
+    }
+
+    /**
      * Sets the rate at which this member continuously rereads its stored data to detect corruption while other members
      * still have an intact copy. Default: 1 MiB/s; 0 disables scrubbing. Corrupt data is repaired while the member
      * runs. Has no effect on an {@linkplain #ephemeral() ephemeral} member.
@@ -520,6 +532,11 @@ public final class RaftOptions {
         return snapshotBytesPerSecond;
     }
 
+    /** Returns the log size up to which a leader postpones compaction for a member that is catching up. */
+    public long catchUpLogBytes() {
+        return catchUpLogBytes != 0 ? catchUpLogBytes : isEphemeral() ? 64 << 20 : 1 << 30;
+    }
+
     /** Returns the scrub rate, or 0 if scrubbing is disabled. */
     public long scrubBytesPerSecond() {
         return scrubBytesPerSecond;
@@ -557,6 +574,7 @@ public final class RaftOptions {
         values.machines = machines;
         values.compaction = compaction;
         values.snapshotBytesPerSecond = snapshotBytesPerSecond;
+        values.catchUpLogBytes = catchUpLogBytes;
         values.scrubBytesPerSecond = scrubBytesPerSecond;
         change.accept(values);
         return new RaftOptions(values);
@@ -590,6 +608,7 @@ public final class RaftOptions {
         private List<RegisteredMachine<?, ?>> machines = List.of();
         private CompactionPolicy compaction = CompactionPolicy.bySize(64 << 20);
         private long snapshotBytesPerSecond;
+        private long catchUpLogBytes; // 0 for the default
         private long scrubBytesPerSecond = 1 << 20;
     }
 }

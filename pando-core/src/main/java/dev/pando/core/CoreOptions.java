@@ -40,6 +40,11 @@ public record CoreOptions(
         require(cacheBytes >= 0, "cacheBytes must be 0 or more");
     }
 
+    /** Returns for how many ticks a link counts as busy after an {@link Event.InTransit}. */
+    public int transitTicks() {
+        return Math.max(2, electionTicks / 4);
+    }
+
     private static void require(boolean condition, String message) {
         if (!condition) {
             throw new IllegalArgumentException(message + ".");

@@ -128,4 +128,10 @@ public sealed interface Event {
 
     /** A message to a member could not be delivered, or its connection broke. Messages in flight may be lost. */
     record Unreachable(MemberId member) implements Event {}
+
+    /**
+     * Since the last tick, data has crossed a slow link between this member and another, although no message may be
+     * complete yet. This shows that the other member is alive. It confirms no read and extends no lease.
+     */
+    record InTransit(MemberId member) implements Event {}
 }

@@ -182,6 +182,17 @@ final class Following {
         }
     }
 
+    /**
+     * Counts data in transit from the leader as contact, because its heartbeats may be queued behind that data. The
+     * response shows the leader that this member is alive, and repeats only what earlier requests have established.
+     */
+    void onInTransit(MemberId member) {
+        if (state.role instanceof FollowerState follower && member.equals(follower.leader)) {
+            state.timer.recordLeaderContact(state.random);
+            follower.isResponseDue = true;
+        }
+    }
+
     /** Schedules one acknowledgement for newly durable entries, however many requests delivered them. */
     void onPersisted(long durableBefore) {
         if (state.role instanceof FollowerState follower

@@ -47,6 +47,12 @@ final class Progress extends ByValue {
     /** Whether the follower has responded in this term. Never reset. */
     boolean hasAnswered;
 
+    /** Ticks for which earlier requests still count as crossing a slow link; 0 if the link is idle or fast. */
+    int transitTicks;
+
+    /** Whether entries must be sent again, and wait until their earlier copies have left the link. */
+    boolean isDraining;
+
     final CatchUp catchUp;
 
     /** The index of the configuration that removed the follower, or 0. */
@@ -93,6 +99,8 @@ final class Progress extends ByValue {
         acknowledgedRound = other.acknowledgedRound;
         silentTicks = other.silentTicks;
         hasAnswered = other.hasAnswered;
+        transitTicks = other.transitTicks;
+        isDraining = other.isDraining;
         catchUp = other.catchUp.copy();
         removalIndex = other.removalIndex;
         removalNoticeRound = other.removalNoticeRound;
@@ -108,7 +116,7 @@ final class Progress extends ByValue {
 
     /** Returns whether a request with entries may be sent now. */
     boolean hasCapacity(CoreOptions options) {
-        return loadingFrom == 0 && (isPipeline ? inflight.hasCapacity(options) : !isAwaiting);
+        return loadingFrom == 0 && !isDraining && (isPipeline ? inflight.hasCapacity(options) : !isAwaiting);
     }
 
     /** Records that a request ending at {@code lastIndex} was sent. */
@@ -170,14 +178,22 @@ final class Progress extends ByValue {
         }
     }
 
-    /** Probes from {@code index} on, at once. */
+    /** Probes from {@code index} on, at once. While earlier requests are in transit, the probes carry no entries. */
     void probeFrom(long index) {
         abandonInflight();
         nextIndex = Math.max(index, matchIndex + 1);
+        isDraining = transitTicks > 0;
+    }
+
+    void tickTransit() {
+        transitTicks = Math.max(0, transitTicks - 1);
+        isDraining &= transitTicks > 0;
     }
 
     /** Records that requests may have been lost. Only heartbeats are sent until the follower responds. */
     void markUnreachable() {
+        transitTicks = 0;
+        isDraining = false;
         if (isPipeline) {
             probeFrom(matchIndex + 1);
         }
@@ -207,6 +223,8 @@ final class Progress extends ByValue {
             acknowledgedRound,
             silentTicks,
             hasAnswered,
+            transitTicks,
+            isDraining,
             catchUp,
             removalIndex,
             removalNoticeRound,

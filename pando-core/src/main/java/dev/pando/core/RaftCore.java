@@ -118,6 +118,9 @@ public final class RaftCore {
             transfers.onTransfer(transfer);
         } else if (event instanceof Event.Unreachable unreachable) {
             whenLeading(leader -> replication.onUnreachable(leader, unreachable.member()));
+        } else if (event instanceof Event.InTransit transit) {
+            following.onInTransit(transit.member());
+            whenLeading(leader -> replication.onInTransit(leader, transit.member()));
         }
     }
 

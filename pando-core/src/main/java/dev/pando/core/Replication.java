@@ -33,6 +33,7 @@ final class Replication {
         }
         for (Progress progress : leader.followers.values()) {
             progress.silentTicks = Math.min(progress.silentTicks + 1, Integer.MAX_VALUE - 1);
+            progress.tickTransit();
             progress.catchUp.tick(state.options.electionTicks());
             progress.isHeartbeatDue |= isHeartbeat;
             if (isHeartbeat && progress.hasLoadFailed) {
@@ -135,6 +136,15 @@ final class Replication {
         }
     }
 
+    /** Counts data in transit to a follower as a response, and the link as busy for a quarter of an election timeout. */
+    void onInTransit(LeaderState leader, MemberId member) {
+        Progress progress = leader.followers.get(member);
+        if (progress != null) {
+            progress.silentTicks = 0;
+            progress.transitTicks = state.options.transitTicks();
+        }
+    }
+
     /** Returns whether any follower is due a request. */
     boolean hasWork(LeaderState leader) {
         for (Progress progress : leader.followers.values()) {
@@ -195,7 +205,7 @@ final class Replication {
             return true;
         }
         if (progress.needsSnapshot(log.baseIndex())) {
-            return !progress.isAwaiting;
+            return !progress.isAwaiting && progress.transitTicks == 0;
         }
         return progress.isPipeline
                 ? Math.min(log.commitIndex(), progress.nextIndex - 1) > progress.sentCommitIndex

@@ -96,7 +96,9 @@ public enum FaultKind {
     /** A state machine's snapshots and views throw exceptions and errors for a while. */
     THROWING_SNAPSHOT,
     /** A state machine sets a deadline, and all clients stay idle until it has passed. */
-    IDLE_DEADLINE;
+    IDLE_DEADLINE,
+    /** A machine's links get a bandwidth limit, and a client writes an entry that takes long to cross them. */
+    SLOW_LINK;
 
     /** The faults that an application or its operator causes. All but the mismatches need state machines. */
     public static final Set<FaultKind> MISTAKES =

@@ -1,6 +1,7 @@
 package dev.pando.testkit;
 
 import dev.pando.core.Ready;
+import dev.pando.core.message.Message;
 import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.history.Observer;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,13 @@ final class LeaderCount implements Observer {
     private long lastTerm;
     private @Nullable MemberHistory last;
     private int leaders;
+
+    /** The pre-vote requests sent, each of which follows an election timeout. */
+    private int preVotes;
+
+    int preVotes() {
+        return preVotes;
+    }
 
     int changes() {
         return Math.max(0, leaders - 1);
@@ -33,6 +41,9 @@ final class LeaderCount implements Observer {
 
     @Override
     public void ready(MemberHistory member, Ready ready) {
+        for (Message message : ready.messages()) {
+            preVotes += message instanceof Message.VoteRequest request && request.pre() ? 1 : 0;
+        }
         if (member.leads() && member.core().term() > lastTerm) {
             lastTerm = member.core().term();
             leaders += member == last ? 0 : 1;

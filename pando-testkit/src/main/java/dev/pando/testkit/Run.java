@@ -25,11 +25,13 @@ import dev.pando.testkit.workload.Mistakes;
 import dev.pando.testkit.workload.ProgramLoad;
 import dev.pando.testkit.workload.Registrations;
 import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
 import dev.pando.transport.testing.MemoryOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
@@ -88,7 +90,7 @@ final class Run implements Cluster.Host {
         plan = PlanGenerator.generate(options, seed);
         world = new World(
                 seed,
-                memberOptions(plan),
+                memberOptions(plan, seed),
                 plan.bounds(),
                 MemoryOptions.defaults().withDelays(plan.minDelayNanos(), plan.maxDelayNanos()));
         world.setUnfilledFrom(world.newRandom("files of the log").oneOf(List.of(1, 1_000, LogOptions.UNFILLED_FROM)));
@@ -118,6 +120,7 @@ final class Run implements Cluster.Host {
                 history,
                 reporter,
                 mistakeFaults,
+                load::enlargeNextWrite,
                 plan.workload().readsByLease());
         fingerprint = new Fingerprint(world);
         Invariants.of(history, world.time()::nowNanos, plan.electionTimeoutMs() / CoreOptions.DEFAULT.electionTicks())
@@ -138,10 +141,11 @@ final class Run implements Cluster.Host {
     private static final int SCRUB_BYTES_PER_SECOND = 16 << 20;
 
     /** Runs that compact the log use small segments, so that compaction has segments to delete. */
-    private static RaftOptions memberOptions(Plan plan) {
+    private static RaftOptions memberOptions(Plan plan, long seed) {
         RaftOptions options = Raft.options()
                 .electionTimeout(Duration.ofMillis(plan.electionTimeoutMs()))
                 .segmentBytes(plan.workload().compactEvery() == 0 ? 64 << 10 : 16 << 10)
+                .catchUpLogBytes(SeededRandom.forPurpose(seed, "catch-up log").skewed(64 << 10, 4 << 20))
                 .scrubBytesPerSecond(SCRUB_BYTES_PER_SECOND);
         long rate = plan.workload().snapshotBytesPerSecond();
         return rate == 0 ? options : options.snapshotBytesPerSecond(rate);
@@ -204,7 +208,11 @@ final class Run implements Cluster.Host {
                 .filter(fault -> options.plan().allows(fault.number()))
                 .forEach(faults::plan);
         load.begin(cluster.running().stream().map(Machine::address).toList());
+        int preVotes = leaders.preVotes();
         pass(plan.faultNanos());
+        if (faults.counts().keySet().equals(Set.of(FaultKind.SLOW_LINK)) && leaders.preVotes() > preVotes) {
+            throw new Violation("StableLeadership", "slow links alone made a member time out and start an election");
+        }
     }
 
     private void heal() {

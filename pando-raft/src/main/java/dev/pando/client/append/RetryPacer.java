@@ -148,7 +148,7 @@ final class RetryPacer {
 
     /** Handles a response timeout on a live connection: the request was lost beyond the member, or is slow. */
     private void onResponseTimeout() {
-        if (link.queuedBytes() > 0) {
+        if (link.queuedBytes() > 0 || link.hasTransferredWithin(INITIAL_RESPONSE_TIMEOUT_NANOS)) {
             expectResponse();
         } else if (isStalled()) {
             link.failOver("The member did not respond to an append within "

@@ -181,6 +181,12 @@ public final class FailoverConnection {
                 && attempt.connection().send(0, packet);
     }
 
+    /** Returns whether data has crossed a slow link this recently, including data in the network's own buffers. */
+    public boolean hasTransferredWithin(long nanos) {
+        MemberMonitor monitor = current == null ? null : current.monitor;
+        return monitor != null && monitor.nanosSinceTransfer() < nanos;
+    }
+
     /** Returns the number of bytes queued and not yet written to the network. */
     public long queuedBytes() {
         return current == null ? 0 : current.connection().queuedBytes();

@@ -29,6 +29,7 @@ public final class AppendRouter {
     private final AppendAdmission admission;
     private final SessionOpener opener;
     private final ClientAcknowledger clients;
+    private final ForwardedAppends inTransit;
 
     public AppendRouter(
             NodeContext node,
@@ -46,6 +47,7 @@ public final class AppendRouter {
         this.peers = peers;
         this.opener = new SessionOpener(node, sessions, memberSession, admission);
         this.clients = new ClientAcknowledger(node, opener, results);
+        this.inTransit = new ForwardedAppends(node.config().core().transitTicks());
     }
 
     /** Handles an append from a client that is connected here. Duplicates of applied entries are acknowledged again. */
@@ -132,13 +134,28 @@ public final class AppendRouter {
     private void route(Packet.Append append, @Nullable MemberId sender, Consumer<Packet.AppendRefused> reject) {
         if (node.isLeader()) {
             admission.propose(append, sender, reject);
-        } else if (!node.sendToLeader(append)) {
+        } else if (isLinkToLeaderBusy() && inTransit.contains(append)) {
+            return; // the sender retries again if the first copy has no effect
+        } else if (node.sendToLeader(append)) {
+            inTransit.add(append);
+        } else {
             reject.accept(AppendAdmission.rejection(append, node.rejections().noLeader(), 0));
         }
     }
 
+    private boolean isLinkToLeaderBusy() {
+        MemberId leader = node.core().leader();
+        return leader != null && peers.isInTransit(leader);
+    }
+
+    /** Lets retries through, because the connection to the leader was reopened. */
+    public void leaderReconnected() {
+        inTransit.clear();
+    }
+
     /** Passes the leader's rejection of a forwarded append on to its sender. */
     public void rejected(Packet.AppendRefused rejection) {
+        inTransit.remove(rejection.session());
         if (rejection.session() == memberSession.id()) {
             memberSession.rejected(rejection.refusal());
         } else {
@@ -184,6 +201,7 @@ public final class AppendRouter {
     /** Asks clients to retry, because forwarded requests may be lost. */
     public void leaderChanged() {
         admission.leaderChanged();
+        inTransit.clear();
         Packet.Refusal reason = AppendAdmission.busy("The leader has changed; retry all unacknowledged appends.");
         clients.rejectAll(reason);
         opener.rejectAll(reason);
@@ -191,6 +209,7 @@ public final class AppendRouter {
 
     public void tick() {
         admission.tick();
+        inTransit.tick(isLinkToLeaderBusy());
     }
 
     /** Stops reporting on one session of a client that uses many: it is idle, or was evicted from the connection. */

@@ -161,7 +161,7 @@ public final class NodeComponents {
         timers = machines == null ? null : new TimerScheduler(node, machines, validator);
         skips = new SkipHandler(node, machines, requests, memberSession);
         statusPublisher = new StatusPublisher(node, this, loops.notifier);
-        snapshots = new SnapshotRouter(node, resources, repairCoordinator, pipeline);
+        snapshots = new SnapshotRouter(node, resources, repairCoordinator, pipeline, peers::isInTransit);
         installer = new SnapshotInstaller(node, resources, monitor, repairCoordinator, pipeline, applier);
         packetRouter = new PacketRouter(node, resources, this);
         stateChanges = new StateChangeNotifier(node, this);
@@ -190,6 +190,7 @@ public final class NodeComponents {
     }
 
     private void leaderReachable() {
+        appends.leaderReconnected();
         memberSession.leaderChanged();
         requests.leaderReachable();
     }

@@ -157,6 +157,9 @@ final class PacketRouter {
 
     private void step(MemberId sender, Message message) {
         if (message.from().equals(sender) && message.to().equals(node.self()) && !shouldDrop(message)) {
+            if (message instanceof Message.VoteRequest request) {
+                components.peers.onVoteRequest(request);
+            }
             node.step(new Event.Received(message));
         }
     }

@@ -147,6 +147,7 @@ public final class RaftNode implements NodeContext {
     }
 
     private void tick() {
+        components.peers.tick();
         step(new Event.Tick());
         components.appends.tick();
         components.memberSession.tick();
@@ -163,9 +164,7 @@ public final class RaftNode implements NodeContext {
         components.snapshots.tick();
         AsyncLogWriter writer = components.writer;
         writer.tick();
-        if (writer.diskFull() != null) {
-            components.compactor.abandonPendingSnapshots();
-        }
+        components.compactor.tick(writer.diskFull() != null);
         components.monitor.tick(writer.waitingNanos(), writer.diskFull());
         components.stalledLeader.tick(writer.waitingNanos(), writer.sinceNanos());
         components.lifecycle.tick();
@@ -404,7 +403,8 @@ public final class RaftNode implements NodeContext {
         return stopped;
     }
 
-    @Nullable Throwable stopCause() {
+    @Nullable
+    Throwable stopCause() {
         return stopCause;
     }
 

@@ -3,6 +3,7 @@ package dev.pando.runtime.peer;
 import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Connection;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +14,13 @@ final class InboundConnections {
     /** @param level the highest protocol level that the peer supports */
     record Inbound(Connection connection, long incarnation, int level) {}
 
-    @Nullable Inbound from(MemberId member) {
+    @Nullable
+    Inbound from(MemberId member) {
         return byMember.get(member);
+    }
+
+    Set<MemberId> members() {
+        return byMember.keySet();
     }
 
     void opened(MemberId member, Inbound inbound) {

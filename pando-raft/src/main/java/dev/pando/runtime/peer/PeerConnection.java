@@ -27,6 +27,7 @@ final class PeerConnection implements ConnectionHandler {
     private final Server server;
     private final Backoff backoff;
     private final RttEstimator roundTrip;
+    private final HeartbeatBypass bypass;
     private final LogThrottle throttle;
 
     private @Nullable Connection connection;
@@ -38,6 +39,7 @@ final class PeerConnection implements ConnectionHandler {
 
     private int priority;
     private int level;
+    private long incarnation;
 
     /** The address of the last attempt. */
     private String dialledAddress = "";
@@ -60,6 +62,7 @@ final class PeerConnection implements ConnectionHandler {
         this.server = server;
         this.backoff = backoff;
         this.roundTrip = new RttEstimator(node.loop());
+        this.bypass = new HeartbeatBypass(node);
         this.throttle = new LogThrottle(node.loop());
     }
 
@@ -79,6 +82,21 @@ final class PeerConnection implements ConnectionHandler {
     /** The highest protocol level that both ends support; 0 unless the connection is open. */
     int level() {
         return open ? level : 0;
+    }
+
+    /** Returns the connection if it is open. */
+    @Nullable
+    Connection openConnection() {
+        return open ? connection : null;
+    }
+
+    /** Whether the connection is open, and leads to this process of the member. */
+    boolean leadsTo(long process) {
+        return open && incarnation == process;
+    }
+
+    HeartbeatBypass bypass() {
+        return bypass;
     }
 
     RttEstimator roundTrip() {
@@ -180,6 +198,7 @@ final class PeerConnection implements ConnectionHandler {
             rejection = null;
             priority = welcome.priority();
             level = welcome.level();
+            incarnation = welcome.incarnation();
             peers.incarnations.connected(server.id(), welcome.incarnation());
             peers.inbound.closeUnlessFrom(server.id(), welcome.incarnation());
             peers.onConnected.accept(server.id());

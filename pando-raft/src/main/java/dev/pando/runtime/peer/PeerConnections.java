@@ -18,11 +18,15 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connections to the other members. Each member dials every other member for its own requests. Responses return
  * over the same connection, so a member can respond to a leader whose address it does not know yet. If a member has
  * moved and cannot be dialled, messages to it use the connection that it opened to this member.
+ *
+ * <p>Entries, snapshot chunks and forwarded appends all travel in the direction in which a connection was opened. The
+ * opposite direction carries only short packets, so heartbeats and vote requests use it to overtake them.
  *
  * <p>Runs on the node's loop. Other threads also read the {@link IncarnationRegistry} that these connections update.
  */
@@ -32,6 +36,7 @@ public final class PeerConnections {
     private final IntSupplier committedLevel;
     private final CommitIndexCoalescer commitUpdates;
     private final Map<MemberId, PeerConnection> outbound = new TreeMap<>();
+    private final Map<MemberId, TransitMonitor> transits = new TreeMap<>();
 
     /** The connections with packets buffered since the last {@link #flush}. */
     private final List<Connection> buffered = new ArrayList<>();
@@ -113,8 +118,11 @@ public final class PeerConnections {
         if (message instanceof Message.AppendRequest request) {
             PeerConnection peer = outbound.get(request.to());
             if (peer != null) {
+                overtake(peer, peer.bypass().along(request, peer.roundTrip().waitingNanos()));
                 peer.roundTrip().sent(request.lastIndex());
             }
+        } else if (message instanceof Message.VoteRequest && isOutboundBusy(message.to())) {
+            overtake(outbound.get(message.to()), message);
         }
         Packet packet = new Packet.Raft(message);
         if (isResponse(message) && sendInbound(message.to(), packet)) {
@@ -126,6 +134,49 @@ public final class PeerConnections {
             send(message.to(), packet);
         } else if (supportsClusterLevel(message.to())) {
             sendInbound(message.to(), packet);
+        }
+    }
+
+    /** Sends a message over the connection that the member opened, if the same process is at the end of both. */
+    private void overtake(@Nullable PeerConnection peer, @Nullable Message message) {
+        Inbound reverse = message == null ? null : inbound.from(message.to());
+        if (peer != null && message != null && reverse != null && peer.leadsTo(reverse.incarnation())) {
+            buffer(reverse.connection(), new Packet.Raft(message));
+        }
+    }
+
+    /** Reports data that is crossing slow links to the Raft core. Call before the core's own tick. */
+    public void tick() {
+        for (MemberId member : outbound.keySet()) {
+            transits.computeIfAbsent(member, id -> new TransitMonitor(node, id));
+        }
+        for (MemberId member : inbound.members()) {
+            transits.computeIfAbsent(member, id -> new TransitMonitor(node, id));
+        }
+        transits.keySet().removeIf(member -> !outbound.containsKey(member) && inbound.from(member) == null);
+        transits.forEach((member, transit) -> {
+            PeerConnection peer = outbound.get(member);
+            Inbound reverse = inbound.from(member);
+            transit.tick(peer == null ? null : peer.openConnection(), reverse == null ? null : reverse.connection());
+        });
+    }
+
+    /** Whether data was recently crossing a slow link to or from a member. */
+    public boolean isInTransit(MemberId member) {
+        TransitMonitor transit = transits.get(member);
+        return transit != null && transit.isBusy();
+    }
+
+    private boolean isOutboundBusy(MemberId member) {
+        TransitMonitor transit = transits.get(member);
+        return transit != null && transit.isOutboundBusy();
+    }
+
+    /** Notes a received vote request, which shows that its sender is not the leader. */
+    public void onVoteRequest(Message.VoteRequest request) {
+        TransitMonitor transit = transits.get(request.from());
+        if (transit != null) {
+            transit.onVoteRequest(request);
         }
     }
 
@@ -296,6 +347,7 @@ public final class PeerConnections {
         new ArrayList<>(outbound.values()).forEach(PeerConnection::close);
         outbound.clear();
         inbound.clear();
+        transits.clear();
         commitUpdates.clear();
     }
 

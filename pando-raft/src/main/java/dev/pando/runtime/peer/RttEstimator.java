@@ -43,6 +43,11 @@ final class RttEstimator {
         }
     }
 
+    /** Returns how long the timed request has been waiting for its response, or 0 if there is none. */
+    long waitingNanos() {
+        return awaitedIndex == NONE ? 0 : loop.nanoTime() - sentNanos;
+    }
+
     void abandon() {
         awaitedIndex = NONE;
     }

@@ -89,7 +89,14 @@ final class RepairConnection implements ConnectionHandler {
 
     void restartTimeout() {
         cancelTimeout();
-        timeout = loop.schedule(timeoutNanos, () -> fail(null));
+        long progress = connection.transferProgress();
+        timeout = loop.schedule(timeoutNanos, () -> {
+            if (connection.transferProgress() == progress) {
+                fail(null);
+            } else {
+                restartTimeout(); // the response is crossing a slow link
+            }
+        });
     }
 
     void cancelTimeout() {

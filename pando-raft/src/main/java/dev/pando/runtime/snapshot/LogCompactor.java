@@ -28,6 +28,10 @@ public final class LogCompactor {
     private final SnapshotListener listener;
     private final NodeResources resources;
     private final LogStore store;
+    private final CatchUpRetention retention;
+
+    /** Whether a compaction is waiting for {@link #retention}. Used only on the node's event loop. */
+    private boolean isPostponed;
 
     /** Requests whose last entry is not yet durable on this member. Used only on the node's event loop. */
     private final List<Request> waiting = new ArrayList<>();
@@ -73,6 +77,7 @@ public final class LogCompactor {
         this.listener = listener;
         this.resources = resources;
         this.store = resources.store();
+        this.retention = new CatchUpRetention(node, store::logBytes);
         SnapshotStore.Snapshot current = store.snapshots().current();
         snapshotIndex = current == null ? 0 : current.point().index();
         previousSnapshotIndex = snapshotIndex;
@@ -115,11 +120,22 @@ public final class LogCompactor {
         ready.forEach(request -> resources.loops().snapshots.execute(() -> take(request)));
     }
 
+    /** Runs a postponed compaction when it is due. Called on the node's event loop. */
+    public void tick(boolean isDiskFull) {
+        retention.tick(snapshotIndex, isDiskFull);
+        if (isPostponed && !retention.isHolding()) {
+            deleteSegments(() -> {});
+        }
+        if (isDiskFull) {
+            abandonPendingSnapshots();
+        }
+    }
+
     /**
      * Abandons written snapshots that are waiting for the log to become durable, because the disk is full. Such a
-     * snapshot would wait forever if it occupied the space that the log needs. Called on the node's event loop.
+     * snapshot would wait forever if it occupied the space that the log needs.
      */
-    public void abandonPendingSnapshots() {
+    private void abandonPendingSnapshots() {
         List<Request> usingSpace = waiting.stream()
                 .filter(request -> request.task().usesDiskSpace())
                 .toList();
@@ -181,8 +197,8 @@ public final class LogCompactor {
 
     /**
      * Compacts the entries that the current snapshot covers. A leader keeps entries that a responsive follower still
-     * needs, but only until the next snapshot. So the log never holds more than the entries since the previous
-     * snapshot, and a follower that lags slightly does not have to fetch a snapshot.
+     * needs until the next snapshot, so that a follower that lags slightly does not have to fetch a snapshot. It keeps
+     * more only for {@link CatchUpRetention}.
      */
     private void compact(CompletableFuture<Void> done) {
         SnapshotStore.Snapshot current = store.snapshots().current();
@@ -195,17 +211,29 @@ public final class LogCompactor {
             monitor.tookSnapshot(current);
         }
         corruption.onNewSnapshot();
+        if (retention.isHolding()) {
+            isPostponed = true;
+            complete(done, null);
+        } else {
+            deleteSegments(() -> complete(done, null));
+        }
+    }
+
+    /** @param then runs on the writer loop, unless the disk fails */
+    private void deleteSegments(Runnable then) {
+        isPostponed = false;
         long upTo = Math.max(previousSnapshotIndex, Math.min(snapshotIndex, minFollowerMatchIndex()));
         resources.loops().writer.execute(() -> {
             try {
                 long base = store.compact(upTo);
                 node.loop().execute(() -> {
                     if (!node.isStopped()) {
+                        retention.compacted(base);
                         listener.compacted(base);
                         listener.diskSpaceFreed();
                     }
                 });
-                complete(done, null);
+                then.run();
             } catch (IOException e) {
                 node.loop().execute(() -> node.storageFailed(e));
             }

@@ -11,6 +11,7 @@ import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.StorageFullException;
 import dev.pando.transport.Packet;
 import java.io.IOException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,8 +54,8 @@ final class SnapshotFetcher {
     private @Nullable SnapshotReceiver receiver;
 
     /**
-     * Ticks since the source last sent data. Ticks do not count while this member waits for its own disk or is itself
-     * partitioned from the cluster.
+     * Ticks since the source last sent data. Ticks do not count while this member waits for its own disk or a slow link,
+     * or is itself partitioned from the cluster.
      */
     private int idleTicks;
 
@@ -268,7 +269,7 @@ final class SnapshotFetcher {
         return isCurrent;
     }
 
-    void tick() {
+    void tick(Predicate<MemberId> isInTransit) {
         MemberId current = source;
         if (current == null || state == State.COMPLETING || diskTasks > 0) {
             return;
@@ -280,6 +281,9 @@ final class SnapshotFetcher {
         }
         if (!node.core().canCommit()) {
             return; // no other member is known to be reachable
+        }
+        if (state != State.IDLE && isInTransit.test(current)) {
+            return; // the response may be crossing a slow link
         }
         idleTicks++;
         int timeoutTicks = RETRY_ELECTION_TIMEOUTS * node.config().electionTicks();

@@ -8,6 +8,7 @@ import dev.pando.runtime.context.NodeResources;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Routes snapshot packets to the {@link SnapshotFetcher} or the {@link SnapshotServer}. Either side may have opened the
@@ -17,9 +18,16 @@ public final class SnapshotRouter {
     private final NodeContext node;
     private final SnapshotFetcher fetcher;
     private final SnapshotServer server;
+    private final Predicate<MemberId> isInTransit;
 
+    /** @param isInTransit whether data was recently crossing a slow link to or from a member */
     public SnapshotRouter(
-            NodeContext node, NodeResources resources, CorruptionListener corruption, SnapshotListener listener) {
+            NodeContext node,
+            NodeResources resources,
+            CorruptionListener corruption,
+            SnapshotListener listener,
+            Predicate<MemberId> isInTransit) {
+        this.isInTransit = isInTransit;
         this.node = node;
         this.fetcher = new SnapshotFetcher(node, resources, listener);
         this.server = new SnapshotServer(node, resources, corruption);
@@ -63,8 +71,8 @@ public final class SnapshotRouter {
     }
 
     public void tick() {
-        fetcher.tick();
-        server.tick();
+        fetcher.tick(isInTransit);
+        server.tick(isInTransit);
     }
 
     public void close() {

@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -259,8 +260,13 @@ final class SnapshotServer {
                 Math.min(Packet.SnapshotRead.MAX_BYTES, bytesPerSecond * timeoutSeconds / CHUNKS_PER_TIMEOUT));
     }
 
-    void tick() {
+    void tick(Predicate<MemberId> isInTransit) {
         ticks++;
+        transfers.forEach((member, transfer) -> {
+            if (isInTransit.test(member) && !transfer.isReadToEnd) {
+                renew(transfer); // the member requests more only when a chunk is complete
+            }
+        });
         transfers.values().removeIf(transfer -> {
             boolean isExpired = transfer.expiryTick <= ticks;
             if (isExpired) {

@@ -10,6 +10,7 @@ import dev.pando.testkit.world.World;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Injects the planned faults, counts those that were injected, and heals them all at the end of the run. */
@@ -31,6 +32,7 @@ public final class Faults {
      * Creates the injectors.
      *
      * @param mistakes null if the run tests an application, which makes its own mistakes
+     * @param largeWrites makes the workload's next write this many bytes long
      * @param areClocksReliable whether clocks must stay accurate enough for leases
      */
     public Faults(
@@ -39,10 +41,11 @@ public final class Faults {
             ClusterHistory history,
             FaultListener listener,
             @Nullable MistakeFaults mistakes,
+            IntConsumer largeWrites,
             boolean areClocksReliable) {
         this.world = world;
         this.cluster = cluster;
-        network = new NetworkFaults(world, cluster, listener);
+        network = new NetworkFaults(world, cluster, listener, largeWrites);
         processes = new ProcessFaults(world, cluster, listener, () -> isOver, areClocksReliable);
         history.add(processes);
         disks = new DiskFaults(world, cluster, history, listener);
@@ -94,7 +97,8 @@ public final class Faults {
                     LOSS,
                     REPETITION,
                     REORDERING,
-                    SLOW_NETWORK -> network.inject(injection);
+                    SLOW_NETWORK,
+                    SLOW_LINK -> network.inject(injection);
             case SLOW_DISK,
                     STALLED_DISK,
                     FAILED_WRITE,

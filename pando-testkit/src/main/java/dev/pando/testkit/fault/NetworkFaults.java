@@ -11,15 +11,23 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Injects network faults. Faults can overlap: a link is restored when the last fault that cut it ends. */
 final class NetworkFaults {
     private static final long FLAP_NANOS = 400_000_000;
+    private static final int MAX_LARGE_WRITE_BYTES = 400 << 10;
 
     private final World world;
     private final Cluster cluster;
     private final FaultListener listener;
+    private final IntConsumer largeWrites;
+
+    /** The fault that last limited the bandwidth of each one-way link. */
+    private final Map<Link, Long> limits = new LinkedHashMap<>();
+
+    private long lastLimit;
 
     /** The faults that are currently cutting each one-way link. */
     private final Map<Link, Set<Long>> cuts = new LinkedHashMap<>();
@@ -31,7 +39,8 @@ final class NetworkFaults {
 
     private record Link(String from, String to) {}
 
-    NetworkFaults(World world, Cluster cluster, FaultListener listener) {
+    NetworkFaults(World world, Cluster cluster, FaultListener listener, IntConsumer largeWrites) {
+        this.largeWrites = largeWrites;
         this.world = world;
         this.cluster = cluster;
         this.listener = listener;
@@ -51,6 +60,7 @@ final class NetworkFaults {
             case FLAPPING -> flapping(injection, machines);
             case BROKEN_CONNECTIONS -> broken(injection, machines);
             case LOSS, REPETITION, REORDERING, SLOW_NETWORK -> packets(injection);
+            case SLOW_LINK -> slowLink(injection, machines);
             default -> throw new IllegalArgumentException(injection.kind() + " is not a network fault.");
         };
     }
@@ -87,14 +97,47 @@ final class NetworkFaults {
 
     /** Isolates a machine from all others for the given time. */
     boolean cutOff(Machine victim, long nanos) {
+        return cutFor(nanos, linksOf(victim), victim, "isolated");
+    }
+
+    private List<Link> linksOf(Machine machine) {
         List<Link> links = new ArrayList<>();
         for (Machine other : cluster.everybody()) {
-            if (other != victim) {
-                links.add(link(victim, other));
-                links.add(link(other, victim));
+            if (other != machine) {
+                links.add(link(machine, other));
+                links.add(link(other, machine));
             }
         }
-        return cutFor(nanos, links, victim, "isolated");
+        return links;
+    }
+
+    /** The large write takes up to three seconds per link, which is several election timeouts. */
+    private boolean slowLink(Injection injection, List<Machine> machines) {
+        Machine victim = injection.victim(machines, cluster.leader());
+        if (victim == null) {
+            return false;
+        }
+        long bytesPerSecond = injection.random().skewed(30 << 10, 500 << 10);
+        int bytes = (int) Math.min(
+                MAX_LARGE_WRITE_BYTES, bytesPerSecond * injection.random().nextInt(5, 31) / 10);
+        long mine = ++lastLimit;
+        List<Link> links = linksOf(victim);
+        for (Link link : links) {
+            limits.put(link, mine);
+            world.network().bandwidth(link.from(), link.to(), bytesPerSecond);
+        }
+        largeWrites.accept(bytes);
+        long number = listener.began(
+                victim, "links limited to " + bytesPerSecond + " bytes/s, a write of " + bytes + " bytes");
+        world.time().schedule(injection.lastsNanos(), () -> {
+            listener.ended(number);
+            links.stream().filter(link -> limits.remove(link, mine)).forEach(this::liftLimit);
+        });
+        return true;
+    }
+
+    private void liftLimit(Link link) {
+        world.network().bandwidth(link.from(), link.to(), 0);
     }
 
     private boolean oneWay(Injection injection, List<Machine> machines) {
@@ -212,6 +255,8 @@ final class NetworkFaults {
     void healAll() {
         isOver = true;
         cuts.clear();
+        limits.keySet().forEach(this::liftLimit);
+        limits.clear();
         world.network().healAll();
         packets = PacketFaults.NONE;
         world.network().packetFaults(packets);

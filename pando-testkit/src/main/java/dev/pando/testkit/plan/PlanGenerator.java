@@ -238,6 +238,7 @@ public final class PlanGenerator {
                     REPETITION,
                     REORDERING,
                     SLOW_NETWORK,
+                    SLOW_LINK,
                     SLOW_DISK,
                     SLOW_PROCESSOR,
                     CLOCK_DRIFT,

@@ -61,6 +61,9 @@ public final class Clients implements Load {
     private int operationsLeft;
     private boolean isStopped;
 
+    /** The size of the next write; 0 for a random, small one. */
+    private int nextWriteBytes;
+
     /** The number of pending operations, by the machine of the member or client that received them. */
     private final Map<Machine, int[]> open = new LinkedHashMap<>();
 
@@ -196,6 +199,11 @@ public final class Clients implements Load {
     }
 
     @Override
+    public void enlargeNextWrite(int bytes) {
+        nextWriteBytes = bytes;
+    }
+
+    @Override
     public void stop() {
         isStopped = true;
     }
@@ -257,7 +265,10 @@ public final class Clients implements Load {
         }
 
         int payloadBytes() {
-            return (int) random.skewed(Payload.MIN_BYTES, plan.maxPayloadBytes() + Payload.MIN_BYTES);
+            int usual = (int) random.skewed(Payload.MIN_BYTES, plan.maxPayloadBytes() + Payload.MIN_BYTES);
+            int bytes = Math.max(usual, nextWriteBytes);
+            nextWriteBytes = 0;
+            return bytes;
         }
     }
 

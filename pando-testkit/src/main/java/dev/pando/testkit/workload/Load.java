@@ -24,6 +24,9 @@ public interface Load {
     /** Starts the clients. */
     void begin(List<String> addresses);
 
+    /** Makes the next write this many bytes long, if the workload chooses its payloads itself. */
+    default void enlargeNextWrite(int bytes) {}
+
     /** Stops the clients from starting new operations. */
     void stop();
 

@@ -252,6 +252,14 @@ final class SimulatedCluster implements Machine.Owner {
         others.forEach(other -> network().cutBoth(machine.host(), other.host()));
     }
 
+    /** Limits each link between one machine and the others, in both directions. */
+    void limitBandwidth(Machine machine, long bytesPerSecond) {
+        for (Machine other : othersThan(machine)) {
+            network().bandwidth(machine.host(), other.host(), bytesPerSecond);
+            network().bandwidth(other.host(), machine.host(), bytesPerSecond);
+        }
+    }
+
     /** A machine on which nothing runs yet. */
     Machine machine() {
         return world.machine(this);

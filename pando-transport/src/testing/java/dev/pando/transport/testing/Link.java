@@ -5,9 +5,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** The one-way link from one host to another. All traffic on it shares its delays and partitions. */
+/** The one-way link from one host to another. All traffic on it shares its delays, bandwidth and partitions. */
 final class Link {
     private final RandomGenerator random;
+    private final Bandwidth bandwidth;
     private long minDelayNanos;
     private long maxDelayNanos;
     private boolean cut;
@@ -17,7 +18,8 @@ final class Link {
 
     private final Set<Pipe> pipes = new LinkedHashSet<>();
 
-    Link(RandomGenerator random, long minDelayNanos, long maxDelayNanos) {
+    Link(Scheduler scheduler, RandomGenerator random, long minDelayNanos, long maxDelayNanos) {
+        this.bandwidth = new Bandwidth(scheduler, this::isCut);
         this.random = random;
         this.minDelayNanos = minDelayNanos;
         this.maxDelayNanos = maxDelayNanos;
@@ -30,6 +32,10 @@ final class Link {
 
     long delayNanos() {
         return minDelayNanos + random.nextLong(maxDelayNanos - minDelayNanos + 1);
+    }
+
+    Bandwidth bandwidth() {
+        return bandwidth;
     }
 
     boolean isCut() {
@@ -56,6 +62,7 @@ final class Link {
         if (cut) {
             cut = false;
             List.copyOf(pipes).forEach(Pipe::linkWasHealed);
+            bandwidth.proceed();
         }
     }
 

@@ -27,6 +27,7 @@ final class MemoryConnection implements Connection {
     private final String remoteAddress;
     private State state = State.CONNECTING;
     private int maxFrameBytes;
+    private long transferProgress;
 
     /** The hello that was sent; set only on the connecting side. */
     private @Nullable Hello hello;
@@ -137,6 +138,18 @@ final class MemoryConnection implements Connection {
                 abandon(CloseReason.Kind.PROTOCOL, String.valueOf(e.getMessage()));
             }
         }
+    }
+
+    /** Records that part of a frame has arrived over a slow link, and reports that to the sender. */
+    void partArrived() {
+        if (state == State.OPEN) {
+            transferProgress++;
+            out().reportPart();
+        }
+    }
+
+    void partAcknowledged() {
+        transferProgress++;
     }
 
     private void greeted(byte[] bytes) {
@@ -258,6 +271,11 @@ final class MemoryConnection implements Connection {
     @Override
     public long queuedBytes() {
         return out == null ? 0 : out.queuedBytes();
+    }
+
+    @Override
+    public long transferProgress() {
+        return transferProgress;
     }
 
     @Override

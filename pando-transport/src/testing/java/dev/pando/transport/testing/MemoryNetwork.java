@@ -58,6 +58,16 @@ public final class MemoryNetwork {
         link(from, to).delays(minNanos, maxNanos);
     }
 
+    /**
+     * Limits the bandwidth from one host to the other, which their connections share. Frames that are partly
+     * transmitted continue at the new rate.
+     *
+     * @param bytesPerSecond 0 for no limit
+     */
+    public void bandwidth(String from, String to, long bytesPerSecond) {
+        link(from, to).bandwidth().limit(bytesPerSecond);
+    }
+
     /** Blocks traffic from one host to the other. The opposite direction is a separate link. */
     public void cut(String from, String to) {
         link(from, to).cut();
@@ -103,7 +113,9 @@ public final class MemoryNetwork {
 
     /** Returns the bytes in flight. */
     public long queuedBytes() {
-        return transports.values().stream().mapToLong(MemoryTransport::queuedBytes).sum();
+        return transports.values().stream()
+                .mapToLong(MemoryTransport::queuedBytes)
+                .sum();
     }
 
     PacketFaults packetFaults() {
@@ -114,7 +126,8 @@ public final class MemoryNetwork {
         return random;
     }
 
-    @Nullable NetworkTap tap() {
+    @Nullable
+    NetworkTap tap() {
         return tap;
     }
 
@@ -126,12 +139,14 @@ public final class MemoryNetwork {
         return options;
     }
 
-    @Nullable MemoryTransport find(String host) {
+    @Nullable
+    MemoryTransport find(String host) {
         return transports.get(host);
     }
 
     Link link(String from, String to) {
         return links.computeIfAbsent(
-                new Way(from, to), way -> new Link(random, options.minDelayNanos(), options.maxDelayNanos()));
+                new Way(from, to),
+                way -> new Link(scheduler, random, options.minDelayNanos(), options.maxDelayNanos()));
     }
 }

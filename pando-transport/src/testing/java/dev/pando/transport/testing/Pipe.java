@@ -5,14 +5,26 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One direction of an in-memory connection. Frames are delivered in order, each after at least the link's delay. While
- * the link is cut, nothing is delivered and nothing is lost, as with TCP.
+ * One direction of an in-memory connection. Frames are delivered in order, each after its transmission at the link's
+ * bandwidth and at least the link's delay. While the link is cut, nothing is delivered and nothing is lost, as with
+ * TCP.
  */
 final class Pipe {
     private final MemoryNetwork network;
     private final Link link;
     private final MemoryConnection receiver;
+
+    /** The frames that wait for the link's bandwidth. */
+    private final Deque<Item> unsent = new ArrayDeque<>();
+
+    /** The bytes of {@link #unsent} that are not transmitted yet, and those of its first frame that are. */
+    private long unsentBytes;
+
+    private long partBytes;
+
+    /** The frames that are transmitted and wait for the link's delay. */
     private final Deque<Item> items = new ArrayDeque<>();
+
     private long queuedBytes;
 
     /** Deliveries that were due while the link was cut. */
@@ -73,15 +85,61 @@ final class Pipe {
 
     /** Ends the stream and drops the frames in flight. */
     void reset() {
+        unsent.clear();
+        unsentBytes = 0;
+        partBytes = 0;
         items.clear();
         queuedBytes = 0;
         end();
     }
 
     private void put(Item item) {
-        items.add(item);
         queuedBytes += item.length();
+        if (unsent.isEmpty() && !link.bandwidth().isLimited()) {
+            transmitted(item);
+        } else {
+            unsent.add(item);
+            unsentBytes += item.length();
+            link.bandwidth().enqueue(this);
+        }
+    }
+
+    long unsentBytes() {
+        return unsentBytes;
+    }
+
+    /** Transmits a slice of the waiting frames. Returns whether more are waiting. */
+    boolean transmit(long maxBytes) {
+        long bytes = done ? unsentBytes : Math.min(maxBytes, unsentBytes);
+        unsentBytes -= bytes;
+        partBytes += bytes;
+        while (!unsent.isEmpty() && unsent.element().length() <= partBytes) {
+            Item item = unsent.remove();
+            partBytes -= item.length();
+            transmitted(item);
+        }
+        if (partBytes > 0) {
+            network.scheduler().schedule(delayNanos(), () -> {
+                if (!done && !link.isCut()) {
+                    receiver.partArrived();
+                }
+            });
+        }
+        return !unsent.isEmpty();
+    }
+
+    private void transmitted(Item item) {
+        items.add(item);
         network.scheduler().schedule(delayNanos(), this::deliver);
+    }
+
+    /** Tells this pipe's receiver that part of one of its own frames has arrived at the other end. */
+    void reportPart() {
+        network.scheduler().schedule(delayNanos(), () -> {
+            if (!done && !link.isCut()) {
+                receiver.partAcknowledged();
+            }
+        });
     }
 
     private void deliver() {

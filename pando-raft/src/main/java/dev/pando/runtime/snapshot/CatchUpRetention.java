@@ -1,0 +1,89 @@
+package dev.pando.runtime.snapshot;
+
+import dev.pando.core.FollowerStatus;
+import dev.pando.core.membership.MemberId;
+import dev.pando.internal.LogThrottle;
+import dev.pando.runtime.context.NodeContext;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+
+/**
+ * Decides when a leader postpones compaction for a member that is fetching a snapshot or the entries after it. Without
+ * that, a transfer that outlasts two of the leader's snapshots would be outdated before it ends, every time. Runs on
+ * the node's event loop.
+ */
+final class CatchUpRetention {
+    /** A member that is unresponsive for this many election timeouts no longer holds back compaction. */
+    private static final int UNRESPONSIVE_ELECTION_TIMEOUTS = 10;
+
+    private final NodeContext node;
+    private final LongSupplier logBytes;
+    private final long maxLogBytes;
+    private final LogThrottle throttle;
+
+    /** The members that are catching up, each with the index that it is assumed to reach without the older log. */
+    private final Map<MemberId, Long> catchingUp = new TreeMap<>();
+
+    private boolean isDiskFull;
+
+    CatchUpRetention(NodeContext node, LongSupplier logBytes) {
+        this.node = node;
+        this.logBytes = logBytes;
+        this.maxLogBytes = node.config().options().catchUpLogBytes();
+        this.throttle = new LogThrottle(node.loop());
+    }
+
+    /** @param snapshotIndex the index of this member's current snapshot */
+    void tick(long snapshotIndex, boolean isFull) {
+        isDiskFull = isFull;
+        List<FollowerStatus> followers = node.core().followers();
+        catchingUp.keySet().removeIf(member -> followers.stream()
+                .noneMatch(follower -> follower.member().equals(member) && isStillBehind(follower, snapshotIndex)));
+        for (FollowerStatus follower : followers) {
+            if (follower.state() == FollowerStatus.State.SNAPSHOT
+                    && follower.hasAnswered()
+                    && follower.silentTicks() < node.config().electionTicks()) {
+                catchingUp.putIfAbsent(follower.member(), snapshotIndex);
+            } else {
+                catchingUp.computeIfPresent(follower.member(), (id, index) -> Math.max(index, follower.matchIndex()));
+            }
+        }
+    }
+
+    private boolean isStillBehind(FollowerStatus follower, long snapshotIndex) {
+        return follower.state() != FollowerStatus.State.REMOVED
+                && follower.matchIndex() < snapshotIndex
+                && follower.silentTicks()
+                        < UNRESPONSIVE_ELECTION_TIMEOUTS * node.config().electionTicks();
+    }
+
+    /** Whether compaction must wait. */
+    boolean isHolding() {
+        return !catchingUp.isEmpty() && !isDiskFull && logBytes.getAsLong() <= maxLogBytes;
+    }
+
+    /** Warns of members whose progress a compaction has overtaken. They start over with a newer snapshot. */
+    void compacted(long baseIndex) {
+        List<MemberId> overtaken = catchingUp.entrySet().stream()
+                .filter(member -> member.getValue() < baseIndex)
+                .map(Map.Entry::getKey)
+                .toList();
+        overtaken.forEach(catchingUp::remove);
+        if (!overtaken.isEmpty() && throttle.isDue()) {
+            node.log()
+                    .warn(
+                            "Member {} cannot catch up: {}, so the log was compacted past its progress, and it starts"
+                                    + " over with a newer snapshot. {}",
+                            String.join(
+                                    ", ",
+                                    overtaken.stream().map(MemberId::brief).toList()),
+                            isDiskFull ? "this leader's disk is full" : "the log grew beyond " + maxLogBytes + " bytes",
+                            isDiskFull
+                                    ? "Free disk space."
+                                    : "Raise catchUpLogBytes (--catch-up-log), raise the snapshot rate or the link's"
+                                            + " bandwidth, or write less.");
+        }
+    }
+}
