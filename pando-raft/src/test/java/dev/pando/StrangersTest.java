@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class StrangersTest {
     private static final int SILENT = 500;
     private static final int GARBAGE_BYTES = 32 << 20;
-    /** 64 that have not greeted, and what a cluster of two has anyway. */
-    private static final int MOST_THREADS = 64 + 32;
+    /** What a cluster of two has anyway: connections in the handshake have no threads. */
+    private static final int MOST_THREADS = 40;
 
     private static final TestAuthority AUTHORITY = new TestAuthority("authority");
 
@@ -69,6 +69,6 @@ final class StrangersTest {
                 socket.close();
             }
         }
-        assertThat(mostRunning.get()).isBetween(64, MOST_THREADS);
+        assertThat(mostRunning.get()).isBetween(1, MOST_THREADS);
     }
 }

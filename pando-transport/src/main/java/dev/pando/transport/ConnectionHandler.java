@@ -13,6 +13,26 @@ public interface ConnectionHandler {
 
     void received(Connection connection, long group, Packet packet);
 
+    /**
+     * Like {@link #received}, but called by a thread that serves many connections, so it must not block. It may hold
+     * the packet until {@link #flush} or {@link #closed}, to batch the packets of several connections.
+     */
+    default void gather(Connection connection, long group, Packet packet) {
+        received(connection, group, packet);
+    }
+
+    /** Handles the packets that {@link #gather} holds. */
+    default void flush() {}
+
+    /**
+     * Applies back-pressure to {@link #gather}: asked before each read from the connection.
+     *
+     * @param resume if the result is false, the connection stops reading until any thread runs this; it does not block
+     */
+    default boolean hasCapacity(Runnable resume) {
+        return true;
+    }
+
     /** Called exactly once, when the connection has ended or could not be established. */
     void closed(Connection connection, CloseReason reason);
 

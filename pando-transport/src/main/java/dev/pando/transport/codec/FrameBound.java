@@ -12,6 +12,14 @@ public final class FrameBound {
 
     private FrameBound() {}
 
+    /** Checks the length that a frame declares. */
+    public static void check(int length, int maxBytes) throws WireFormatException {
+        if (length < FrameCodec.HEADER_BYTES || length > maxBytes) {
+            throw new WireFormatException("A frame declares a length of " + Integer.toUnsignedString(length)
+                    + " bytes; from " + FrameCodec.HEADER_BYTES + " to " + maxBytes + " are allowed.");
+        }
+    }
+
     /**
      * Returns the limit on an open connection, excluding the length field. It fits a batch of {@value #BATCH_BYTES}
      * bytes plus one entry of the maximum size, including all headers.

@@ -18,7 +18,7 @@ public final class FrameInput {
     private static final int INITIAL_FRAME_BYTES = 64 << 10;
 
     /** How long the reader waits in the middle of frames between two calls of {@link #onSlowFrame}. */
-    private static final long SLOW_FRAME_NANOS = 10_000_000;
+    public static final long SLOW_FRAME_NANOS = 10_000_000;
 
     private InputStream stream;
     private byte[] buffer;
@@ -44,6 +44,14 @@ public final class FrameInput {
     public FrameInput(InputStream stream, int bufferBytes) {
         this.stream = stream;
         this.buffer = new byte[bufferBytes];
+    }
+
+    /** Returns an input that begins with bytes that were already read. {@link #switchTo} supplies the rest. */
+    public static FrameInput startingWith(byte[] bytes) {
+        FrameInput in = new FrameInput(InputStream.nullInputStream(), 0);
+        in.buffer = bytes;
+        in.limit = bytes.length;
+        return in;
     }
 
     /**
@@ -94,10 +102,7 @@ public final class FrameInput {
             throw truncated();
         }
         int length = ByteBuffer.wrap(lengthField).getInt();
-        if (length < FrameCodec.HEADER_BYTES || length > maxBytes) {
-            throw new WireFormatException("A frame declares a length of " + Integer.toUnsignedString(length)
-                    + " bytes; from " + FrameCodec.HEADER_BYTES + " to " + maxBytes + " are allowed.");
-        }
+        FrameBound.check(length, maxBytes);
         isInFrame = true;
         byte[] frame = body(length);
         isInFrame = false;
@@ -119,7 +124,8 @@ public final class FrameInput {
         }
     }
 
-    private static EOFException truncated() {
+    /** Returns the exception for a stream that ends within a frame. */
+    public static EOFException truncated() {
         return new EOFException("The peer closed the connection in the middle of a frame.");
     }
 

@@ -1,8 +1,6 @@
 package dev.pando.transport.tcp;
 
-import dev.pando.transport.Packet;
 import dev.pando.transport.codec.BufferedOutput;
-import dev.pando.transport.codec.FrameCodec;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Queue;
@@ -74,22 +72,8 @@ final class ConnectionWriter {
     private void write(Queue<SendQueue.Item> items) throws IOException {
         SendQueue.@Nullable Item item;
         while ((item = items.poll()) != null) {
-            write(item);
+            item.writeTo(out);
+            queue.sent(item.bytes());
         }
-    }
-
-    private void write(SendQueue.Item item) throws IOException {
-        Packet packet = item.packet();
-        if (packet == null) {
-            FrameCodec.writeKeepalive(out);
-            return;
-        }
-        long before = out.written();
-        FrameCodec.write(item.group(), packet, item.bytes(), out);
-        if (out.written() - before != item.bytes()) {
-            // The length is already written, so the peer would misread everything that follows.
-            throw new IllegalStateException("A packet was modified while it was queued: " + packet.getClass());
-        }
-        queue.sent(item.bytes());
     }
 }

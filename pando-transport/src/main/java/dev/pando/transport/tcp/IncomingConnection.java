@@ -1,5 +1,6 @@
 package dev.pando.transport.tcp;
 
+import dev.pando.internal.Failures;
 import dev.pando.transport.Address;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.ConnectionHandler.CloseReason;
@@ -10,70 +11,109 @@ import dev.pando.transport.codec.FrameBound;
 import dev.pando.transport.codec.FrameInput;
 import dev.pando.transport.codec.Handshake;
 import dev.pando.transport.codec.WireFormatException;
-import dev.pando.transport.internal.Failures;
 import dev.pando.transport.tcp.RateLimitedLog.Topic;
 import dev.pando.transport.tls.TlsErrors;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.SequenceInputStream;
 import java.net.InetAddress;
-import java.net.Socket;
-import java.util.Arrays;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.CancelledKeyException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
+import java.util.Objects;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An accepted socket, which must complete the handshake in time to become a connection. It runs on its own thread,
- * which then becomes the connection's reader.
+ * An accepted socket, which must complete the handshake in time to become a connection. The listener's thread performs
+ * the handshake without blocking. A member's connection then gets its own threads, and a client's joins a selector.
  */
 final class IncomingConnection implements HandshakeSlots.Pending {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingConnection.class);
+    private static final byte[] MAGIC = Handshake.magic();
+
+    /** The handshake's state, which only advances in this order. */
+    private enum State {
+        /** Waiting for the first data, or for its turn to start TLS. */
+        NEW,
+        /** Reading the bytes that identify the protocol. */
+        IDENTIFYING,
+        /** Performing the TLS handshake, if any, and reading the hello. */
+        READING_HELLO,
+        /** Writing the welcome. */
+        WELCOMING,
+        /**
+         * Writing a final response and waiting for the peer to close. Closing a socket with unread bytes resets the
+         * connection, which could discard the response.
+         */
+        REJECTING,
+        /** Closed, or handed over. */
+        DONE
+    }
 
     private final TransportContext context;
     private final RateLimitedLog log;
     private final TcpListener listener;
+    private final SelectorLoop loop;
     private final HandshakeSlots slots;
-    private final Transport.Acceptor acceptor;
-    private final Socket socket;
+    private final NonBlockingSocket socket;
+    private final InetAddress from;
     private final String remoteAddress;
     private final TcpConnection connection;
+    private final FrameAssembler frames = new FrameAssembler();
 
-    /** The stream for handshake responses. Used only by this connection's thread. */
-    private OutputStream out;
+    private State state = State.NEW;
+    private @Nullable SelectionKey key;
+    private TransportTimer.Task deadline = () -> {};
 
-    /** Null until a TLS handshake has completed. Used only by this connection's thread. */
-    private @Nullable TlsStreams tlsStreams;
+    /** The first bytes received, until the protocol is identified. */
+    private final ByteBuffer firstBytes = ByteBuffer.allocate(ForeignProtocol.BYTES);
+
+    /** How many of the magic bytes have been received. */
+    private int magicBytes;
+
+    /** Null unless a TLS handshake is in progress. */
+    private TlsLayer.@Nullable ServerHandshake tlsHandshake;
+
+    private @Nullable Hello hello;
+
+    /** The plaintext that arrived after the hello. */
+    private byte[] early = new byte[0];
 
     IncomingConnection(
             TransportContext context,
             TcpListener listener,
+            SelectorLoop loop,
             HandshakeSlots slots,
-            Transport.Acceptor acceptor,
-            Socket socket)
+            SocketChannel channel)
             throws IOException {
         this.context = context;
         this.log = context.rateLimitedLog();
         this.listener = listener;
+        this.loop = loop;
         this.slots = slots;
-        this.acceptor = acceptor;
-        this.socket = socket;
-        this.remoteAddress = new Address(socket.getInetAddress().getHostAddress(), socket.getPort()).toString();
+        this.socket = new NonBlockingSocket(channel);
+        InetSocketAddress remote = (InetSocketAddress) channel.getRemoteAddress();
+        this.from = remote.getAddress();
+        this.remoteAddress = new Address(from.getHostAddress(), remote.getPort()).toString();
         this.connection = new TcpConnection(context, remoteAddress);
-        connection.attach(socket);
-        this.out = socket.getOutputStream();
+        connection.attach(channel.socket());
     }
 
-    String remoteAddress() {
-        return remoteAddress;
+    void start() throws IOException {
+        key = loop.register(socket.channel(), SelectionKey.OP_READ, operations -> onReady());
+        connection.onEnd(() -> loop.execute(this::abandon));
+        deadline = context.timer().after(context.options().greetingTimeout(), this::onTimeout);
+        slots.enter(this);
     }
 
     @Override
     public InetAddress from() {
-        return socket.getInetAddress();
+        return from;
     }
 
     @Override
@@ -83,14 +123,15 @@ final class IncomingConnection implements HandshakeSlots.Pending {
                 remoteAddress
                         + " was disconnected before completing the handshake, because too many connections "
                         + "were pending.");
-        connection.end(CloseReason.Kind.LOST, "The connection was evicted by newer ones during the handshake.");
+        abandon();
     }
 
     @Override
     public void dismiss() {
-        connection.abort();
+        abandon();
     }
 
+    /** Runs on the timer thread. */
     private void onTimeout() {
         log.info(
                 Topic.INCOMPLETE_HANDSHAKE,
@@ -99,150 +140,224 @@ final class IncomingConnection implements HandshakeSlots.Pending {
         connection.end(CloseReason.Kind.LOST, "The handshake timed out.");
     }
 
-    /** A completed handshake: the peer's hello and the input for its further frames. */
-    private record Accepted(Hello hello, FrameInput in) {}
-
-    /** Performs the handshake and, if it succeeds, serves the connection until it ends. */
-    void run() {
-        try {
-            Accepted accepted = handshakeWithTimeout();
-            if (accepted != null) {
-                connection.open(
-                        socket,
-                        tlsStreams,
-                        accepted.in,
-                        FrameBound.open(context.options().maxEntryBytes()));
-                serve(acceptor.accepted(connection, accepted.hello));
+    private void onReady() {
+        if (state == State.NEW && context.tls() != null) {
+            try {
+                Objects.requireNonNull(key).interestOps(0);
+                listener.awaitTurn(this);
+            } catch (CancelledKeyException e) { // it has just timed out
+                abandon();
             }
-        } catch (IOException e) {
+        } else {
+            takeTurn();
+        }
+    }
+
+    /** Advances the handshake as far as possible without blocking. */
+    void takeTurn() {
+        try {
+            advance();
+        } catch (IOException | CancelledKeyException e) {
             LOG.debug("{} disconnected before completing the handshake: {}", remoteAddress, Failures.messageOf(e));
-        } catch (RuntimeException | Error e) {
-            connection.failed(e);
-        } finally {
-            connection.abort();
-            slots.leave(this); // again, in case it was closed before the handshake began
-            unregister();
-        }
-    }
-
-    private void serve(ConnectionHandler handler) {
-        connection.receive(handler);
-        unregister(); // first, so that the handler can rely on the connection's slot being free
-        connection.notifyClosed(handler);
-    }
-
-    private void unregister() {
-        listener.unregister(connection);
-        if (context.tls() != null) {
-            context.tls().unregister(connection);
-        }
-    }
-
-    /** @return null if the handshake failed or was rejected */
-    private @Nullable Accepted handshakeWithTimeout() throws IOException {
-        TransportTimer.Task deadline = context.timer().after(context.options().greetingTimeout(), this::onTimeout);
-        try {
-            byte[] firstBytes = socket.getInputStream().readNBytes(ForeignProtocol.BYTES);
-            if (firstBytes.length < ForeignProtocol.BYTES) {
-                return null;
-            }
-            slots.onFirstBytes(this);
-            InputStream all = new SequenceInputStream(new ByteArrayInputStream(firstBytes), socket.getInputStream());
-            ForeignProtocol protocol = ForeignProtocol.of(firstBytes);
-            TlsLayer tls = context.tls();
-            if (tls == null) {
-                return protocol == null ? handshake(all) : rejectProtocol(protocol);
-            }
-            if (protocol == null) {
-                return reject(new Verdict.Refusal(
-                        Verdict.Code.CERTIFICATE,
-                        "This member requires TLS: configure certificates with --tls-cert, --tls-key and "
-                                + "--tls-ca, or tls() in Java."));
-            }
-            return protocol == ForeignProtocol.TLS ? tlsHandshake(tls, all) : rejectProtocol(protocol);
+            abandon();
         } catch (WireFormatException e) {
             log.info(Topic.FOREIGN_PROTOCOL, remoteAddress + " sent an invalid handshake: " + e.getMessage());
-            return null;
-        } finally {
-            deadline.cancel();
-            slots.leave(this);
+            abandon();
+        } catch (RuntimeException | Error e) {
+            connection.failed(e);
+            abandon();
         }
     }
 
-    private @Nullable Accepted rejectProtocol(ForeignProtocol protocol) throws IOException {
+    private void advance() throws IOException, WireFormatException {
+        socket.drain();
+        if (state == State.NEW) {
+            state = State.IDENTIFYING;
+            slots.onFirstBytes(this);
+        }
+        if (state == State.IDENTIFYING) {
+            identify();
+        }
+        if (state == State.READING_HELLO) {
+            readHello();
+        } else if (state == State.REJECTING) {
+            socket.discard(loop.buffers());
+        }
+        if (state == State.WELCOMING && !socket.hasBacklog()) {
+            handOver(Objects.requireNonNull(hello));
+        } else if (socket.hasEnded()) {
+            abandon();
+        } else if (state != State.DONE) {
+            int read = state == State.WELCOMING ? 0 : SelectionKey.OP_READ;
+            Objects.requireNonNull(key).interestOps(read | (socket.hasBacklog() ? SelectionKey.OP_WRITE : 0));
+        }
+    }
+
+    private void identify() throws IOException {
+        firstBytes.put(socket.read(loop.buffers(), firstBytes.remaining()));
+        if (firstBytes.hasRemaining()) {
+            return;
+        }
+        state = State.READING_HELLO;
+        ForeignProtocol protocol = ForeignProtocol.of(firstBytes.array());
+        TlsLayer tls = context.tls();
+        if (tls != null && protocol == ForeignProtocol.TLS) {
+            tlsHandshake = tls.accept();
+            socket.startTls(tlsHandshake.engine(), firstBytes.array());
+        } else if (protocol != null) {
+            rejectProtocol(protocol);
+        } else if (tls != null) {
+            reject(new Verdict.Refusal(
+                    Verdict.Code.CERTIFICATE,
+                    "This member requires TLS: configure certificates with --tls-cert, --tls-key and "
+                            + "--tls-ca, or tls() in Java."));
+        } else {
+            magicBytes = ForeignProtocol.BYTES;
+        }
+    }
+
+    private void readHello() throws IOException, WireFormatException {
+        ByteBuffer in;
+        try {
+            in = socket.read(loop.buffers(), FrameBound.HANDSHAKE_BYTES);
+            if (tlsHandshake != null && !socket.isHandshaking()) {
+                Objects.requireNonNull(context.tls()).accepted(connection, tlsHandshake);
+                tlsHandshake = null;
+            }
+        } catch (SSLException e) {
+            log.info(Topic.UNTRUSTED, remoteAddress + " failed the TLS handshake: " + TlsErrors.describe(e) + ".");
+            closeAfterResponse(); // lets the peer read the TLS alert
+            return;
+        }
+        while (magicBytes < MAGIC.length && in.hasRemaining()) {
+            if (in.get() != MAGIC[magicBytes++]) {
+                rejectProtocol(ForeignProtocol.UNKNOWN);
+                return;
+            }
+        }
+        byte[] frame = frames.next(in, FrameBound.HANDSHAKE_BYTES, false);
+        if (frame != null) {
+            early = new byte[in.remaining()];
+            in.get(early);
+            respond(Handshake.decodeHello(frame));
+        }
+    }
+
+    private void respond(Hello received) throws IOException {
+        slots.leave(this); // an admitted client can then have the same descriptor
+        Verdict verdict = decide(received);
+        if (verdict instanceof Verdict.Refusal rejection) {
+            listener.admitted().remove(connection);
+            slots.enter(this);
+            slots.onFirstBytes(this);
+            reject(rejection);
+            return;
+        }
+        hello = received;
+        state = State.WELCOMING;
+        socket.write(Handshake.encode(verdict));
+    }
+
+    private Verdict decide(Hello received) {
+        Verdict.Refusal untrusted = context.tls() == null ? null : context.tls().checkIdentity(connection, received);
+        if (untrusted != null) {
+            return untrusted;
+        }
+        String busy = listener.admitted().admit(connection, received.isOfMember(), slots::freeDescriptor);
+        return busy == null
+                ? Handshake.respond(received, listener.acceptor())
+                : new Verdict.Refusal(Verdict.Code.BUSY, busy);
+    }
+
+    private void handOver(Hello received) {
+        deadline.cancel();
+        Objects.requireNonNull(key).cancel();
+        connection.onEnd(null);
+        // The actions below outlive the handshake, so they do not refer to this object.
+        TcpConnection opening = connection;
+        Transport.Acceptor acceptor = listener.acceptor();
+        Supplier<ConnectionHandler> accept = () -> acceptor.accepted(opening, received);
+        Runnable unregister = unregistration();
+        if (received.isOfMember()) {
+            context.threads().start("pando-read " + remoteAddress, () -> serveMember(accept, unregister));
+        } else {
+            listener.clients().serve(connection, socket, early, accept, unregister);
+        }
+        state = State.DONE;
+    }
+
+    /** Runs on the connection's reader thread until the connection ends. */
+    private void serveMember(Supplier<ConnectionHandler> accept, Runnable unregister) {
+        ConnectionHandler handler = null;
+        try {
+            SSLEngine engine = socket.engine();
+            connection.open(
+                    socket.channel().socket(),
+                    engine == null ? null : TlsStreams.established(engine, socket.unread()),
+                    FrameInput.startingWith(early),
+                    FrameBound.open(context.options().maxEntryBytes()));
+            handler = accept.get();
+            connection.receive(handler);
+        } catch (IOException e) {
+            connection.lost(e);
+        } catch (RuntimeException | Error e) {
+            connection.failed(e);
+        }
+        unregister.run(); // first, so that the handler can rely on the connection's slot being free
+        if (handler != null) {
+            connection.notifyClosed(handler);
+        }
+    }
+
+    private Runnable unregistration() {
+        TcpConnection ended = connection;
+        AdmittedConnections admitted = listener.admitted();
+        TlsLayer tls = context.tls();
+        return () -> {
+            admitted.remove(ended);
+            if (tls != null) {
+                tls.unregister(ended);
+            }
+        };
+    }
+
+    /** Closes the socket and frees its slot, unless it was handed over. Idempotent. */
+    private void abandon() {
+        if (state != State.DONE) {
+            state = State.DONE;
+            deadline.cancel();
+            connection.onEnd(null);
+            connection.abort();
+            slots.leave(this);
+            unregistration().run();
+        }
+    }
+
+    private void rejectProtocol(ForeignProtocol protocol) throws IOException {
         log.info(
                 Topic.FOREIGN_PROTOCOL,
                 protocol.description() + " from " + remoteAddress + ". The connection was closed.");
         respondAndClose(protocol.response());
-        return null;
     }
 
-    private @Nullable Accepted tlsHandshake(TlsLayer tls, InputStream raw) throws IOException, WireFormatException {
-        try {
-            tlsStreams = tls.accept(connection, raw, socket.getOutputStream());
-            out = tlsStreams.output();
-            return handshake(tlsStreams.input());
-        } catch (SSLException e) {
-            log.info(Topic.UNTRUSTED, remoteAddress + " failed the TLS handshake: " + TlsErrors.describe(e) + ".");
-            closeAfterResponse(); // lets the peer read the TLS alert
-            return null;
-        }
-    }
-
-    /** @return null if the handshake was rejected */
-    private @Nullable Accepted handshake(InputStream stream) throws IOException, WireFormatException {
-        FrameInput in = new FrameInput(stream, FrameBound.HANDSHAKE_BYTES);
-        byte[] magic = Handshake.magic();
-        if (!Arrays.equals(in.bytes(magic.length), magic)) {
-            return rejectProtocol(ForeignProtocol.UNKNOWN);
-        }
-        byte[] frame = in.frame(FrameBound.HANDSHAKE_BYTES);
-        if (frame == null) {
-            return null;
-        }
-        Hello hello = Handshake.decodeHello(frame);
-        Verdict verdict = decide(hello);
-        if (verdict instanceof Verdict.Refusal rejection) {
-            return reject(rejection);
-        }
-        out.write(Handshake.encode(verdict));
-        return new Accepted(hello, in);
-    }
-
-    private Verdict decide(Hello hello) {
-        Verdict.Refusal untrusted = context.tls() == null ? null : context.tls().checkIdentity(connection, hello);
-        if (untrusted != null) {
-            return untrusted;
-        }
-        return listener.admit(connection, hello.isOfMember())
-                ? Handshake.respond(hello, acceptor)
-                : new Verdict.Refusal(Verdict.Code.BUSY, listener.fullMessage());
-    }
-
-    private @Nullable Accepted reject(Verdict.Refusal rejection) throws IOException {
+    private void reject(Verdict.Refusal rejection) throws IOException {
         log.info(Topic.REJECTED, remoteAddress + " was rejected: " + rejection.reason());
         respondAndClose(Handshake.encode(rejection));
-        return null;
     }
 
     private void respondAndClose(byte[] response) throws IOException {
-        if (response.length > 0) {
-            out.write(response);
+        if (response.length == 0) {
+            abandon();
+        } else {
+            socket.write(response);
             closeAfterResponse();
         }
     }
 
-    /**
-     * Gives the peer a moment to close first. Closing a socket with unread bytes resets the connection, which could
-     * discard the final response.
-     */
     private void closeAfterResponse() throws IOException {
-        TransportTimer.Task deadline = context.timer().after(context.options().closeTimeout(), connection::abort);
-        try {
-            socket.shutdownOutput();
-            socket.getInputStream().transferTo(OutputStream.nullOutputStream());
-        } finally {
-            deadline.cancel();
-        }
+        state = State.REJECTING;
+        deadline.cancel();
+        deadline = context.timer().after(context.options().closeTimeout(), connection::abort);
+        socket.finish();
     }
 }

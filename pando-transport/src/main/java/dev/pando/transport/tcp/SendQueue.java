@@ -1,6 +1,9 @@
 package dev.pando.transport.tcp;
 
 import dev.pando.transport.Packet;
+import dev.pando.transport.codec.BufferedOutput;
+import dev.pando.transport.codec.FrameCodec;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.locks.Condition;
@@ -9,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A connection's outgoing packets, limited in bytes. Any thread may add. One consumer at a time takes all items and
- * reports when it is done: either the writer thread, which blocks for items, or a thread that has queued a small batch
- * and writes it itself.
+ * reports when it is done: either the writer, which is a thread that blocks for items or a selector thread that is
+ * called back, or a thread that has queued a small batch and writes it itself.
  */
 final class SendQueue {
 
@@ -20,7 +23,20 @@ final class SendQueue {
      * @param packet the packet, or null for a keepalive
      * @param bytes the size of the frame
      */
-    record Item(long group, @Nullable Packet packet, long bytes) {}
+    record Item(long group, @Nullable Packet packet, long bytes) {
+        void writeTo(BufferedOutput out) throws IOException {
+            if (packet == null) {
+                FrameCodec.writeKeepalive(out);
+                return;
+            }
+            long before = out.written();
+            FrameCodec.write(group, packet, bytes, out);
+            if (out.written() - before != bytes) {
+                // The length is already written, so the peer would misread everything that follows.
+                throw new IllegalStateException("A packet was modified while it was queued: " + packet.getClass());
+            }
+        }
+    }
 
     private static final Item KEEPALIVE = new Item(0, null, 0);
 
@@ -34,6 +50,7 @@ final class SendQueue {
     /** Swapped with {@link #items} when a consumer takes them. */
     private Queue<Item> spare = new ArrayDeque<>();
 
+    private Runnable wakeAction = hasWork::signal;
     private boolean isWriterWaiting;
 
     /** Whether a consumer has taken items and is not done yet. */
@@ -70,14 +87,29 @@ final class SendQueue {
         }
     }
 
-    /** Adds a keepalive, unless something is queued anyway. */
+    /** Adds a keepalive and wakes the writer, unless something is queued anyway. */
     void offerKeepalive() {
+        if (gatherKeepalive()) {
+            wakeWriter();
+        }
+    }
+
+    /** Adds a keepalive without waking the writer, unless something is queued anyway. Returns whether it did. */
+    boolean gatherKeepalive() {
         lock.lock();
         try {
-            if (!finished && items.isEmpty()) {
-                items.add(KEEPALIVE);
-                wake();
-            }
+            return !finished && items.isEmpty() && items.add(KEEPALIVE);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Makes the queue run an action that does not block, instead of waking a thread. {@link #poll} must follow it. */
+    void wakeWith(Runnable action) {
+        lock.lock();
+        try {
+            wakeAction = action;
+            isWriterWaiting = true;
         } finally {
             lock.unlock();
         }
@@ -96,7 +128,7 @@ final class SendQueue {
     private void wake() {
         if (isWriterWaiting && !taken) {
             isWriterWaiting = false;
-            hasWork.signal();
+            wakeAction.run();
         }
     }
 
@@ -105,7 +137,8 @@ final class SendQueue {
      *
      * @return null if the queue is finished and drained; empty if only unwritten bytes of an earlier batch remain
      */
-    @Nullable Queue<Item> take() {
+    @Nullable
+    Queue<Item> take() {
         lock.lock();
         try {
             while (taken || (items.isEmpty() && !hasUnwrittenBytes && !finished)) {
@@ -119,13 +152,36 @@ final class SendQueue {
         }
     }
 
+    /** Like {@link #take}, but returns null instead of blocking. */
+    @Nullable
+    Queue<Item> poll() {
+        lock.lock();
+        try {
+            isWriterWaiting = true;
+            return taken || (items.isEmpty() && !hasUnwrittenBytes) ? null : takeAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns whether the queue has finished gracefully and everything in it was written. */
+    boolean isDrained() {
+        lock.lock();
+        try {
+            return finished && !aborted && !taken && items.isEmpty() && !hasUnwrittenBytes;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /**
      * Takes all queued items if they total at most {@code limitBytes} and no other consumer is active. Otherwise leaves
      * them to the writer.
      *
      * @return null if the caller has nothing to write
      */
-    @Nullable Queue<Item> takeIfSmall(long limitBytes) {
+    @Nullable
+    Queue<Item> takeIfSmall(long limitBytes) {
         lock.lock();
         try {
             if (taken || items.isEmpty()) {

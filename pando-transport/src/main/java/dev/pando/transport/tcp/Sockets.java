@@ -7,24 +7,31 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import org.jspecify.annotations.Nullable;
 
 /** Creates and configures the transport's sockets. Stateless and thread-safe. */
 class Sockets {
-    private static final int BACKLOG = 256;
+    /** Holds a burst of new connections. The system may cap it. */
+    private static final int BACKLOG = 4_096;
 
     /** A socket that is not connected yet. */
     Socket unconnected() throws IOException {
         return SocketChannel.open().socket();
     }
 
-    /** A socket that is not bound yet. */
-    ServerSocket unbound() throws IOException {
-        return ServerSocketChannel.open().socket();
+    /** Returns the next connection, or null if none is waiting. */
+    @Nullable
+    SocketChannel accept(ServerSocketChannel server) throws IOException {
+        return server.accept();
+    }
+
+    /** The budget that accepted sockets count against. */
+    DescriptorBudget descriptors() {
+        return DescriptorBudget.ofProcess();
     }
 
     /** Sets the socket options for either end of a connection. */
@@ -39,14 +46,14 @@ class Sockets {
      * @throws BindException if the port is in use
      * @throws IOException if the address does not resolve, is not local, or may not be bound
      */
-    ServerSocket listen(Address address) throws IOException {
+    ServerSocketChannel listen(Address address) throws IOException {
         InetAddress host = address.resolve().get(0);
         if (!isLocal(host)) {
             throw new IOException("Can't listen on " + address + ": " + host.getHostAddress()
                     + " is not an address of this host. Listen on a local address, or on 0.0.0.0 for all of"
                     + " them, and advertise the address that others connect to.");
         }
-        ServerSocket server = unbound();
+        ServerSocketChannel server = ServerSocketChannel.open();
         try {
             server.bind(new InetSocketAddress(host, address.port()), BACKLOG);
             return server;

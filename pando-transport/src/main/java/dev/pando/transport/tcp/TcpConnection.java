@@ -10,26 +10,22 @@ import dev.pando.transport.codec.WireFormatException;
 import dev.pando.transport.internal.Failures;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.Socket;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One end of a TCP connection. The reader thread, which also performed the handshake, is the only one that calls the
- * {@link ConnectionHandler}. The writer thread sends queued packets. The timer thread detects an unresponsive peer.
+ * One end of a TCP connection: its state, send queue and timeouts. A {@link ConnectionDriver} performs the I/O and
+ * calls the {@link ConnectionHandler}. The timer thread detects an unresponsive peer.
  *
- * <p>Ending the connection records a close reason and closes the socket, which unblocks the reader and the writer. The
- * first reason wins.
+ * <p>Ending the connection records a close reason and closes the socket, which stops the driver. The first reason wins.
  */
 final class TcpConnection implements Connection {
     private static final Logger LOG = LoggerFactory.getLogger(TcpConnection.class);
-    private static final int READ_BUFFER_BYTES = 128 << 10;
     private static final CloseReason CLOSED_LOCALLY =
             new CloseReason(CloseReason.Kind.CLOSED_HERE, "The connection was closed locally.");
 
@@ -44,12 +40,7 @@ final class TcpConnection implements Connection {
     }
 
     /** The parts that exist only once the connection is open. */
-    private record Open(
-            FrameInput in,
-            int maxFrameBytes,
-            ConnectionWriter writer,
-            TransportTimer.Task livenessCheck,
-            @Nullable ChannelStreams streams) {}
+    private record Open(ConnectionDriver driver, int maxFrameBytes, TransportTimer.Task livenessCheck) {}
 
     private final TransportContext context;
     private final String remoteAddress;
@@ -66,6 +57,8 @@ final class TcpConnection implements Connection {
 
     /** Set before the state becomes OPEN, and never again. */
     private volatile @Nullable Open open;
+
+    private volatile @Nullable Runnable onEnd;
 
     TcpConnection(TransportContext context, String remoteAddress) {
         this.context = context;
@@ -93,8 +86,21 @@ final class TcpConnection implements Connection {
         throw new IOException("it was closed locally");
     }
 
+    /** Sets or removes an action that the thread runs which ends the connection. The action must not block. */
+    void onEnd(@Nullable Runnable action) {
+        onEnd = action;
+    }
+
+    SendQueue queue() {
+        return queue;
+    }
+
+    TransferProgress progress() {
+        return progress;
+    }
+
     /**
-     * Opens the connection for packets after the handshake.
+     * Opens a connection to a member after the handshake, with a writer thread. The caller becomes the reader.
      *
      * @param attached the socket that was last {@linkplain #attach attached}
      * @param tls the streams of a completed TLS handshake, or null without TLS
@@ -102,26 +108,21 @@ final class TcpConnection implements Connection {
      * @throws IOException if the connection has ended meanwhile
      */
     void open(Socket attached, @Nullable TlsStreams tls, FrameInput in, int maxFrameBytes) throws IOException {
-        SocketChannel channel = attached.getChannel();
-        ChannelStreams streams = channel == null ? null : new ChannelStreams(channel, progress::advance);
-        InputStream input = streams == null ? attached.getInputStream() : streams.input();
-        OutputStream output = streams == null ? attached.getOutputStream() : streams.output();
+        ThreadDriver driver = new ThreadDriver(this, attached, tls, in);
+        open(driver, maxFrameBytes);
+        context.memberHosts().add(attached.getInetAddress());
+        context.threads().start("pando-write " + remoteAddress, driver::write);
+    }
 
-        if (tls != null) {
-            tls.switchTo(input, output);
-            input = tls.input();
-            output = tls.output();
-        }
-        in.switchTo(input, READ_BUFFER_BYTES);
-        in.onSlowFrame(() -> {
-            progress.advance();
-            queue.offerKeepalive(); // reports the progress to the sender
-        });
-        ConnectionWriter writer = new ConnectionWriter(queue, output);
+    /**
+     * Opens the connection for packets after the handshake.
+     *
+     * @throws IOException if the connection has ended meanwhile
+     */
+    void open(ConnectionDriver driver, int maxFrameBytes) throws IOException {
         Duration interval = context.options().keepaliveInterval().dividedBy(2);
         TransportTimer.Task livenessCheck = context.timer().every(interval, this::checkLiveness);
-        open = new Open(in, maxFrameBytes, writer, livenessCheck, streams);
-        context.threads().start("pando-write " + remoteAddress, () -> write(writer, attached, tls));
+        open = new Open(driver, maxFrameBytes, livenessCheck);
         lock.lock();
         try {
             if (state == State.OPENING) {
@@ -133,38 +134,44 @@ final class TcpConnection implements Connection {
             lock.unlock();
         }
         livenessCheck.cancel();
-        close(attached, streams);
+        driver.close();
         throw new IOException("it was closed locally");
     }
 
     /** Passes received packets to the handler until the connection ends. Called once, by the reader thread. */
     void receive(ConnectionHandler handler) {
         Open opened = open;
-        if (opened == null) {
+        if (opened == null || !(opened.driver instanceof ThreadDriver driver)) {
             throw new IllegalStateException("Nothing can be received before the handshake is done.");
         }
-        try {
-            byte[] frame;
-            while ((frame = opened.in.frame(opened.maxFrameBytes)) != null) {
-                context.traffic().received(FrameCodec.LENGTH_BYTES + frame.length);
-                FrameCodec.Frame decoded = FrameCodec.decode(frame);
-                Packet packet = decoded.packet();
-                if (packet == null) {
-                    progress.onKeepalive(System.nanoTime());
-                } else if (state == State.OPEN) {
-                    handler.received(this, decoded.group(), packet);
-                }
-            }
-            end(CloseReason.Kind.LOST, remoteAddress + " closed the connection.");
-        } catch (WireFormatException e) {
-            String detail = "Data from " + remoteAddress + " violates the protocol. " + e.getMessage();
-            context.rateLimitedLog().info(RateLimitedLog.Topic.PROTOCOL, detail + " The connection was closed.");
-            end(CloseReason.Kind.PROTOCOL, detail);
-        } catch (IOException e) {
-            lost(e);
-        } catch (RuntimeException | Error e) {
-            failed(e);
+        driver.read(handler, opened.maxFrameBytes);
+    }
+
+    /** Counts and decodes a received frame. Called by the reading thread. */
+    FrameCodec.Frame decode(byte[] frame) throws WireFormatException {
+        context.traffic().received(FrameCodec.LENGTH_BYTES + frame.length);
+        FrameCodec.Frame decoded = FrameCodec.decode(frame);
+        if (decoded.packet() == null) {
+            progress.onKeepalive(System.nanoTime());
         }
+        return decoded;
+    }
+
+    /** Returns whether received packets are passed to the handler. */
+    boolean isOpen() {
+        return state == State.OPEN;
+    }
+
+    /** Ends the connection because the peer has closed it between two frames. */
+    void closedByPeer() {
+        end(CloseReason.Kind.LOST, remoteAddress + " closed the connection.");
+    }
+
+    /** Ends the connection because the peer has violated the protocol. */
+    void violated(WireFormatException e) {
+        String detail = "Data from " + remoteAddress + " violates the protocol. " + e.getMessage();
+        context.rateLimitedLog().info(RateLimitedLog.Topic.PROTOCOL, detail + " The connection was closed.");
+        end(CloseReason.Kind.PROTOCOL, detail);
     }
 
     /** Handles a bug in a handler or in this library by closing only this connection. */
@@ -173,26 +180,12 @@ final class TcpConnection implements Connection {
         end(CloseReason.Kind.CLOSED_HERE, "Handling the connection failed: " + e);
     }
 
-    /** Notifies the handler that the connection has closed. Called once, as the reader thread's last action. */
+    /** Notifies the handler that the connection has closed. Called once, as the reading thread's last action. */
     void notifyClosed(ConnectionHandler handler) {
         try {
             handler.closed(this, reason());
         } catch (RuntimeException | Error e) {
             LOG.error("The close handler of the connection to {} threw an exception.", remoteAddress, e);
-        }
-    }
-
-    private void write(ConnectionWriter writer, Socket attached, @Nullable TlsStreams tls) {
-        try {
-            writer.run();
-            if (tls != null) {
-                tls.finish();
-            }
-            attached.shutdownOutput(); // the peer reads everything, sees the end of the stream, and closes
-        } catch (IOException e) {
-            lost(e);
-        } catch (RuntimeException | Error e) {
-            failed(e);
         }
     }
 
@@ -203,18 +196,24 @@ final class TcpConnection implements Connection {
             return;
         }
         Duration timeout = context.options().peerTimeout();
-        if (opened.in.waitingNanos() > timeout.toNanos()) {
+        if (opened.driver.silentNanos() > timeout.toNanos()) {
             end(
                     CloseReason.Kind.LOST,
                     "No data was received from " + remoteAddress + " for " + timeout.toMillis() + " ms.");
-        } else if (opened.writer.blockedNanos() > timeout.toNanos()) {
+        } else if (opened.driver.blockedNanos() > timeout.toNanos()) {
             end(
                     CloseReason.Kind.LOST,
                     remoteAddress + " read nothing for " + timeout.toMillis() + " ms, with " + queue.queuedBytes()
                             + " bytes waiting.");
-        } else if (opened.writer.idleNanos()
+        } else if (opened.driver.idleNanos()
                 > context.options().keepaliveInterval().dividedBy(2).toNanos()) {
-            queue.offerKeepalive();
+            try {
+                opened.driver.sendKeepalive();
+            } catch (IOException e) {
+                lost(e);
+            } catch (RuntimeException | Error e) {
+                failed(e);
+            }
         }
     }
 
@@ -256,13 +255,17 @@ final class TcpConnection implements Connection {
             opened.livenessCheck.cancel();
         }
         if (attached != null) {
-            close(attached, opened == null ? null : opened.streams);
+            close(attached, opened == null ? null : opened.driver);
+        }
+        Runnable action = onEnd;
+        if (action != null) {
+            action.run();
         }
     }
 
-    private void close(Socket attached, @Nullable ChannelStreams streams) {
-        try (attached;
-                streams) {
+    private void close(Socket attached, @Nullable ConnectionDriver driver) {
+        try (driver;
+                attached) {
             LOG.trace("The socket to {} is closed.", remoteAddress);
         } catch (IOException e) {
             LOG.debug("Closing the socket to {} failed.", remoteAddress, e);
@@ -312,7 +315,7 @@ final class TcpConnection implements Connection {
             return;
         }
         try {
-            opened.writer.flush();
+            opened.driver.flush();
         } catch (IOException e) {
             lost(e);
         } catch (RuntimeException | Error e) {
@@ -353,10 +356,28 @@ final class TcpConnection implements Connection {
         }
         if (wasOpen) {
             queue.finish();
-            context.timer().after(context.options().closeTimeout(), this::abort);
+            abortUnlessProgressing(System.nanoTime());
+            Objects.requireNonNull(open).driver.onClosing();
         } else {
             abort();
         }
+    }
+
+    /**
+     * Aborts after the close timeout, or later while data is crossing a slow link. The peer reports a slow frame with
+     * keepalives; a closed socket would answer them with a reset and drop the data that it has not sent yet.
+     */
+    private void abortUnlessProgressing(long closedNanos) {
+        long before = progress.count();
+        context.timer().after(context.options().closeTimeout(), () -> {
+            boolean isOverdue = System.nanoTime() - closedNanos
+                    > context.options().peerTimeout().toNanos();
+            if (isOverdue || progress.count() == before) {
+                abort();
+            } else {
+                abortUnlessProgressing(closedNanos);
+            }
+        });
     }
 
     /** Ends the connection immediately as closed locally, without sending what is queued. */

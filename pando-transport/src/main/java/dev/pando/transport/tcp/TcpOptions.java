@@ -52,13 +52,16 @@ public final class TcpOptions {
 
     /**
      * The maximum number of connections in the handshake, per listen address. A further connection evicts one of them,
-     * so that idle unauthenticated connections cannot lock members out. Default: 64.
+     * so that idle unauthenticated connections cannot lock members out. Default: 1,024.
      */
     public int maxGreeting() {
         return values.maxGreeting;
     }
 
-    /** The maximum number of accepted connections, per listen address. Default: 1,000. */
+    /**
+     * The maximum number of client connections, per listen address. Fewer are admitted if the process is short of file
+     * descriptors. Connections from members do not count. Default: 16,384.
+     */
     public int maxConnections() {
         return values.maxConnections;
     }
@@ -83,7 +86,10 @@ public final class TcpOptions {
         return values.peerTimeout;
     }
 
-    /** How long a locally closed connection may take to send its queued packets. Default: 1 s. */
+    /**
+     * How long a locally closed connection may take to send its queued packets. While they are crossing a slow link, it
+     * is extended to at most {@link #peerTimeout}, unless the whole transport closes. Default: 1 s.
+     */
     public Duration closeTimeout() {
         return values.closeTimeout;
     }
@@ -104,8 +110,8 @@ public final class TcpOptions {
         private int maxEntryBytes = 1 << 20;
         private Duration connectTimeout = Duration.ofSeconds(3);
         private Duration greetingTimeout = Duration.ofSeconds(10);
-        private int maxGreeting = 64;
-        private int maxConnections = 1_000;
+        private int maxGreeting = 1_024;
+        private int maxConnections = 16_384;
         private long sendQueueBytes; // 0 for the default
         private Duration keepaliveInterval = Duration.ofSeconds(2);
         private Duration peerTimeout = Duration.ofSeconds(10);

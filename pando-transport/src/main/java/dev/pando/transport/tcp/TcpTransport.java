@@ -6,7 +6,7 @@ import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Transport;
 import java.io.IOException;
-import java.net.ServerSocket;
+import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The TCP transport, built on JDK sockets. Each connection has a reader and a writer thread, each listen address has an
- * accept thread, and the transport has one timer thread, {@code pando-watch}.
+ * The TCP transport, built on JDK sockets. An outgoing connection or one from a member has a reader and a writer
+ * thread. Each listen address has a thread for handshakes and up to four selector threads that serve all of its
+ * clients. The transport has one timer thread, {@code pando-watch}.
  *
  * <p>A side that has sent nothing for {@link TcpOptions#keepaliveInterval} sends a keepalive, and one that receives
  * nothing for {@link TcpOptions#peerTimeout} closes the connection. A crashed or partitioned peer is thus detected in
@@ -48,24 +49,23 @@ public final class TcpTransport implements Transport {
 
     @Override
     public Listening listen(String address, Acceptor acceptor) throws IOException {
-        ServerSocket server = context.sockets().listen(Address.parse(address));
-        TcpListener listener = new TcpListener(context, server, acceptor);
+        ServerSocketChannel server = context.sockets().listen(Address.parse(address));
         lock.lock();
         try {
             if (closed) {
-                server.close();
                 throw new IOException("Can't listen on " + address + ": the transport is closed.");
             }
-            context.threads().start("pando-accept " + server.getLocalPort(), listener::run);
+            TcpListener listener = new TcpListener(context, server, acceptor);
+            listener.start();
             listeners.removeIf(TcpListener::isDone);
             listeners.add(listener);
-        } catch (RuntimeException | Error e) { // no thread could be started
+            return listener;
+        } catch (IOException | RuntimeException | Error e) { // Error: no thread could be started
             server.close();
             throw e;
         } finally {
             lock.unlock();
         }
-        return listener;
     }
 
     @Override

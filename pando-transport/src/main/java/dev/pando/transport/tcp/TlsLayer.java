@@ -52,11 +52,18 @@ final class TlsLayer {
         return tlsHandshake(connection, credentials, credentials.dial(host, target.port()), in, out);
     }
 
-    /** Performs the TLS handshake as the server. Fails like {@link #dial}. */
-    TlsStreams accept(TcpConnection connection, InputStream in, OutputStream out) throws IOException {
+    /** A server's engine, whose handshake the caller performs, and the credentials that it uses. */
+    record ServerHandshake(SSLEngine engine, Credentials used) {}
+
+    /** Prepares the TLS handshake of an accepted connection. {@link #accepted} must follow once it is complete. */
+    ServerHandshake accept() {
         check();
         Credentials credentials = files.current();
-        return tlsHandshake(connection, credentials, credentials.accept(), in, out);
+        return new ServerHandshake(credentials.accept(), credentials);
+    }
+
+    void accepted(TcpConnection connection, ServerHandshake handshake) throws IOException {
+        register(connection, handshake.used, handshake.engine);
     }
 
     private TlsStreams tlsHandshake(
@@ -64,14 +71,18 @@ final class TlsLayer {
             throws IOException {
         TlsStreams streams = new TlsStreams(engine, in, out);
         streams.handshake();
-        TlsPeer peer = streams.peer();
+        register(connection, used, engine);
+        return streams;
+    }
+
+    private void register(TcpConnection connection, Credentials used, SSLEngine engine) throws IOException {
+        TlsPeer peer = TlsStreams.peer(engine);
         // Register first: either this thread sees new files, or their loader sees this peer.
         peers.put(connection, peer);
         Credentials now = files.current();
         if (!now.equals(used) && !now.trusts(peer)) {
             closeUntrusted(connection, peer);
         }
-        return streams;
     }
 
     /** Returns a rejection if the peer's certificate does not permit the identity in its hello, otherwise null. */
@@ -117,7 +128,11 @@ final class TlsLayer {
     /** Reloads the TLS files if they changed. May block. */
     private void check() {
         if (files.refresh()) {
-            recheckPeers();
+            try {
+                threads.start("pando-tls", this::recheckPeers); // thousands of peers take seconds
+            } catch (RuntimeException | Error e) { // no thread could be started
+                recheckPeers();
+            }
         }
     }
 

@@ -59,6 +59,18 @@ final class TlsStreams {
         this.recordBytes = engine.getSession().getPacketBufferSize();
     }
 
+    /**
+     * Continues a session whose handshake is complete. {@link #switchTo} must follow.
+     *
+     * @param unread the bytes that were received but not yet decrypted
+     */
+    static TlsStreams established(SSLEngine engine, byte[] unread) {
+        TlsStreams streams = new TlsStreams(engine, InputStream.nullInputStream(), OutputStream.nullOutputStream());
+        streams.input.received.clear().put(unread).flip();
+        streams.input.hasBegun = true;
+        return streams;
+    }
+
     /** Switches to other raw streams of the same connection. */
     void switchTo(InputStream rawInput, OutputStream rawOutput) {
         this.rawInput = rawInput;
@@ -129,7 +141,7 @@ final class TlsStreams {
     }
 
     /** Returns the peer's identity. Valid after the handshake. */
-    TlsPeer peer() throws SSLPeerUnverifiedException {
+    static TlsPeer peer(SSLEngine engine) throws SSLPeerUnverifiedException {
         X509Certificate[] chain = Arrays.stream(engine.getSession().getPeerCertificates())
                 .map(X509Certificate.class::cast)
                 .toArray(X509Certificate[]::new);

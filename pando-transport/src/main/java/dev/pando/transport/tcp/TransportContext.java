@@ -17,6 +17,7 @@ record TransportContext(
         TransportTimer timer,
         RateLimitedLog rateLimitedLog,
         TrafficCount traffic,
+        MemberHosts memberHosts,
         @Nullable TlsLayer tls) {
 
     /** @throws IllegalArgumentException if the TLS files are unusable */
@@ -25,7 +26,8 @@ record TransportContext(
         Threads threads = new Threads(options.threadFactory());
         TransportTimer timer = new TransportTimer(options.threadFactory());
         TlsLayer tls = files == null ? null : new TlsLayer(files, threads, timer);
-        return new TransportContext(options, sockets, threads, timer, new RateLimitedLog(), new TrafficCount(), tls);
+        return new TransportContext(
+                options, sockets, threads, timer, new RateLimitedLog(), new TrafficCount(), new MemberHosts(), tls);
     }
 
     private static @Nullable CredentialFiles files(TcpOptions options) {

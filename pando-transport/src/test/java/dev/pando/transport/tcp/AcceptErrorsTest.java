@@ -9,12 +9,10 @@ import dev.pando.transport.testing.RecordingAcceptor;
 import dev.pando.transport.testing.RecordingHandler;
 import dev.pando.transport.testing.RecordingHandler.Event;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.net.SocketException;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -34,19 +32,14 @@ final class AcceptErrorsTest {
         }
 
         @Override
-        ServerSocket unbound() throws IOException {
-            return new ServerSocket() {
-                @Override
-                public Socket accept() throws IOException {
-                    if (failuresLeft.getAndDecrement() > 0) {
-                        lastFailureNanos = System.nanoTime();
-                        firstFailureNanos = firstFailureNanos == 0 ? lastFailureNanos : firstFailureNanos;
-                        failed.countDown();
-                        throw new SocketException("Too many open files");
-                    }
-                    return super.accept();
-                }
-            };
+        SocketChannel accept(ServerSocketChannel server) throws IOException {
+            if (failuresLeft.getAndDecrement() > 0) {
+                lastFailureNanos = System.nanoTime();
+                firstFailureNanos = firstFailureNanos == 0 ? lastFailureNanos : firstFailureNanos;
+                failed.countDown();
+                throw new SocketException("Too many open files");
+            }
+            return super.accept(server);
         }
     }
 
@@ -69,61 +62,40 @@ final class AcceptErrorsTest {
         Failing sockets = new Failing(Integer.MAX_VALUE, 3);
         TcpTransport transport =
                 new TcpTransport(TcpOptions.builder().threadFactory(threads).build(), sockets);
-        transport.listen(":0", new RecordingAcceptor(LoopbackServer.WELCOME));
+        Transport.Listening listening = transport.listen(":0", new RecordingAcceptor(LoopbackServer.WELCOME));
+        RawPeer.connect(listening.port()).close();
         Await.latch(sockets.failed);
         transport.close();
         assertThat(threads.alive()).isEmpty();
     }
 
-    /** The system frees a port only when nobody is within {@code accept} any more. */
+    /** The system frees a port only when no selector watches it any more. */
     @Test
     void closingReturnsWhenThePortIsFree() throws IOException, InterruptedException {
-        Thread closer = Thread.currentThread();
-        CountDownLatch entered = new CountDownLatch(1);
-        AtomicBoolean left = new AtomicBoolean();
-        Sockets slowToLeave = new Sockets() {
-            @Override
-            ServerSocket unbound() throws IOException {
-                return new ServerSocket() {
-                    @Override
-                    public Socket accept() throws IOException {
-                        entered.countDown();
-                        try {
-                            return super.accept();
-                        } catch (IOException closed) {
-                            while (closer.getState() == Thread.State.RUNNABLE) { // until it waits for this thread
-                                Thread.onSpinWait();
-                            }
-                            left.set(true);
-                            throw closed;
-                        }
-                    }
-                };
+        try (TcpTransport transport = new TcpTransport(TcpOptions.defaults())) {
+            RecordingAcceptor acceptor = new RecordingAcceptor(LoopbackServer.WELCOME);
+            Transport.Listening listening = transport.listen(":0", acceptor);
+            for (int i = 0; i < 20; i++) {
+                RawPeer.greeted(listening.port()).close();
+                Await.closed(Await.next(acceptor.accepted()).handler());
+                listening.close();
+                listening = transport.listen(":" + listening.port(), acceptor);
             }
-        };
-        try (TcpTransport transport = new TcpTransport(TcpOptions.defaults(), slowToLeave)) {
-            Transport.Listening listening = transport.listen(":0", new RecordingAcceptor(LoopbackServer.WELCOME));
-            Await.latch(entered);
-            listening.close();
-            assertThat(left).isTrue();
         }
     }
 
-    /** A connection may be closed before its thread has begun, because it gave way, or by the other end. */
+    /** A connection may be closed before its handshake has begun, because it gave way, or by the other end. */
     @Test
     void whoeverIsGoneBeforeItsGreetingBeginsLeavesItsSlot() throws IOException, InterruptedException {
         AtomicInteger gone = new AtomicInteger(10);
         Sockets losing = new Sockets() {
             @Override
-            ServerSocket unbound() throws IOException {
-                return new ServerSocket() {
-                    @Override
-                    public Socket accept() throws IOException {
-                        Socket socket = gone.getAndDecrement() > 0 ? new Gone() : new Socket();
-                        implAccept(socket);
-                        return socket;
-                    }
-                };
+            SocketChannel accept(ServerSocketChannel server) throws IOException {
+                SocketChannel channel = super.accept(server);
+                if (channel != null && gone.getAndDecrement() > 0) {
+                    channel.close();
+                }
+                return channel;
             }
         };
         TcpOptions options = TcpOptions.builder().maxGreeting(2).build();
@@ -138,14 +110,6 @@ final class AcceptErrorsTest {
             RecordingHandler hears = new RecordingHandler();
             client.connect(":" + listening.port(), Hello.client(ClusterId.UNKNOWN), hears);
             Await.next(hears, Event.Opened.class);
-        }
-    }
-
-    /** A socket that was closed before anybody read from it. */
-    private static final class Gone extends Socket {
-        @Override
-        public InputStream getInputStream() throws IOException {
-            throw new SocketException("Socket is closed");
         }
     }
 }

@@ -264,9 +264,8 @@ final class BadInputTest {
             Await.next(hears, Event.Opened.class);
             server.accepted();
             server.goodClientIsUnharmed();
-            // One that accepts, one for deadlines, a reader and a writer for each of two good clients; and one that has
-            // left its slot may not have ended yet.
-            assertThat(server.threads().mostRunning()).isLessThanOrEqualTo(2 + 4 + maxGreeting + 2);
+            // One that accepts, one for deadlines, and the selectors.
+            assertThat(server.threads().mostRunning()).isEqualTo(2 + ClientSelectors.THREADS);
         } finally {
             for (RawPeer stranger : strangers) {
                 stranger.close();
@@ -287,7 +286,8 @@ final class BadInputTest {
             assertThat(Await.closed(third))
                     .isEqualTo(new CloseReason(
                             CloseReason.Kind.REFUSED,
-                            "This member has 2 connections, which is its limit: close some, or raise maxConnections.",
+                            "This member has 2 client connections, which is its limit: close some, or raise"
+                                    + " maxConnections (--max-connections).",
                             Verdict.Code.BUSY));
 
             connection.close();

@@ -6,11 +6,13 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Who gives way when too many have not greeted. */
 final class HandshakeSlotsTest {
-    private final HandshakeSlots slots = new HandshakeSlots(3);
+    private final MemberHosts members = new MemberHosts();
+    private final HandshakeSlots slots = new HandshakeSlots(3, new DescriptorBudget(() -> null, () -> 0), members);
     private final List<String> events = new ArrayList<>();
 
     /** Leaves as soon as it is asked to. */
@@ -76,6 +78,36 @@ final class HandshakeSlotsTest {
             slots.onFirstBytes(crowd);
         }
         assertThat(events).containsExactly("a gives way", "b gives way", "c gives way");
+    }
+
+    @Test
+    void aMembersAddressOutlastsClientsFromManyAddresses() {
+        Polite member = new Polite("member", 1);
+        members.add(member.from());
+        slots.enter(member);
+        for (int host = 2; host <= 5; host++) {
+            slots.enter(new Polite("client " + host, host));
+        }
+        assertThat(events).containsExactly("client 2 gives way", "client 3 gives way");
+    }
+
+    @Test
+    void underOverloadTlsStartsWithMembersAndThenWithTheNewest() {
+        List<Polite> all = List.of(new Polite("member", 1), new Polite("old", 2), new Polite("new", 2));
+        members.add(all.get(0).from());
+        all.forEach(slots::enter);
+        all.forEach(slots::enqueue);
+        assertThat(Stream.generate(slots::nextQueued).limit(4).toList())
+                .containsExactly(all.get(0), all.get(2), all.get(1), null);
+    }
+
+    @Test
+    void withoutOverloadTlsStartsWithTheOldest() {
+        HandshakeSlots many = new HandshakeSlots(100, new DescriptorBudget(() -> null, () -> 0), members);
+        List<Polite> all = List.of(new Polite("a"), new Polite("b"), new Polite("c"));
+        all.forEach(many::enter);
+        all.forEach(many::enqueue);
+        assertThat(Stream.generate(many::nextQueued).limit(3).toList()).isEqualTo(all);
     }
 
     @Test

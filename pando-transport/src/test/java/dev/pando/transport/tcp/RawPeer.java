@@ -64,11 +64,15 @@ final class RawPeer implements AutoCloseable {
     }
 
     void sayKeepalive() throws IOException {
+        say(keepalive());
+    }
+
+    static byte[] keepalive() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         BufferedOutput out = new BufferedOutput(bytes, 64);
         FrameCodec.writeKeepalive(out);
         out.flush();
-        say(bytes.toByteArray());
+        return bytes.toByteArray();
     }
 
     /** The next frame; null if the other end closes instead. */

@@ -38,6 +38,6 @@ final class TcpOptionsTest {
         builder.maxEntryBytes(6);
         assertThat(options.maxEntryBytes()).isEqualTo(5);
         assertThat(options.toBuilder().maxGreeting(7).build().maxEntryBytes()).isEqualTo(5);
-        assertThat(options.maxGreeting()).isEqualTo(64);
+        assertThat(options.maxGreeting()).isEqualTo(1_024);
     }
 }

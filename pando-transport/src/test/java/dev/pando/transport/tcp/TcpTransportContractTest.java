@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 
 /** The contract over real sockets on loopback. */
-final class TcpTransportContractTest extends TransportContract {
+class TcpTransportContractTest extends TransportContract {
     private final Map<String, Transport> transports = new HashMap<>();
 
     @AfterEach

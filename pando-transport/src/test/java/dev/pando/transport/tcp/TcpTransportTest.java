@@ -308,6 +308,7 @@ final class TcpTransportTest {
 
             @Override
             public void received(Connection connection, long group, Packet packet) {
+                connection.send(0, new Packet.Left(1));
                 server.close();
                 returned.countDown();
             }
@@ -319,6 +320,7 @@ final class TcpTransportTest {
         Await.next(hears, Event.Opened.class);
         client.send(0, new Packet.Leave(1));
         Await.latch(returned);
+        assertThat(Await.next(hears.events())).isEqualTo(new Event.Received(client, 0, new Packet.Left(1)));
         Await.closed(hears);
     }
 
@@ -386,7 +388,7 @@ final class TcpTransportTest {
             client.connect(local(listening.port()), CLIENT, handler);
             Await.next(handler, Event.Opened.class);
         }
-        assertThat(threads.alive()).hasSizeGreaterThanOrEqualTo(40);
+        assertThat(threads.alive()).hasSizeGreaterThanOrEqualTo(20);
         server.close();
         client.close();
         assertThat(threads.alive()).isEmpty();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract over TLS. */
-final class TlsContractTest extends TransportContract {
+class TlsContractTest extends TransportContract {
     private static final TestAuthority AUTHORITY = new TestAuthority("authority");
 
     private final Map<String, Transport> transports = new HashMap<>();

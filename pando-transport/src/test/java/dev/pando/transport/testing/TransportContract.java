@@ -36,7 +36,11 @@ public abstract class TransportContract {
             new Verdict.Welcome(Hello.LEVEL, CLUSTER, MEMBER, 1 << 20, 9, 10, 300);
 
     private static final MemberId OTHER = new MemberId(3, 4);
-    private static final Hello HELLO = new Hello(1, Hello.LEVEL, CLUSTER, OTHER, MEMBER, 1 << 20, 1_000, 8);
+
+    /** The hello of the connecting side: a member's, unless a subclass chooses another. */
+    protected Hello hello() {
+        return new Hello(1, Hello.LEVEL, CLUSTER, OTHER, MEMBER, 1 << 20, 1_000, 8);
+    }
 
     /** A transport on a machine of that name; closed by the subclass after the test. */
     protected abstract Transport transport(String name);
@@ -61,7 +65,7 @@ public abstract class TransportContract {
         RecordingAcceptor acceptor = new RecordingAcceptor(WELCOME);
         Transport.Listening listening = transport("server").listen(host("server") + ":0", acceptor);
         RecordingHandler clientHears = new RecordingHandler();
-        Connection client = transport("client").connect(addressOf(listening), HELLO, clientHears);
+        Connection client = transport("client").connect(addressOf(listening), hello(), clientHears);
         assertThat(next(clientHears.events())).isEqualTo(new Event.Opened(client, WELCOME));
         return new Pair(listening, client, clientHears, next(acceptor.accepted()));
     }
@@ -79,7 +83,7 @@ public abstract class TransportContract {
     @Test
     void theAcceptorSeesTheHelloAndTheConnectorTheWelcome() throws IOException {
         Pair pair = connected();
-        assertThat(pair.server.hello()).isEqualTo(HELLO);
+        assertThat(pair.server.hello()).isEqualTo(hello());
         assertThat(pair.client.remoteAddress()).isEqualTo(addressOf(pair.listening));
     }
 
@@ -187,7 +191,7 @@ public abstract class TransportContract {
                 return new RecordingHandler();
             }
         });
-        Connection client = transport("client").connect(addressOf(listening), HELLO, hears);
+        Connection client = transport("client").connect(addressOf(listening), hello(), hears);
         assertThat(next(hears.events())).isEqualTo(new Event.Opened(client, WELCOME));
         assertThat(next(hears.events())).isEqualTo(new Event.Received(client, 0, new Packet.Left(1)));
     }
@@ -235,7 +239,7 @@ public abstract class TransportContract {
                 new RecordingAcceptor(new Verdict.Refusal(Verdict.Code.OTHER_CLUSTER, "This is cluster 7, not 9."));
         Transport.Listening listening = transport("server").listen(host("server") + ":0", acceptor);
         RecordingHandler hears = new RecordingHandler();
-        transport("client").connect(addressOf(listening), HELLO, hears);
+        transport("client").connect(addressOf(listening), hello(), hears);
         assertThat(nextIsClosed(hears))
                 .isEqualTo(new CloseReason(
                         CloseReason.Kind.REFUSED, "This is cluster 7, not 9.", Verdict.Code.OTHER_CLUSTER));
@@ -273,7 +277,7 @@ public abstract class TransportContract {
         String address = addressOf(listening);
         listening.close();
         RecordingHandler hears = new RecordingHandler();
-        Connection connection = transport("client").connect(address, HELLO, hears);
+        Connection connection = transport("client").connect(address, hello(), hears);
         CloseReason reason = nextIsClosed(hears);
         assertThat(reason.kind()).isEqualTo(CloseReason.Kind.UNREACHABLE);
         assertThat(reason.detail()).contains(address);
@@ -284,7 +288,7 @@ public abstract class TransportContract {
     void anAddressThatIsNoneIsHeardAsUnreachable() {
         for (String address : List.of("", "nowhere", "host.invalid:1", "a:b:c", "host:99999")) {
             RecordingHandler hears = new RecordingHandler();
-            transport("client").connect(address, HELLO, hears);
+            transport("client").connect(address, hello(), hears);
             assertThat(nextIsClosed(hears).kind()).as(address).isEqualTo(CloseReason.Kind.UNREACHABLE);
         }
     }
@@ -331,7 +335,7 @@ public abstract class TransportContract {
         assertThat(nextIsClosed(pair.clientHears).kind()).isEqualTo(CloseReason.Kind.CLOSED_HERE);
         assertThat(nextIsClosed(pair.server.handler()).kind()).isEqualTo(CloseReason.Kind.LOST);
         RecordingHandler hears = new RecordingHandler();
-        transport.connect(addressOf(pair.listening), HELLO, hears);
+        transport.connect(addressOf(pair.listening), hello(), hears);
         assertThat(nextIsClosed(hears).kind()).isEqualTo(CloseReason.Kind.CLOSED_HERE);
         assertThatThrownBy(() -> transport.listen(host("client") + ":0", new RecordingAcceptor(WELCOME)))
                 .isInstanceOf(IOException.class);
