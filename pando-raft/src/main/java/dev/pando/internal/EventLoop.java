@@ -19,6 +19,26 @@ public interface EventLoop extends Executor {
     void admit(long bytes, Runnable task);
 
     /**
+     * Like {@link #admit}, but never blocks, and may hold the task until {@link #flush} or the next other task. The
+     * caller applies back-pressure itself, with {@link #hasCapacity}.
+     */
+    default void gather(long bytes, Runnable task) {
+        admit(bytes, task);
+    }
+
+    /** Starts the tasks that {@link #gather} holds, like {@link #executeHere}. */
+    default void flush() {}
+
+    /**
+     * Returns whether the queued tasks hold few enough bytes to receive more.
+     *
+     * @param onCapacity if the result is false, run once when that changes or the loop closes; must not block
+     */
+    default boolean hasCapacity(Runnable onCapacity) {
+        return true;
+    }
+
+    /**
      * Like {@link #execute}, but if the loop is idle, the calling thread may run this and other queued tasks before it
      * returns. The caller must hold no lock and have no urgent work.
      */

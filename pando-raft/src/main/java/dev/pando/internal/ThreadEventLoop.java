@@ -39,10 +39,14 @@ public final class ThreadEventLoop implements EventLoop {
     // Guarded by lock.
     private ArrayDeque<Runnable> queue = new ArrayDeque<>();
     private final PriorityQueue<ScheduledTask> timers = new PriorityQueue<>();
+    private final List<Runnable> capacityListeners = new ArrayList<>();
     private long admittedBytes;
     private int blockedCallers;
     private long nextTimerOrder;
     private boolean closed;
+
+    /** Whether {@link #admittedBytes} has reached the limit. Changed only under the lock. */
+    private volatile boolean isFull;
 
     /** The thread that is running tasks now. */
     private @Nullable Thread runner;
@@ -123,7 +127,7 @@ public final class ThreadEventLoop implements EventLoop {
             if (closed) {
                 return;
             }
-            admittedBytes += bytes;
+            addAdmitted(bytes);
             queue.add(new AdmittedTask(bytes, task));
             hasBatch = tryAcquireBatch();
         } finally {
@@ -132,6 +136,63 @@ public final class ThreadEventLoop implements EventLoop {
         if (hasBatch) {
             runOnCaller();
         }
+    }
+
+    @Override
+    public void gather(long bytes, Runnable task) {
+        lock.lock();
+        try {
+            if (!closed) {
+                addAdmitted(bytes);
+                queue.add(new AdmittedTask(bytes, task));
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public void flush() {
+        boolean hasBatch;
+        lock.lock();
+        try {
+            hasBatch = !queue.isEmpty() && tryAcquireBatch();
+        } finally {
+            lock.unlock();
+        }
+        if (hasBatch) {
+            runOnCaller();
+        }
+    }
+
+    @Override
+    public boolean hasCapacity(Runnable onCapacity) {
+        if (!isFull) {
+            return true;
+        }
+        lock.lock();
+        try {
+            if (closed || !isFull) {
+                return true;
+            }
+            capacityListeners.add(onCapacity);
+            return false;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void addAdmitted(long bytes) {
+        admittedBytes += bytes;
+        if (isFull != (admittedBytes >= MAX_ADMITTED_BYTES)) {
+            isFull = admittedBytes >= MAX_ADMITTED_BYTES;
+            notifyCapacityListeners(); // there are none unless it was full
+        }
+    }
+
+    private void notifyCapacityListeners() {
+        capacityListeners.forEach(Runnable::run);
+        capacityListeners.clear();
     }
 
     @Override
@@ -194,6 +255,7 @@ public final class ThreadEventLoop implements EventLoop {
             timers.clear();
             wakeThread();
             capacityFreed.signalAll();
+            notifyCapacityListeners();
         } finally {
             lock.unlock();
         }
@@ -338,7 +400,7 @@ public final class ThreadEventLoop implements EventLoop {
     private void releaseBatch() {
         runner = null;
         if (releasedBytes > 0) {
-            admittedBytes -= releasedBytes;
+            addAdmitted(-releasedBytes);
             releasedBytes = 0;
             if (blockedCallers > 0) {
                 capacityFreed.signalAll();

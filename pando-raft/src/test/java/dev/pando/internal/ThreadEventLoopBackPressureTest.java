@@ -52,6 +52,31 @@ final class ThreadEventLoopBackPressureTest {
     }
 
     @Test
+    void aSharedThreadIsNotBlockedAndIsToldWhenThereIsCapacity() {
+        CompletableFuture<Void> ran = new CompletableFuture<>();
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        loop.gather(1, () -> ran.complete(null));
+        loop.flush();
+        assertThat(loop.hasCapacity(() -> resumed.complete(null))).isFalse();
+        assertThat(resumed).isNotDone();
+
+        unblockLoop.complete(null);
+
+        assertThat(ran).succeedsWithin(TIMEOUT);
+        assertThat(resumed).succeedsWithin(TIMEOUT);
+    }
+
+    @Test
+    void closeResumesAPausedConnection() {
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        assertThat(loop.hasCapacity(() -> resumed.complete(null))).isFalse();
+
+        loop.close();
+
+        assertThat(resumed).isDone();
+    }
+
+    @Test
     void closeReleasesEveryBlockedProducerAndDropsItsTask() {
         CompletableFuture<Void> ran = new CompletableFuture<>();
         FutureTask<Boolean> first = new FutureTask<>(() -> loop.admit(1, () -> ran.complete(null)), true);

@@ -25,6 +25,21 @@ public final class LoopHandlers {
             }
 
             @Override
+            public void gather(Connection connection, long group, Packet packet) {
+                loop.gather(weight(packet), () -> handler.received(connection, group, packet));
+            }
+
+            @Override
+            public void flush() {
+                loop.flush();
+            }
+
+            @Override
+            public boolean hasCapacity(Runnable resume) {
+                return loop.hasCapacity(resume);
+            }
+
+            @Override
             public void closed(Connection connection, CloseReason reason) {
                 loop.execute(() -> handler.closed(connection, reason));
             }
