@@ -53,6 +53,7 @@ public final class RaftOptions {
     private final @Nullable MemberId replaces;
     private final int priority;
     private final int maxProtocolLevel;
+    private final int maxConnections;
     private final boolean acceptMixedLog;
     private final @Nullable Duration removeSilentAfter;
     private final List<RegisteredMachine<?, ?>> machines;
@@ -77,6 +78,7 @@ public final class RaftOptions {
         this.replaces = values.replaces;
         this.priority = values.priority;
         this.maxProtocolLevel = values.maxProtocolLevel;
+        this.maxConnections = values.maxConnections;
         this.acceptMixedLog = values.acceptMixedLog;
         this.removeSilentAfter = values.removeSilentAfter;
         this.machines = values.machines;
@@ -360,6 +362,16 @@ public final class RaftOptions {
     }
 
     /**
+     * Sets how many clients may be connected to this member at once: at least 1, default 16,384. Further clients are
+     * refused, and retry or use another member. Fewer are admitted if the process is short of file descriptors.
+     * Connections from members and to the HTTP server do not count.
+     */
+    public RaftOptions maxConnections(int connections) {
+        require(connections >= 1, "The maximum number of connections must be at least 1, but was " + connections + ".");
+        return with(b -> b.maxConnections = connections);
+    }
+
+    /**
      * Makes this member, while it is the leader, remove members that have been unresponsive for the given time.
      * Intended for clusters whose hosts come and go without notice. Disabled by default, because a member that is only
      * partitioned is removed too and must join again. A member that is needed for a quorum of responsive voters is
@@ -505,6 +517,11 @@ public final class RaftOptions {
         return maxProtocolLevel;
     }
 
+    /** Returns how many clients may be connected at once. */
+    public int maxConnections() {
+        return maxConnections;
+    }
+
     /** Returns the time after which unresponsive members are removed, or null if they never are. */
     public @Nullable Duration removeSilentAfter() {
         return removeSilentAfter;
@@ -552,6 +569,7 @@ public final class RaftOptions {
         values.replaces = replaces;
         values.priority = priority;
         values.maxProtocolLevel = maxProtocolLevel;
+        values.maxConnections = maxConnections;
         values.acceptMixedLog = acceptMixedLog;
         values.removeSilentAfter = removeSilentAfter;
         values.machines = machines;
@@ -585,6 +603,7 @@ public final class RaftOptions {
         private @Nullable MemberId replaces;
         private int priority;
         private int maxProtocolLevel;
+        private int maxConnections = 16_384;
         private boolean acceptMixedLog;
         private @Nullable Duration removeSilentAfter;
         private List<RegisteredMachine<?, ?>> machines = List.of();

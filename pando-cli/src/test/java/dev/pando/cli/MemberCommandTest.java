@@ -115,6 +115,8 @@ final class MemberCommandTest {
             "--accept-mixed-log",
             "--max-protocol-level",
             "2",
+            "--max-connections",
+            "50",
             "--scrub-rate",
             "2MiB",
             "--exit-with-stdin"
@@ -128,6 +130,7 @@ final class MemberCommandTest {
         assertThat(options.snapshotBytesPerSecond()).isEqualTo(4 << 20);
         assertThat(options.acceptsMixedLog()).isTrue();
         assertThat(options.maxProtocolLevel()).isEqualTo(2);
+        assertThat(options.maxConnections()).isEqualTo(50);
         assertThat(options.scrubBytesPerSecond()).isEqualTo(2 << 20);
         CompactionPolicy policy = options.compaction();
         assertThat(policy.isDue(new CompactionPolicy.Situation((1 << 20) - 1, 1, 0, Duration.ZERO)))
@@ -141,6 +144,7 @@ final class MemberCommandTest {
             delimiter = '|',
             value = {
                 "--priority 101       | 101",
+                "--max-connections 0 | The maximum number of connections must be at least 1",
                 "--max-protocol-level 0 | The maximum protocol level must be at least 1",
                 "--compact-after 1MiB | --compact-after requires --map",
                 "--map m --compact-after 0 | The compaction threshold must be at least 1 byte, but was 0",

@@ -66,6 +66,12 @@ public final class MemberOptions {
     private @Nullable Integer maxProtocolLevel;
 
     @Option(
+            names = "--max-connections",
+            paramLabel = "N",
+            description = "Refuse clients beyond N, or earlier if open files run short. Default: 16384.")
+    private @Nullable Integer maxConnections;
+
+    @Option(
             names = "--remove-silent-after",
             paramLabel = "TIME",
             converter = DurationConverter.class,
@@ -182,7 +188,8 @@ public final class MemberOptions {
         }
         try {
             RaftOptions capped = maxProtocolLevel == null ? options : options.maxProtocolLevel(maxProtocolLevel);
-            return withStore(withSecurity(capped).priority(priority));
+            RaftOptions limited = maxConnections == null ? capped : capped.maxConnections(maxConnections);
+            return withStore(withSecurity(limited).priority(priority));
         } catch (IllegalArgumentException e) {
             throw new CommandLine.ParameterException(command.commandLine(), Failures.messageOf(e), e);
         }

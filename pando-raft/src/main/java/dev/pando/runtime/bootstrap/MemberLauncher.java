@@ -192,6 +192,7 @@ public final class MemberLauncher {
         String advertised = ListenAddresses.toAdvertise(listen, 0, options);
         TcpOptions tcp = TcpOptions.builder()
                 .threadFactory(threads)
+                .maxConnections(options.maxConnections())
                 .maxEntryBytes(options.maxEntryBytes())
                 .tls(options.tls())
                 .ownHost(Address.parse(advertised).host())

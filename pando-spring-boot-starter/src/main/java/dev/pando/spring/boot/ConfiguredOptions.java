@@ -22,6 +22,7 @@ final class ConfiguredOptions {
         set("data-dir", properties.dataDir(), RaftOptions::dataDir);
         set("advertise", properties.advertise(), RaftOptions::advertise);
         set("priority", properties.priority(), RaftOptions::priority);
+        set("max-connections", properties.maxConnections(), RaftOptions::maxConnections);
         set("election-timeout", properties.electionTimeout(), RaftOptions::electionTimeout);
         set("join-timeout", properties.joinTimeout(), RaftOptions::joinTimeout);
         set("append-timeout", properties.appendTimeout(), RaftOptions::appendTimeout);

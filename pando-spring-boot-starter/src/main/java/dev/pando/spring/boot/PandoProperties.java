@@ -43,6 +43,7 @@ import org.springframework.util.unit.DataSize;
  * @param queues Names of replicated queues; each becomes a bean of that name.
  * @param acceptMixedLog Whether to open a log that holds both raw entries and commands. With state machines, the raw
  *     entries are given up; without them, the log is raw.
+ * @param maxConnections Maximum number of connected clients. Default: 16384.
  */
 @ConfigurationProperties("pando")
 public record PandoProperties(
@@ -66,13 +67,14 @@ public record PandoProperties(
         @DefaultValue List<String> locks,
         @DefaultValue List<String> elections,
         @DefaultValue List<String> queues,
-        @DefaultValue("false") boolean acceptMixedLog) {
+        @DefaultValue("false") boolean acceptMixedLog,
+        @Nullable Integer maxConnections) {
 
     /** The constructor that Spring binds the properties with. */
     @ConstructorBinding
     public PandoProperties {}
 
-    /** Creates properties that do not accept a mixed log. */
+    /** Creates properties that do not accept a mixed log and have the default connection limit. */
     public PandoProperties(
             boolean enabled,
             String listen,
@@ -115,7 +117,8 @@ public record PandoProperties(
                 locks,
                 elections,
                 queues,
-                false);
+                false,
+                null);
     }
 
     /**

@@ -162,6 +162,14 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    void theConnectionLimitIsAProperty() {
+        application()
+                .withPropertyValues("pando.found=true", "pando.max-connections=50")
+                .run(context -> assertThat(context.getBean(RaftOptions.class).maxConnections())
+                        .isEqualTo(50));
+    }
+
+    @Test
     void customizersHaveTheLastWord() {
         application()
                 .withPropertyValues("pando.found=true", "pando.priority=3")
