@@ -12,10 +12,22 @@ import org.eclipse.jetty.server.ServerConnector;
 /** The HTTP server's Jetty connector, which creates a {@link ClientEndPoint} for each connection. */
 final class ClientConnector extends ServerConnector {
     private final Connections connections;
+    private final DescriptorGate gate;
 
     ClientConnector(Server server, Connections connections, ConnectionFactory... protocols) {
         super(server, 1, 1, protocols);
         this.connections = connections;
+        this.gate = new DescriptorGate(connections);
+        getSelectorManager().addEventListener(gate);
+    }
+
+    @Override
+    protected void doStop() throws Exception {
+        try {
+            super.doStop();
+        } finally {
+            gate.releaseAll();
+        }
     }
 
     @Override

@@ -74,6 +74,19 @@ final class Connections {
         }
     }
 
+    /** Returns the idle connection to close when descriptors run out, or null if none is idle. */
+    synchronized @Nullable ClientEndPoint removeEvictionCandidate() {
+        ClientEndPoint candidate = evictionCandidate();
+        if (candidate != null) {
+            removeIdle(candidate);
+        }
+        return candidate;
+    }
+
+    synchronized int busyCount() {
+        return busyCount;
+    }
+
     synchronized void closed(ClientEndPoint client) {
         removeIdle(client);
     }
