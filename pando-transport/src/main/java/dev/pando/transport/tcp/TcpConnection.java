@@ -67,6 +67,9 @@ final class TcpConnection implements Connection {
     /** Set before the state becomes OPEN, and never again. */
     private volatile @Nullable Open open;
 
+    /** Whether a packet was queued since the last {@link #takeHasSent}. */
+    private volatile boolean hasSent;
+
     TcpConnection(TransportContext context, String remoteAddress) {
         this.context = context;
         this.remoteAddress = remoteAddress;
@@ -220,10 +223,14 @@ final class TcpConnection implements Connection {
 
     /** Ends the connection because the network or the peer broke it. */
     void lost(IOException e) {
+        end(lossReason(e));
+    }
+
+    CloseReason lossReason(IOException e) {
         String detail = e instanceof EOFException
                 ? remoteAddress + ": " + Failures.messageOf(e)
                 : "The connection to " + remoteAddress + " broke: " + Failures.messageOf(e) + ".";
-        end(CloseReason.Kind.LOST, detail);
+        return new CloseReason(CloseReason.Kind.LOST, detail);
     }
 
     /** Ends the connection immediately. Thread-safe and idempotent. */
@@ -301,8 +308,20 @@ final class TcpConnection implements Connection {
         boolean isQueued = queue.offer(group, packet, bytes);
         if (isQueued) {
             context.traffic().sent(bytes);
+            if (!hasSent) {
+                hasSent = true;
+            }
         }
         return isQueued;
+    }
+
+    /** Returns whether a packet was queued since the previous call. */
+    boolean takeHasSent() {
+        boolean result = hasSent;
+        if (result) {
+            hasSent = false;
+        }
+        return result;
     }
 
     @Override
