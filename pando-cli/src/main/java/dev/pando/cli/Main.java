@@ -31,6 +31,7 @@ import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.security.Security;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -67,7 +68,17 @@ public final class Main implements Runnable {
     private Main() {}
 
     public static void main(String[] args) {
+        shortenDnsCache();
         System.exit(execute(CliContext.ofThisProcess(), args));
+    }
+
+    /** Lets members and clients follow even a very short host name at once, unless the user has set the cache's TTL. */
+    private static void shortenDnsCache() {
+        if (System.getProperty("sun.net.inetaddr.ttl") == null
+                && Security.getProperty("networkaddress.cache.ttl") == null) {
+            Security.setProperty("networkaddress.cache.ttl", "1");
+            Security.setProperty("networkaddress.cache.negative.ttl", "1");
+        }
     }
 
     /** Runs a command and returns its exit code. */

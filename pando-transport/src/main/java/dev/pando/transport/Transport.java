@@ -27,7 +27,8 @@ public interface Transport extends AutoCloseable {
      * method returns. An invalid address does not throw, because it may come from the cluster's configuration; the
      * handler is told {@code UNREACHABLE} instead.
      *
-     * @param address {@code host:port}, resolved on each call; an empty host means loopback
+     * @param address {@code host:port}, resolved on each call; an empty host means loopback. The host's IP addresses
+     *     are tried in turn until one accepts the handshake
      */
     Connection connect(String address, Hello hello, ConnectionHandler handler);
 

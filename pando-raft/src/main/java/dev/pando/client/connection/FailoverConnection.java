@@ -42,6 +42,9 @@ public final class FailoverConnection {
     /** Leaves a call with the default timeout of 30 s time to complete on another member. */
     private static final long MAX_FAILOVER_DELAY_NANOS = TimeUnit.SECONDS.toNanos(20);
 
+    /** A back-off lasts at most one election timeout, or this long if that is shorter. */
+    private static final long MIN_BACKOFF_LIMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
     /** How much longer an idle client backs off than one with pending work. */
     private static final int IDLE_BACKOFF_FACTOR = 4;
 
@@ -262,8 +265,8 @@ public final class FailoverConnection {
             return;
         }
         isIdleBackoff = !owner.needsConnection();
-        backoffTimer =
-                loop.schedule(backoff.nextDelayNanos() * (isIdleBackoff ? IDLE_BACKOFF_FACTOR : 1), this::connect);
+        long delayNanos = Math.min(backoff.nextDelayNanos(), Math.max(MIN_BACKOFF_LIMIT_NANOS, memberTimeoutNanos));
+        backoffTimer = loop.schedule(delayNanos * (isIdleBackoff ? IDLE_BACKOFF_FACTOR : 1), this::connect);
     }
 
     /** Returns 1.5 election timeouts, doubled for each round in which all addresses have failed. */

@@ -22,6 +22,11 @@ class Sockets {
         return SocketChannel.open().socket();
     }
 
+    /** The resolver for the hosts that are dialled. */
+    NameResolver resolver() {
+        return NameResolver.SYSTEM;
+    }
+
     /** A socket that is not bound yet. */
     ServerSocket unbound() throws IOException {
         return ServerSocketChannel.open().socket();

@@ -40,7 +40,7 @@ public final class TcpOptions {
         return values.maxEntryBytes;
     }
 
-    /** How long to wait for a TCP connection. Default: 3 s. */
+    /** How long to wait for a TCP connection to one IP address. Default: 3 s. */
     public Duration connectTimeout() {
         return values.connectTimeout;
     }

@@ -30,6 +30,7 @@ public final class TcpTransport implements Transport {
     private static final Duration END_TIMEOUT = Duration.ofSeconds(1);
 
     private final TransportContext context;
+    private final DialOrder dialOrder = new DialOrder();
     private final ReentrantLock lock = new ReentrantLock();
 
     // The fields below are guarded by the lock.
@@ -49,7 +50,7 @@ public final class TcpTransport implements Transport {
     @Override
     public Listening listen(String address, Acceptor acceptor) throws IOException {
         ServerSocket server = context.sockets().listen(Address.parse(address));
-        TcpListener listener = new TcpListener(context, server, acceptor);
+        TcpListener listener = new TcpListener(context, server, dialOrder.observing(acceptor));
         lock.lock();
         try {
             if (closed) {
@@ -70,7 +71,7 @@ public final class TcpTransport implements Transport {
 
     @Override
     public Connection connect(String address, Hello hello, ConnectionHandler handler) {
-        OutgoingConnection connecting = new OutgoingConnection(context, address, hello, handler);
+        OutgoingConnection connecting = new OutgoingConnection(context, dialOrder, address, hello, handler);
         TcpConnection connection = connecting.connection();
         lock.lock();
         try {
