@@ -79,7 +79,7 @@ public enum FaultKind {
     RECONFIGURE,
     /** A member loses all its data and is replaced by a new member at the same address. */
     REPLACE,
-    /** A member stops and restarts at a different address. */
+    /** A member stops and restarts at a different address, or two members swap addresses. */
     MOVE,
     /** The next member to install a snapshot crashes during the installation. */
     CRASH_IN_INSTALL,

@@ -45,13 +45,17 @@ final class TraceReporter implements Observer, FaultListener, NetworkTap {
     @Override
     public long sent(String fromHost, String toHost, Packet packet) {
         messages++;
-        trace.sent(
-                world.nowNanos(),
-                messages,
-                hosts.getOrDefault(fromHost, 0),
-                hosts.getOrDefault(toHost, 0),
-                PacketText.of(packet));
+        trace.sent(world.nowNanos(), messages, numberAt(fromHost), numberAt(toHost), PacketText.of(packet));
         return messages;
+    }
+
+    /** Returns the number of the machine that is at a host now, since machines may swap hosts. */
+    private int numberAt(String host) {
+        return world.machines().stream()
+                .filter(machine -> machine.host().equals(host))
+                .mapToInt(Machine::number)
+                .findFirst()
+                .orElseGet(() -> hosts.getOrDefault(host, 0));
     }
 
     @Override

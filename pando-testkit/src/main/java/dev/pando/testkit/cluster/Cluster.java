@@ -375,6 +375,15 @@ public final class Cluster implements Machine.Owner {
         quorumGuard.moved(machine);
     }
 
+    /** Crashes two machines and exchanges their addresses for the next start. */
+    public void swap(Machine one, Machine other) {
+        one.crash();
+        other.crash();
+        one.swapAddresses(other);
+        quorumGuard.moved(one);
+        quorumGuard.moved(other);
+    }
+
     /** Returns whether the machine's member replaced an earlier one. */
     public boolean isReplacement(Machine machine) {
         Admission admission = admissions.get(machine);

@@ -63,6 +63,11 @@ public final class QuorumGuard {
         return !isLastKnown(machine);
     }
 
+    /** Like {@link #mayMove}, for two members at once. */
+    public boolean maySwap(Machine one, Machine other) {
+        return known.isEmpty() || known.stream().anyMatch(third -> third != one && third != other && isToStay(third));
+    }
+
     /** Records that the machine is no longer at the address that clients know. */
     void moved(Machine machine) {
         known.remove(machine);

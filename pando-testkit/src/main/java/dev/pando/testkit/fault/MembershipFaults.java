@@ -133,6 +133,16 @@ final class MembershipFaults {
         if (victim == null || !cluster.quorumGuard().mayMove(victim)) {
             return false;
         }
+        Machine other = injection.random().oneOf(running());
+        if (other != victim
+                && cluster.quorumGuard().maySwap(victim, other)
+                && injection.random().nextBoolean()) {
+            listener.happened(victim, "swaps addresses with " + other);
+            cluster.swap(victim, other);
+            processes.scheduleRestart(injection, victim);
+            processes.scheduleRestart(injection, other);
+            return true;
+        }
         listener.happened(victim, "moves");
         cluster.move(victim, injection.random().nextBoolean());
         processes.scheduleRestart(injection, victim);

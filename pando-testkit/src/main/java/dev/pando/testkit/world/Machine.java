@@ -31,7 +31,7 @@ public final class Machine {
 
     private final World world;
     private final int number;
-    private final String host;
+    private final String name;
     private final Owner owner;
     private final MemoryDisk disk;
     private final MachineClock clock;
@@ -42,6 +42,10 @@ public final class Machine {
     private final LatencyModel snapshotPace;
 
     private int port = FIRST_PORT;
+
+    /** The machine's place in the network: its name, until it swaps addresses. */
+    private String host;
+
     private long heapBytes = 1 << 30;
     private int highestLevel = ProtocolLevel.HIGHEST;
     private UnaryOperator<RaftOptions> tuning = UnaryOperator.identity();
@@ -84,6 +88,7 @@ public final class Machine {
     Machine(World world, int number, String host, Owner owner) {
         this.world = world;
         this.number = number;
+        this.name = host;
         this.host = host;
         this.owner = owner;
         disk = new MemoryDisk(world.newRandom("disk " + number));
@@ -138,6 +143,19 @@ public final class Machine {
             throw new IllegalStateException("Cannot move " + host + " while a process is running on it.");
         }
         port++;
+    }
+
+    /** Exchanges addresses with another machine. No process may be running on either. */
+    public void swapAddresses(Machine other) {
+        if (process != null || other.process != null) {
+            throw new IllegalStateException("Cannot swap " + this + " and " + other + " while a process is running.");
+        }
+        String ownHost = host;
+        int ownPort = port;
+        host = other.host;
+        port = other.port;
+        other.host = ownHost;
+        other.port = ownPort;
     }
 
     public MemoryDisk disk() {
@@ -235,7 +253,7 @@ public final class Machine {
     }
 
     private RaftOptions options(Admission admission) {
-        RaftOptions options = world.memberOptions().dataDir(Path.of("/" + host));
+        RaftOptions options = world.memberOptions().dataDir(Path.of("/" + name));
         MemberId replaced = admission.replaced();
         options = replaced == null ? options : options.replaces(replaced);
         return tuning.apply(admission.isReplica() ? options.readReplica() : options);
@@ -400,6 +418,6 @@ public final class Machine {
 
     @Override
     public String toString() {
-        return host;
+        return name;
     }
 }
