@@ -178,15 +178,32 @@ final class ReconfigurationTest {
         assertThat(seed.roster().voters()).containsExactlyInAnyOrderElementsOf(peers(seed, second, lost));
 
         lost.close();
-        assertThatThrownBy(() -> Raft.options().dataDir(dir.resolve("other")).join(address, via()))
-                .isInstanceOf(JoinException.class)
-                .hasMessageContaining("belongs to member " + id(lost).brief())
-                .hasMessageContaining("join as its replacement");
         Member replacement =
                 Raft.options().dataDir(dir.resolve("newer")).replaces(id(lost)).join(address, via());
         members.set(2, replacement);
         assertThat(replacement.self().address()).isEqualTo(address);
         assertThat(replacement.roster().voters()).containsExactlyInAnyOrderElementsOf(peers(seed, second, replacement));
         replacement.log().append("as before".getBytes(UTF_8));
+    }
+
+    @Test
+    void aJoinerMayTakeTheAddressOfALostMemberButNotOfARunningOne() {
+        Member seed = seed();
+        Member second = voter();
+        Member lost = voter();
+        String address = lost.self().address();
+        RaftOptions claiming = Raft.options().dataDir(dir.resolve("other")).advertise(address);
+        assertThatThrownBy(() -> claiming.join(":0", via()))
+                .isInstanceOf(JoinException.class)
+                .hasMessageContaining("belongs to member " + id(lost).brief());
+
+        lost.close();
+        Member joiner = Raft.options().dataDir(dir.resolve("new")).join(address, via());
+        members.set(2, joiner);
+        Peer displaced = new Peer(id(lost), "unknown-" + id(lost).brief() + ".invalid:0");
+        assertThat(joiner.roster().voters())
+                .containsExactlyInAnyOrder(seed.self(), second.self(), new Peer(id(joiner), address), displaced);
+        joiner.remove(id(lost));
+        assertThat(seed.roster().voters()).containsExactlyInAnyOrderElementsOf(peers(seed, second, joiner));
     }
 }

@@ -83,8 +83,8 @@ public sealed interface Event {
     record Reconfigure(long requestId, Reconfiguration reconfiguration) implements Event {}
 
     /**
-     * Records a member's new address. The caller must have verified that the member responds there. Answered by
-     * {@link Outcome.Reconfiguring} or {@link Outcome.Refused}.
+     * Records a member's new address. The caller must have verified that the member responds there, or that another
+     * member has taken its old address. Answered by {@link Outcome.Reconfiguring} or {@link Outcome.Refused}.
      */
     record Readdress(long requestId, Server moved) implements Event {}
 

@@ -62,7 +62,8 @@ public final class KnownAddresses {
     /** Returns all addresses, without duplicates, in the order in which they are tried. */
     List<String> all() {
         Set<String> all = new LinkedHashSet<>(configured);
-        all.addAll(learned);
+        // A roster lists port 0 for a member whose address another member has taken.
+        learned.stream().filter(address -> !address.endsWith(":0")).forEach(all::add);
         return new ArrayList<>(all);
     }
 

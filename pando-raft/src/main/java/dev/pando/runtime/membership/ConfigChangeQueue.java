@@ -13,6 +13,7 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.peer.IncarnationRegistry;
 import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.runtime.peer.ProtocolLevelManager;
+import dev.pando.runtime.peer.UnknownAddress;
 import dev.pando.transport.Packet;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -215,7 +216,15 @@ public final class ConfigChangeQueue {
         }
         submitted = true;
         deferred = false;
-        node.request(pending.change(), outcome -> onOutcome(pending, outcome));
+        if (join == null || node.core().wasRemoved(join.server().id())) {
+            propose(pending, pending.change());
+        } else {
+            claimAddress(pending, join.server(), join.replaced(), pending.change());
+        }
+    }
+
+    private void propose(PendingChange pending, LongFunction<Event> change) {
+        node.request(change, outcome -> onOutcome(pending, outcome));
     }
 
     /** Checks the conditions for joining that the Raft core does not check. Returns the rejection, or null. */
@@ -262,6 +271,11 @@ public final class ConfigChangeQueue {
     private void readdress(PendingChange pending, Server moved) {
         submitted = true;
         deferred = false;
+        whenReached(pending, moved, () -> claimAddress(pending, moved, null, id -> new Event.Readdress(id, moved)));
+    }
+
+    /** Continues if the member responds at this address and nowhere else. Otherwise rejects the request. */
+    private void whenReached(PendingChange pending, Server moved, Runnable then) {
         dialer.probe(moved, probe -> {
             if (!isFirst(pending)) {
                 return;
@@ -279,7 +293,61 @@ public final class ConfigChangeQueue {
                                 + moved.id().brief()
                                 + " at its previous address. A data directory must not be used twice or copied."));
             } else {
-                node.request(id -> new Event.Readdress(id, moved), outcome -> onOutcome(pending, outcome));
+                then.run();
+            }
+        });
+    }
+
+    /**
+     * Proposes a change that gives the claimant its address. If the configuration lists another member there, and the
+     * claimant responds in its place, the address is vacated first.
+     *
+     * @param replaced the member that the change removes, which frees its address; or null
+     */
+    private void claimAddress(
+            PendingChange pending, Server claimant, @Nullable MemberId replaced, LongFunction<Event> change) {
+        Server holder = node.configuration().servers().stream()
+                .filter(server -> server.address().equals(claimant.address()))
+                .findFirst()
+                .orElse(null);
+        if (holder == null || holder.id().equals(claimant.id()) || holder.id().equals(replaced)) {
+            propose(pending, change);
+            return;
+        }
+        dialer.probe(holder, probe -> {
+            if (!isFirst(pending)) {
+                return;
+            }
+            if (probe.incarnation() != null) {
+                propose(pending, change); // the Raft core rejects it, naming the holder
+            } else if (probe.isOtherMember()) {
+                whenReached(pending, claimant, () -> vacate(pending, holder, claimant));
+            } else {
+                rejectFirst(
+                        pending,
+                        busy("The address " + holder.address() + " is listed for member "
+                                + holder.id().brief() + ", and the leader cannot verify which member is there: "
+                                + probe.detail()));
+            }
+        });
+    }
+
+    /** Records that the holder's address is unknown. The request is submitted again once that is committed. */
+    private void vacate(PendingChange pending, Server holder, Server claimant) {
+        node.request(id -> new Event.Readdress(id, UnknownAddress.of(holder.id())), outcome -> {
+            if (!(outcome instanceof Outcome.Reconfiguring)) {
+                onOutcome(pending, outcome);
+                return;
+            }
+            node.log()
+                    .warn(
+                            "Member {} has taken the address {} of member {}, whose address is unknown until it"
+                                    + " reports a new one. If that member is permanently lost, remove it.",
+                            claimant.id().brief(),
+                            holder.address(),
+                            holder.id().brief());
+            if (isFirst(pending)) {
+                defer();
             }
         });
     }
@@ -327,9 +395,14 @@ public final class ConfigChangeQueue {
                 && (!isTransient(refused.reason()) || hasCatchUpTimedOut(refused.reason()))) {
             rejectFirst(pending, node.rejections().of(refused));
         } else {
-            deferred = true;
-            deferredAtCommitIndex = node.commitIndex();
+            defer();
         }
+    }
+
+    private void defer() {
+        submitted = false;
+        deferred = true;
+        deferredAtCommitIndex = node.commitIndex();
     }
 
     /** Returns whether to reject the change, so that a lagging member does not block the queue. The caller retries. */

@@ -30,9 +30,15 @@ public final class AddressProbe implements ConnectionHandler {
      * @param incarnation of the process that responded as the member, which may be the prober itself; null if none did
      * @param isOnlyStarting whether a process responded that is still starting and does not identify itself yet
      * @param isOtherCluster whether a member of another cluster responded
+     * @param isOtherMember whether a member other than the expected one responded
      * @param detail a sentence that explains why the member did not respond
      */
-    public record Answer(@Nullable Long incarnation, boolean isOnlyStarting, boolean isOtherCluster, String detail) {}
+    public record Answer(
+            @Nullable Long incarnation,
+            boolean isOnlyStarting,
+            boolean isOtherCluster,
+            boolean isOtherMember,
+            String detail) {}
 
     /**
      * @param cluster the member's cluster
@@ -53,7 +59,7 @@ public final class AddressProbe implements ConnectionHandler {
         this.onResult = onResult;
         this.timeout = loop.schedule(
                 timeoutNanos,
-                () -> finish(new Answer(null, false, false, "No process at that address responded in time.")));
+                () -> finish(new Answer(null, false, false, false, "No process at that address responded in time.")));
         Hello hello = new Hello(ProtocolLevel.LOWEST, Hello.LEVEL, cluster, null, member, 0, 0, ownIncarnation);
         this.connection = transport.connect(address, hello, LoopHandlers.on(loop, this));
     }
@@ -69,7 +75,7 @@ public final class AddressProbe implements ConnectionHandler {
 
     @Override
     public void opened(Connection opened, Verdict.Welcome welcome) {
-        finish(new Answer(welcome.incarnation(), false, false, ""));
+        finish(new Answer(welcome.incarnation(), false, false, false, ""));
     }
 
     @Override
@@ -84,6 +90,7 @@ public final class AddressProbe implements ConnectionHandler {
                 isItself ? ownIncarnation : null,
                 reason.refusal() == Verdict.Code.CLOSED,
                 reason.refusal() == Verdict.Code.OTHER_CLUSTER,
+                reason.refusal() == Verdict.Code.OTHER_MEMBER,
                 reason.detail()));
     }
 }

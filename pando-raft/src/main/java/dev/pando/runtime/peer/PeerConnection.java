@@ -2,6 +2,7 @@ package dev.pando.runtime.peer;
 
 import dev.pando.InvalidDataException;
 import dev.pando.core.Event;
+import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
 import dev.pando.internal.EventLoop;
@@ -12,8 +13,9 @@ import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -48,8 +50,8 @@ final class PeerConnection implements ConnectionHandler {
     /** Why the peer rejects this member until a version or an option changes; null if it does not. */
     private @Nullable String rejection;
 
-    /** Whether this member closed the connection in order to reopen it at once. */
-    private boolean isReconnecting;
+    /** Whether another member has responded at the peer's address since the peer last did. */
+    private boolean isDisplaced;
 
     /** The timer of the next attempt; null while the connection is open or being opened. */
     private EventLoop.@Nullable Timer retryTimer;
@@ -96,14 +98,33 @@ final class PeerConnection implements ConnectionHandler {
     void connect() {
         retryTimer = null;
         if (!closed) {
-            List<String> hints = new ArrayList<>(peers.hints);
-            if (reportedAddress != null) {
-                hints.add(0, reportedAddress);
-            }
+            List<String> hints = hints();
             int position = attempts++ % (2 * hints.size() + 1);
             dialledAddress = position % 2 == 0 ? server.address() : hints.get(position / 2);
             connection = peers.connector.connect(server.id(), dialledAddress, this);
         }
+    }
+
+    /** Returns where else the peer may be. If members may have swapped addresses, that includes all listed ones. */
+    private List<String> hints() {
+        Set<String> hints = new LinkedHashSet<>();
+        if (reportedAddress != null) {
+            hints.add(reportedAddress);
+        }
+        hints.addAll(peers.hints);
+        Configuration configuration = node.configuration();
+        configuration
+                .server(node.self())
+                .filter(self -> !self.address().equals(node.advertised()))
+                .ifPresent(self -> hints.add(self.address()));
+        if (isDisplaced || UnknownAddress.isListedFor(server)) {
+            configuration.servers().stream()
+                    .filter(other -> !other.equals(server) && !UnknownAddress.isListedFor(other))
+                    .map(Server::address)
+                    .filter(address -> !address.equals(node.advertised()))
+                    .forEach(hints::add);
+        }
+        return List.copyOf(hints);
     }
 
     void reportedAt(String address) {
@@ -133,10 +154,13 @@ final class PeerConnection implements ConnectionHandler {
         });
     }
 
+    /** Replaces the connection without waiting for it to close, which is slow if its address has vanished. */
     void reconnect() {
-        if (connection != null) {
-            isReconnecting = true;
-            drop(connection);
+        Connection replaced = connection;
+        if (replaced != null) {
+            connection = null;
+            drop(replaced);
+            connect();
         }
     }
 
@@ -167,6 +191,9 @@ final class PeerConnection implements ConnectionHandler {
 
     @Override
     public void opened(Connection opened, Verdict.Welcome welcome) {
+        if (!opened.equals(connection)) {
+            return; // replaced by reconnect()
+        }
         if (welcome.level() < peers.clusterLevel()) {
             opened.close(); // the level was raised during the handshake
             return;
@@ -178,6 +205,7 @@ final class PeerConnection implements ConnectionHandler {
         open = !closed;
         if (open) {
             rejection = null;
+            isDisplaced &= !dialledAddress.equals(server.address());
             priority = welcome.priority();
             level = welcome.level();
             peers.incarnations.connected(server.id(), welcome.incarnation());
@@ -198,15 +226,13 @@ final class PeerConnection implements ConnectionHandler {
 
     @Override
     public void closed(Connection old, CloseReason reason) {
+        if (!old.equals(connection)) {
+            return; // replaced by reconnect()
+        }
         boolean wasOpen = open;
         open = false;
         connection = null;
         if (closed) {
-            return;
-        }
-        if (isReconnecting) {
-            isReconnecting = false;
-            connect();
             return;
         }
         peers.incarnations.disconnected(server.id());
@@ -215,6 +241,8 @@ final class PeerConnection implements ConnectionHandler {
                     + " This process has stopped. To add another member, join with an empty data directory."));
             return;
         }
+        isDisplaced |= dialledAddress.equals(server.address())
+                && (reason.refusal() == Verdict.Code.OTHER_MEMBER || reason.refusal() == Verdict.Code.ITSELF);
         rejection = needsOperator(reason) ? reason.detail() : null;
         logFailure(reason);
         if (wasOpen) {
@@ -225,7 +253,7 @@ final class PeerConnection implements ConnectionHandler {
 
     /** Logs a failed attempt, at growing intervals. Failures at hinted addresses are expected and not logged. */
     private void logFailure(CloseReason reason) {
-        if (dialledAddress.equals(server.address()) && throttle.isDue()) {
+        if (dialledAddress.equals(server.address()) && !UnknownAddress.isListedFor(server) && throttle.isDue()) {
             node.log().log(
                     needsOperator(reason) ? Level.WARN : Level.INFO,
                     null,

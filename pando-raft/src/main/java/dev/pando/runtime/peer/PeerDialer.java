@@ -8,6 +8,7 @@ import dev.pando.runtime.context.NodeResources;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,20 @@ public final class PeerDialer {
                 server.address(),
                 resources.incarnation(),
                 node.config().electionTimeoutNanos(),
-                onResult);
+                answer -> onResult.accept(isSelfInstead(server, answer) ? selfInstead() : answer));
+    }
+
+    /** Returns whether this member found itself where it expected another one. */
+    private boolean isSelfInstead(Server server, AddressProbe.Answer answer) {
+        return !server.id().equals(node.self()) && Objects.equals(answer.incarnation(), resources.incarnation());
+    }
+
+    private AddressProbe.Answer selfInstead() {
+        return new AddressProbe.Answer(
+                null,
+                false,
+                false,
+                true,
+                "This address belongs to member " + node.self().brief() + ".");
     }
 }

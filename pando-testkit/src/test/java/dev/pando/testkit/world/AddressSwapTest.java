@@ -1,0 +1,119 @@
+package dev.pando.testkit.world;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Peer;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Members that start at an address which the roster lists for another member. */
+final class AddressSwapTest {
+
+    @ParameterizedTest(name = "{1} of {0} members, leader among them: {2}, protocol level {3}")
+    @CsvSource({
+        "2, 2, true, 2",
+        "3, 2, false, 2",
+        "3, 2, true, 2",
+        "3, 3, true, 2",
+        "3, 3, true, 1",
+        "5, 3, false, 2",
+        "5, 5, true, 2"
+    })
+    void membersRotateTheirAddressesWithoutHints(int members, int movers, boolean movesLeader, int level) {
+        SimulatedCluster cluster = SimulatedCluster.atLevel(level, members, movers);
+        List<Machine> all = List.copyOf(cluster.machines());
+        List<Machine> moving = movesLeader ? all.subList(0, movers) : all.subList(1, movers + 1);
+        moving.forEach(Machine::crash);
+        moving.subList(1, movers).forEach(moving.get(0)::swapAddresses);
+        moving.forEach(AddressSwapTest::resume);
+
+        awaitRoster(cluster, all, peers(all));
+        for (Machine leader : all) {
+            var member = SimulatedCluster.member(leader);
+            cluster.await(member.transferLeadershipAsync(member.self().id()));
+            all.forEach(machine -> cluster.await(SimulatedCluster.append(machine, "whichever member leads")));
+        }
+    }
+
+    @Test
+    void theOnlySurvivorsFindEachOtherWhenOneTakesTheAddressOfTheOther() {
+        SimulatedCluster cluster = SimulatedCluster.of(3, 1);
+        List<Machine> all = List.copyOf(cluster.machines());
+        Set<Peer> roster = peers(all.subList(2, 3));
+        all.forEach(Machine::crash);
+        all.get(0).swapAddresses(all.get(1));
+        all.get(0).move();
+        List<Machine> survivors = all.subList(0, 2);
+        survivors.forEach(AddressSwapTest::resume);
+
+        roster.addAll(peers(survivors));
+        awaitRoster(cluster, survivors, roster);
+    }
+
+    @Test
+    void aJoinerTakesTheAddressOfAMemberThatReturnsElsewhereLater() {
+        SimulatedCluster cluster = SimulatedCluster.of(3, 1);
+        Machine leader = cluster.leader();
+        Machine away = cluster.othersThan(leader).get(0);
+        Machine stayer = cluster.othersThan(leader).get(1);
+        Peer before = SimulatedCluster.member(away).self();
+        away.crash();
+        Machine joiner = cluster.machine();
+        joiner.swapAddresses(away);
+        cluster.up(joiner, MemberBootstrap.Intent.JOIN, leader);
+
+        List<Machine> running = List.of(leader, stayer, joiner);
+        Set<Peer> roster = peers(running);
+        roster.add(new Peer(before.id(), "unknown-" + before.id().brief() + ".invalid:0"));
+        awaitRoster(cluster, running, roster);
+        assertThat(joiner.address()).isEqualTo(before.address());
+
+        resume(away);
+        List<Machine> all = List.of(leader, stayer, joiner, away);
+        awaitRoster(cluster, all, peers(all));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void aMemberThatMerelyClaimsAnAddressDisplacesNoOtherMember(boolean isLeaders) {
+        SimulatedCluster cluster = SimulatedCluster.of(5, 1);
+        Set<Peer> before = peers(List.copyOf(cluster.machines()));
+        Machine leader = cluster.leader();
+        Machine claimant = cluster.othersThan(leader).get(0);
+        Machine holder = isLeaders ? leader : cluster.othersThan(leader).get(1);
+        if (!isLeaders) {
+            holder.crash();
+        }
+        claimant.crash();
+        claimant.move();
+        claimant.tune(options -> options.advertise(holder.address()));
+        resume(claimant);
+        cluster.runFor(10_000);
+        assertThat(SimulatedCluster.member(leader).roster().voters()).containsExactlyInAnyOrderElementsOf(before);
+    }
+
+    private static void resume(Machine machine) {
+        assertThat(machine.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
+    }
+
+    private static Set<Peer> peers(List<Machine> machines) {
+        return machines.stream()
+                .map(machine -> new Peer(SimulatedCluster.member(machine).self().id(), machine.address()))
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    private static void awaitRoster(SimulatedCluster cluster, List<Machine> running, Set<Peer> voters) {
+        cluster.runUntil(
+                () -> running.stream()
+                        .allMatch(machine -> voters.equals(Set.copyOf(
+                                SimulatedCluster.member(machine).roster().voters()))),
+                30_000,
+                "every roster is " + voters);
+    }
+}
