@@ -34,6 +34,11 @@ class Sockets {
         return DescriptorBudget.ofProcess();
     }
 
+    /** The resolver for the hosts that are dialled. */
+    NameResolver resolver() {
+        return NameResolver.SYSTEM;
+    }
+
     /** Sets the socket options for either end of a connection. */
     static void tune(Socket socket) throws SocketException {
         socket.setTcpNoDelay(true); // the writer does its own batching

@@ -31,6 +31,7 @@ public final class TcpTransport implements Transport {
     private static final Duration END_TIMEOUT = Duration.ofSeconds(1);
 
     private final TransportContext context;
+    private final DialOrder dialOrder = new DialOrder();
     private final ReentrantLock lock = new ReentrantLock();
 
     // The fields below are guarded by the lock.
@@ -55,7 +56,7 @@ public final class TcpTransport implements Transport {
             if (closed) {
                 throw new IOException("Can't listen on " + address + ": the transport is closed.");
             }
-            TcpListener listener = new TcpListener(context, server, acceptor);
+            TcpListener listener = new TcpListener(context, server, dialOrder.observing(acceptor));
             listener.start();
             listeners.removeIf(TcpListener::isDone);
             listeners.add(listener);
@@ -70,7 +71,7 @@ public final class TcpTransport implements Transport {
 
     @Override
     public Connection connect(String address, Hello hello, ConnectionHandler handler) {
-        OutgoingConnection connecting = new OutgoingConnection(context, address, hello, handler);
+        OutgoingConnection connecting = new OutgoingConnection(context, dialOrder, address, hello, handler);
         TcpConnection connection = connecting.connection();
         lock.lock();
         try {
