@@ -1,5 +1,6 @@
 package dev.pando.storage;
 
+import dev.pando.storage.internal.Remedies;
 import java.nio.file.Path;
 
 /**
@@ -25,14 +26,7 @@ public class CorruptLogException extends StorageException {
      * @param what a sentence that describes the problem
      */
     public CorruptLogException(Path file, long offset, long index, String what) {
-        this(
-                file,
-                offset,
-                index,
-                what,
-                "Nothing was changed. Check the disk, then either restore the data directory from a"
-                        + " copy, or remove the member from the cluster and let it join again with an empty"
-                        + " directory.");
+        this(file, offset, index, what, "Nothing was changed. Check the disk. " + Remedies.CORRUPT);
     }
 
     /**
@@ -45,8 +39,7 @@ public class CorruptLogException extends StorageException {
                 0,
                 0,
                 what,
-                "Nothing was changed. Either mount or restore the data directory, or remove the member"
-                        + " from the cluster and let it join again with an empty directory.");
+                "Nothing was changed. If the data was only moved or is not mounted, put it back. " + Remedies.CORRUPT);
     }
 
     /** @param remedy sentences that say what was done about the corruption and what to do next */

@@ -2,8 +2,10 @@ package dev.pando.storage;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The file system interface through which a member does all file access, so that it can also run on a simulated disk.
@@ -39,7 +41,7 @@ public interface Disk {
     /**
      * Opens a file for reading and writing.
      *
-     * @throws java.nio.file.NoSuchFileException if the file does not exist
+     * @throws NoSuchFileException if the file does not exist
      */
     File open(Path path) throws IOException;
 
@@ -80,6 +82,24 @@ public interface Disk {
     /** Returns the free space on a directory's disk in bytes, or -1 if unknown. A quota may allow less. */
     default long usableBytes(Path directory) throws IOException {
         return -1;
+    }
+
+    /**
+     * Returns a value that identifies a file or directory whatever its name, such as its inode; null if the file system
+     * has none. The value may be reused once the file is deleted and closed.
+     *
+     * @throws NoSuchFileException if the path does not exist
+     */
+    default @Nullable Object fileKey(Path path) throws IOException {
+        if (!exists(path)) {
+            throw new NoSuchFileException(path.toString());
+        }
+        return null;
+    }
+
+    /** Returns whether a sibling of this directory can be created, on the same file system. False for a mount point. */
+    default boolean canCreateSibling(Path directory) throws IOException {
+        return directory.toAbsolutePath().getParent() != null;
     }
 
     /**
@@ -124,6 +144,13 @@ public interface Disk {
 
     /** A held lock. Closing it releases the lock. */
     interface Lock extends AutoCloseable {
+        /**
+         * Takes the lock again in case its file was deleted or the operating system dropped it.
+         *
+         * @throws DataDirectoryInUseException if another member has taken the lock in the meantime
+         */
+        default void renew() throws IOException {}
+
         @Override
         void close() throws IOException;
     }

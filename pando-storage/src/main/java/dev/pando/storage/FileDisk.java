@@ -2,8 +2,6 @@ package dev.pando.storage;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -13,13 +11,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,9 +27,6 @@ import org.jspecify.annotations.Nullable;
 public final class FileDisk implements Disk {
     private static final boolean DIRECTORIES_CAN_BE_SYNCED =
             !System.getProperty("os.name", "").startsWith("Windows");
-
-    /** The locks held by this process. The operating system does not stop a process from locking a file twice. */
-    private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
 
     private final FileDiskDirectIo directIo = new FileDiskDirectIo();
 
@@ -81,6 +75,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public List<String> list(Path directory) throws IOException {
+        checkPath(directory); // every use of a data directory begins by listing it
         List<String> names = new ArrayList<>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
             for (Path entry : entries) {
@@ -160,58 +155,55 @@ public final class FileDisk implements Disk {
 
     @Override
     public Lock lock(Path file) throws IOException {
-        return lock(file, false);
+        return FileDiskLock.acquire(file, false);
     }
 
-    /** @param isShared whether to take a shared read lock; the file must then exist, and is not written */
-    static Lock lock(Path file, boolean isShared) throws IOException {
-        Path name = file.toAbsolutePath();
-        Path folder = name.getParent();
-        Path key = folder == null ? name : folder.toRealPath().resolve(String.valueOf(name.getFileName()));
-        // Check before opening the file: on POSIX, closing any channel to a file releases all of the process's locks on
-        // it.
-        if (!LOCKED.add(key)) {
-            throw new DataDirectoryInUseException(file);
-        }
+    @Override
+    public @Nullable Object fileKey(Path path) throws IOException {
+        return keyOf(path);
+    }
+
+    static @Nullable Object keyOf(Path path) throws IOException {
+        return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+    }
+
+    @Override
+    public boolean canCreateSibling(Path directory) {
+        Path parent = directory.toAbsolutePath().getParent();
         try {
-            FileChannel channel = lockedChannel(file, isShared);
-            return () -> unlock(channel, key);
-        } catch (IOException | RuntimeException e) {
-            LOCKED.remove(key);
-            throw e;
+            return parent != null
+                    && Files.isWritable(parent)
+                    && Files.isReadable(parent) // for its fsync
+                    && Files.getFileStore(parent).equals(Files.getFileStore(directory));
+        } catch (IOException e) {
+            return false; // the mount table is unavailable
         }
     }
 
-    private static FileChannel lockedChannel(Path file, boolean isShared) throws IOException {
-        FileChannel channel = isShared
-                ? FileChannel.open(file, StandardOpenOption.READ)
-                : FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        try {
-            if (tryLock(channel, isShared) == null) {
-                throw new DataDirectoryInUseException(file);
-            }
-            return channel;
-        } catch (IOException | RuntimeException e) {
-            channel.close();
-            throw e;
+    /**
+     * Checks that a path means what its user intended. Under {@code LC_ALL=C}, for example, the JVM garbles a non-ASCII
+     * argument or working directory.
+     *
+     * @throws StorageException if the locale cannot represent the path, or the working directory of a relative path
+     */
+    public static void checkPath(Path path) throws StorageException {
+        if (path.getFileSystem().equals(FileSystems.getDefault())) {
+            checkName(path.toString(), !path.isAbsolute());
         }
     }
 
-    private static void unlock(FileChannel channel, Path key) throws IOException {
-        if (channel.isOpen()) { // if already closed, another caller may hold the lock by now
-            try {
-                channel.close();
-            } finally {
-                LOCKED.remove(key);
-            }
-        }
+    /** Converts a command-line argument to a path, with the check of {@link #checkPath}. */
+    public static Path parsePath(String text) throws StorageException {
+        checkName(text, false);
+        Path path = Path.of(text);
+        checkPath(path);
+        return path;
     }
 
-    private static @Nullable FileLock tryLock(FileChannel channel, boolean isShared) throws IOException {
-        try {
-            return channel.tryLock(0, Long.MAX_VALUE, isShared);
-        } catch (OverlappingFileLockException e) {
-            return null; // held by this process, through another class loader
+    private static void checkName(String path, boolean isRelative) throws StorageException {
+        String problem = FileDiskNames.problem(path, isRelative);
+        if (problem != null) {
+            throw new StorageException(problem);
         }
     }
 }

@@ -2,7 +2,6 @@ package dev.pando.storage;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.ReadOnlyFileSystemException;
 import java.nio.file.StandardOpenOption;
@@ -34,17 +33,10 @@ public final class FileDiskForReading implements Disk {
         return new FileDiskFile(path, FileChannel.open(path, StandardOpenOption.READ));
     }
 
-    /**
-     * Takes a shared lock, which excludes members but admits other readers. If the lock file is absent, no member is
-     * running.
-     */
+    /** Takes a shared lock, which excludes members but admits readers in other processes. Creates no file. */
     @Override
     public Lock lock(Path file) throws IOException {
-        try {
-            return FileDisk.lock(file, true);
-        } catch (NoSuchFileException e) {
-            return () -> {};
-        }
+        return FileDiskLock.acquire(file, true);
     }
 
     @Override

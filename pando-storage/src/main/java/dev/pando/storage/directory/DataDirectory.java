@@ -10,6 +10,8 @@ import dev.pando.storage.LogStore;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.StorageFullException;
 import dev.pando.storage.SurveyedFile;
+import dev.pando.storage.internal.LockFiles;
+import dev.pando.storage.internal.Remedies;
 import dev.pando.storage.wal.SegmentedLog;
 import dev.pando.storage.wal.repair.OfflineLogRepair;
 import java.io.IOException;
@@ -18,12 +20,15 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * lock                            held while the directory is open
+ * .pando-owner                    names the process that holds the lock
  * identity                        the member's identity
  * groups/GROUP/vote               a group's term and vote; GROUP is 16 hexadecimal digits
  * groups/GROUP/log/SEQUENCE.log   the group's log segments
@@ -44,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe. The stores that it opens document their own threading rules.
  */
 public final class DataDirectory implements AutoCloseable {
-    private static final String LOCK = "lock";
+    private static final String LOCK = LockFiles.LOCK;
     private static final String IDENTITY = "identity";
     private static final String NEW_IDENTITY = "identity.new";
     private static final String GROUPS = "groups";
@@ -52,13 +58,14 @@ public final class DataDirectory implements AutoCloseable {
     /**
      * Names allowed in an empty directory: leftovers of an earlier attempt, and what a file system puts in its root.
      */
-    private static final Set<String> EMPTY = Set.of(LOCK, NEW_IDENTITY, "lost+found");
+    private static final Set<String> EMPTY = Set.of(LOCK, LockFiles.OWNER, NEW_IDENTITY, FolderCopy.LOST_AND_FOUND);
 
     private final Disk disk;
     private final Path directory;
     private final LogOptions options;
     private final Disk.Lock lock;
-    private final Map<Long, LogStore> open = new HashMap<>();
+    private final DirectoryCheck placement;
+    private final Map<Long, SegmentedLog> open = new HashMap<>();
     private @Nullable Identity identity;
 
     private DataDirectory(Disk disk, Path directory, LogOptions options, Disk.Lock lock, @Nullable Identity identity) {
@@ -66,6 +73,7 @@ public final class DataDirectory implements AutoCloseable {
         this.directory = directory;
         this.options = options;
         this.lock = lock;
+        this.placement = new DirectoryCheck(disk, directory, lock);
         this.identity = identity;
     }
 
@@ -106,6 +114,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     public static DataDirectory openExisting(Disk disk, Path directory, LogOptions options) throws IOException {
         if (!holdsMember(disk, directory)) {
+            checkNoLogWithoutIdentity(directory, list(disk, directory));
             throw new StorageException("There is no member data in " + directory
                     + ". Check that the disk is mounted and the path is correct. To create a new member"
                     + " there, start a cluster or join one.");
@@ -135,6 +144,8 @@ public final class DataDirectory implements AutoCloseable {
                     directory + " is not a directory. Specify an existing directory, or a path where one can be"
                             + " created.",
                     e);
+        } catch (StorageException e) {
+            throw e;
         } catch (IOException e) {
             throw unusable(directory, e);
         }
@@ -144,16 +155,19 @@ public final class DataDirectory implements AutoCloseable {
         if (names.contains(IDENTITY)) {
             return;
         }
-        if (names.contains(GROUPS)) {
-            throw new StorageException(directory.resolve(IDENTITY)
-                    + " is missing, although the directory holds a member's log. Restore the file, or"
-                    + " give this member an empty directory and let it join as a new member.");
-        }
+        checkNoLogWithoutIdentity(directory, names);
         List<String> foreign =
                 names.stream().filter(name -> !EMPTY.contains(name)).toList();
         if (!foreign.isEmpty()) {
             throw new StorageException(directory + " contains files that do not belong to Pando, such as '"
                     + foreign.get(0) + "'. Specify an empty directory, or a path that does not exist yet.");
+        }
+    }
+
+    private static void checkNoLogWithoutIdentity(Path directory, List<String> names) throws StorageException {
+        if (names.contains(GROUPS)) {
+            throw new StorageException(directory.resolve(IDENTITY)
+                    + " is missing, although the directory holds a member's log. " + Remedies.MISSING);
         }
     }
 
@@ -297,7 +311,7 @@ public final class DataDirectory implements AutoCloseable {
         }
         Path folder = groupFolder(directory, group);
         try {
-            LogStore store = SegmentedLog.open(disk, folder, group, options, identity.hasHistory(), check);
+            SegmentedLog store = SegmentedLog.open(disk, folder, group, options, identity.hasHistory(), check);
             open.put(group, store);
             return store;
         } catch (DiskFullException e) {
@@ -322,27 +336,64 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Durably copies the whole directory to a sibling directory. The member must not be running.
+     * Checks that the directory and its open files have not been deleted, moved or replaced since the previous check,
+     * and renews the lock. Must not run concurrently with a write to a store.
      *
-     * @param suffix appended to the directory's name, such as {@code .before-recovery}
+     * @throws StorageException if they have, or another process has taken the lock; the caller must stop writing
+     */
+    public void checkInPlace() throws StorageException {
+        List<Path> held = new ArrayList<>(List.of(directory));
+        for (SegmentedLog store : open.values()) {
+            for (Path file : store.openFiles()) {
+                held.add(Objects.requireNonNull(file.getParent()));
+                held.add(file);
+            }
+        }
+        placement.run(held, identity == null ? List.of() : List.of(directory.resolve(IDENTITY)));
+    }
+
+    /** Explains an operation that failed on a missing file before {@link #checkInPlace} noticed the loss. */
+    public static String describeLoss(NoSuchFileException missing) {
+        return DirectoryCheck.describeLoss("The data directory", missing.getFile() + " is missing");
+    }
+
+    /**
+     * Durably copies the member's data to a sibling directory. If this directory is a mount point or its parent is not
+     * writable, the copy becomes a subdirectory instead. The member must not be running.
+     *
+     * @param suffix appended to the directory's name, such as {@code .before-recovery}. Without its leading dot, it is
+     *     the name of the subdirectory
      * @return the path of the copy; a number is appended if the name is already taken
-     * @throws StorageException if the copy fails or the disk is full; this directory is unchanged
+     * @throws StorageException if the copy fails or the disk is full; the member's data is unchanged
      */
     public Path copyAside(String suffix) throws IOException {
         Path copy = null;
         try {
-            for (int number = 1; copy == null; number++) {
-                String numbered = suffix + (number == 1 ? "" : "." + number);
-                Path candidate = directory.resolveSibling(directory.getFileName() + numbered);
-                copy = disk.exists(candidate) ? null : candidate;
-            }
-            new FolderCopy(disk).copy(directory, copy, Set.of(LOCK));
+            copy = unusedPathForCopy(suffix);
+            // The identity comes last, so that no member starts in an unfinished copy.
+            List<String> names = Stream.of(GROUPS, IDENTITY)
+                    .filter(disk.list(directory)::contains)
+                    .toList();
+            new FolderCopy(disk).copy(directory, names, copy);
             return copy;
         } catch (StorageException e) {
             throw e;
         } catch (IOException e) {
             throw new StorageException(directory + " could not be copied to " + copy + ": " + e, e);
         }
+    }
+
+    private Path unusedPathForCopy(String suffix) throws IOException {
+        boolean hasName = !Set.of("", ".", "..").contains(Objects.toString(directory.getFileName(), ""));
+        Path named = hasName ? directory : directory.toAbsolutePath().normalize();
+        Path first = disk.canCreateSibling(named)
+                ? named.resolveSibling(named.getFileName() + suffix)
+                : named.resolve(suffix.replaceFirst("^\\.", ""));
+        Path path = first;
+        for (int number = 2; disk.exists(path); number++) {
+            path = first.resolveSibling(first.getFileName() + "." + number);
+        }
+        return path;
     }
 
     /** Closes any stores that are still open and releases the lock. */

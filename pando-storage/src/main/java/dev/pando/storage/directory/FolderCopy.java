@@ -6,10 +6,12 @@ import java.nio.ByteBuffer;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 
-/** Copies a directory recursively and durably. Not thread-safe. */
+/** Copies files and directories recursively and durably. Not thread-safe. */
 final class FolderCopy {
+    /** The directory that a file system keeps in its root, usually readable only by root. */
+    static final String LOST_AND_FOUND = "lost+found";
+
     private static final int BUFFER_BYTES = 1 << 20;
 
     private final Disk disk;
@@ -20,24 +22,45 @@ final class FolderCopy {
     }
 
     /**
-     * Copies a directory.
+     * Copies some entries of a directory, in order. A failed copy is deleted if possible, to free its disk space.
      *
-     * @param to a directory that is empty or does not exist
-     * @param except top-level names to skip
+     * @param to a directory that does not exist
      */
-    void copy(Path from, Path to, Set<String> except) throws IOException {
+    void copy(Path from, List<String> names, Path to) throws IOException {
+        try {
+            copyFolder(from, names, to);
+        } catch (IOException e) {
+            try {
+                delete(to);
+            } catch (IOException notDeleted) {
+                e.addSuppressed(notDeleted);
+            }
+            throw e;
+        }
+    }
+
+    private void copyFolder(Path from, List<String> names, Path to) throws IOException {
         disk.createDirectories(to);
-        for (String name : disk.list(from)) {
-            if (!except.contains(name)) {
+        for (String name : names) {
+            if (!name.equals(LOST_AND_FOUND)) {
                 copyOne(from.resolve(name), to.resolve(name));
             }
         }
         disk.syncDirectory(to);
     }
 
+    /** Deletes in reverse order, so that the file that was copied last never outlives the others. */
+    private void delete(Path path) throws IOException {
+        List<String> names = isFolder(path) ? disk.list(path) : List.of();
+        for (int i = names.size() - 1; i >= 0; i--) {
+            delete(path.resolve(names.get(i)));
+        }
+        disk.delete(path);
+    }
+
     private void copyOne(Path from, Path to) throws IOException {
         if (isFolder(from)) {
-            copy(from, to, Set.of());
+            copyFolder(from, disk.list(from), to);
             return;
         }
         try (Disk.File source = disk.open(from);

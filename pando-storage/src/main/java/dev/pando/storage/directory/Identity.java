@@ -2,6 +2,8 @@ package dev.pando.storage.directory;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A member's identity and lifecycle state. Made durable before the member sends its first message.
@@ -42,6 +44,28 @@ public record Identity(MemberId member, ClusterId cluster, State state, String a
     /** Returns whether the state is terminal: the member never runs again with this storage. */
     public boolean isOver() {
         return state == State.REMOVED || state == State.LACKING;
+    }
+
+    /**
+     * Returns why a member with this identity must not start, and what to do; null if it may start.
+     *
+     * @param directory its data directory, for the message
+     */
+    public @Nullable String refusal(Path directory) {
+        return switch (state) {
+            case REMOVED ->
+                "Member " + member + " was removed from its cluster, or left it; its data in " + directory
+                        + " can't be used again. Join as a new member with an empty data directory.";
+            case RESTORING ->
+                "Restoring a backup into " + directory
+                        + " did not finish. Empty the directory, and restore the backup again.";
+            case LACKING ->
+                "The data of member " + member + " in " + directory
+                        + " lacks entries that it had acknowledged: it was restored from an earlier copy, or"
+                        + " its disk lost them. Replace this member by joining as a new member with an empty"
+                        + " data directory.";
+            default -> null;
+        };
     }
 
     /** Returns a copy with another state. */

@@ -6,6 +6,7 @@ import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.UnknownFormatException;
 import dev.pando.storage.internal.Failures;
+import dev.pando.storage.internal.Remedies;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -124,6 +125,7 @@ final class IdentityFile {
     }
 
     private static CorruptLogException corrupt(Path path, @Nullable String what) {
-        return new CorruptLogException(path, 0, 0, String.valueOf(what));
+        return new CorruptLogException(
+                path, 0, 0, String.valueOf(what), "Nothing was changed. Check the disk. " + Remedies.BEYOND_REPAIR);
     }
 }

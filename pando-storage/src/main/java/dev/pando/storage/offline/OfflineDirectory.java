@@ -61,16 +61,23 @@ public final class OfflineDirectory implements AutoCloseable {
 
     /** Verifies every byte of the directory, and determines what would happen if the member were started. */
     public Verification verify() throws IOException {
+        return verify(new ArrayList<>());
+    }
+
+    /** @param tornWrites receives the writes that the next start would truncate */
+    private Verification verify(List<Finding> tornWrites) throws IOException {
+        TrialStart.Outcome trial = TrialStart.run(disk, path, groups);
         List<SurveyedFile> files = new ArrayList<>();
         files.add(DataDirectory.surveyIdentity(disk, path));
         for (long group : groups) {
             Path folder = DataDirectory.groupFolder(path, group);
             SnapshotVerifier snapshots = SnapshotVerifier.of(disk, folder, group);
-            files.addAll(
-                    LogVerifier.of(disk, folder, group, snapshots.coveredUpTo()).files());
+            LogVerifier log = LogVerifier.of(disk, folder, group, snapshots.coveredUpTo(), trial.isVoteLost());
+            files.addAll(log.files());
+            tornWrites.addAll(log.tornWrites());
             files.addAll(snapshots.files());
         }
-        return new Verification(files, TrialStart.of(disk, path, groups));
+        return new Verification(files, trial.start());
     }
 
     /**
@@ -97,8 +104,8 @@ public final class OfflineDirectory implements AutoCloseable {
      *
      * @param isDryRun whether to only report what would be done (a dry run)
      * @throws DataDirectoryInUseException if a member is running in the directory
-     * @throws StorageException if the member would fail to start; the message says why and what to do. Nothing was
-     *     changed
+     * @throws StorageException if durable data is corrupt or the member would fail to start; the message says why and
+     *     what to do. Nothing was changed
      */
     public static Repair repair(Path path, boolean isDryRun) throws IOException {
         return repair(isDryRun ? new FileDiskForReading() : new FileDisk(), path, isDryRun);
@@ -123,14 +130,13 @@ public final class OfflineDirectory implements AutoCloseable {
     }
 
     private Repair plan() throws IOException {
-        TrialStart start = TrialStart.of(disk, path, groups);
-        if (start.refusal() != null) {
-            throw new StorageException(start.refusal());
-        }
         List<Finding> truncations = new ArrayList<>();
-        for (long group : groups) {
-            truncations.addAll(log(group).tornWrites());
+        Verification verification = verify(truncations);
+        String problem = verification.problem();
+        if (problem != null) {
+            throw new StorageException(problem);
         }
+        TrialStart start = verification.start();
         List<Path> deletes = start.deletes().stream()
                 .filter(file -> !file.toString().endsWith(UNFINISHED)) // every member leaves such files
                 .toList();

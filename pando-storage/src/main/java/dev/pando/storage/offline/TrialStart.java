@@ -3,8 +3,12 @@ package dev.pando.storage.offline;
 import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
+import dev.pando.storage.LostVoteException;
+import dev.pando.storage.StorageException;
 import dev.pando.storage.directory.DataDirectory;
+import dev.pando.storage.directory.Identity;
 import dev.pando.storage.internal.Failures;
+import dev.pando.storage.internal.Remedies;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,25 +34,41 @@ public record TrialStart(
         writes = List.copyOf(writes);
     }
 
+    /** A dry run, and whether it failed because the term and vote are lost. */
+    record Outcome(TrialStart start, boolean isVoteLost) {}
+
     /**
      * Opens the storage and all its groups with the normal start-up code, on an overlay that keeps changes off the
      * disk.
      */
-    static TrialStart of(Disk disk, Path path, List<Long> groups) throws IOException {
+    static Outcome run(Disk disk, Path path, List<Long> groups) throws IOException {
         ScratchDisk scratch = new ScratchDisk(disk);
         LogOptions options = LogOptions.defaults().withSegmentBytes(SEGMENT_BYTES);
         long lastIndex = 0;
         long commitIndex = 0;
         try (DataDirectory directory = DataDirectory.openExisting(scratch, path, options)) {
+            checkIdentity(directory.identity().orElseThrow(), path, groups);
             for (long group : groups) {
                 LogStore store = directory.openGroup(group);
                 lastIndex = Math.max(lastIndex, store.lastIndex());
                 commitIndex = Math.max(commitIndex, store.recoveredLog().commitIndex());
             }
         } catch (IOException | RuntimeException e) {
-            return new TrialStart(Failures.messageOf(e), 0, 0, List.of(), List.of());
+            TrialStart refused = new TrialStart(Failures.messageOf(e), 0, 0, List.of(), List.of());
+            return new Outcome(refused, e instanceof LostVoteException);
         }
-        return new TrialStart(null, lastIndex, commitIndex, scratch.deleted(), scratch.written());
+        return new Outcome(new TrialStart(null, lastIndex, commitIndex, scratch.deleted(), scratch.written()), false);
+    }
+
+    private static void checkIdentity(Identity identity, Path path, List<Long> groups) throws StorageException {
+        String refusal = identity.refusal(path);
+        if (refusal != null) {
+            throw new StorageException(refusal);
+        }
+        if (groups.isEmpty() && identity.hasHistory()) {
+            throw new StorageException(
+                    "The log in " + path + " is missing, although this member has run before. " + Remedies.MISSING);
+        }
     }
 
     /** Returns whether the member would start. */

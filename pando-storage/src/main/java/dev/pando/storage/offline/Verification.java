@@ -1,8 +1,10 @@
 package dev.pando.storage.offline;
 
+import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Finding;
 import dev.pando.storage.SurveyedFile;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of verifying a data directory.
@@ -13,6 +15,19 @@ import java.util.List;
 public record Verification(List<SurveyedFile> files, TrialStart start) {
     public Verification {
         files = List.copyOf(files);
+    }
+
+    /** Returns why the member would not start or which data is corrupt, and what to do; null if neither applies. */
+    public @Nullable String problem() {
+        if (!start.succeeds()) {
+            return start.refusal();
+        }
+        return findings().stream()
+                .filter(Finding::isDamage)
+                .findFirst()
+                .map(first -> new CorruptLogException(first.file(), first.offset(), first.index(), first.what()))
+                .map(CorruptLogException::getMessage)
+                .orElse(null);
     }
 
     /** Returns the findings of all files. */

@@ -39,6 +39,9 @@ public final class SnapshotVerifier {
     }
 
     private void read(String name) throws IOException {
+        if (name.equals("lost+found")) {
+            return; // the directory is a mount point
+        }
         Path path = folder.resolve(name);
         SnapshotNames.Named named = SnapshotNames.parse(name);
         try (Disk.File file = disk.open(path)) {

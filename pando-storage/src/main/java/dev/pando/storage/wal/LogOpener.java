@@ -6,6 +6,7 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.LostVoteException;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.internal.Remedies;
 import dev.pando.storage.snapshot.FileSnapshotStore;
 import dev.pando.storage.wal.format.ProtocolLevelCheck;
 import dev.pando.storage.wal.format.SealedSegment;
@@ -194,8 +195,7 @@ final class LogOpener {
     private static StorageException missing(Path path, String what) {
         return new StorageException(path + " is missing: " + what
                 + ", although this member has run before. The member cannot safely keep its identity"
-                + " without this data. Either mount or restore the data directory, or remove the member"
-                + " from the cluster and let it join again with an empty directory.");
+                + " without this data. " + Remedies.MISSING);
     }
 
     /** Deletes the files that a crash left unfinished, and those of segments that are no longer part of the log. */

@@ -272,6 +272,11 @@ public final class SegmentedLog implements LogStore {
         return lastIndex;
     }
 
+    /** Returns the files that stay open for writing: the vote file and the active segment. Called by the writer. */
+    public List<Path> openFiles() {
+        return List.of(VoteFile.in(directory.groupFolder()), chain.active().path());
+    }
+
     @Override
     public long logBytes() {
         return chain.bytes();

@@ -17,6 +17,7 @@ import dev.pando.storage.SurveyedFile;
 import dev.pando.storage.directory.Admission;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
+import dev.pando.storage.internal.Remedies;
 import dev.pando.storage.snapshot.Made;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
@@ -33,6 +34,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is told of a directory, sound or damaged, and what is done to it. */
 class OfflineDirectoryTest {
@@ -254,10 +258,93 @@ class OfflineDirectoryTest {
             assertThat(finding.isDamage()).isTrue();
             assertThat(finding.file()).isEqualTo(snapshot);
         });
+        assertThatThrownBy(() -> OfflineDirectory.repair(disk, DIRECTORY, true))
+                .hasMessageStartingWith(snapshot + " is corrupt")
+                .hasMessageEndingWith(Remedies.CORRUPT);
+        disk.flip(snapshot, 150, 1);
         Path leftOver = LOG.resolve("0000000000000000.log");
         disk.create(leftOver).close();
         disk.create(LOG.resolve("spare-1.new")).close(); // as each member leaves one
         assertThat(OfflineDirectory.repair(disk, DIRECTORY, true).deletes()).containsExactly(leftOver);
+    }
+
+    @Test
+    void repair_refuses_corruption_that_a_start_would_miss() throws IOException {
+        MemoryDisk disk = written(true);
+        DataDirectory.openExisting(disk, DIRECTORY, options())
+                .openGroup(LogStoreContract.GROUP)
+                .close();
+        disk.kill();
+        disk.flip(SEALED, 4096 + 150, 1);
+        assertThat(verify(disk).start().succeeds()).isTrue();
+        Map<Path, ByteBuffer> before = contents(disk);
+
+        assertThatThrownBy(() -> OfflineDirectory.repair(disk, DIRECTORY, false))
+                .hasMessageStartingWith(SEALED + " is corrupt")
+                .hasMessageEndingWith(Remedies.CORRUPT);
+        assertThat(contents(disk)).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"missing", "corrupt", "older than the log"})
+    void a_bad_last_write_is_corruption_if_the_vote_is(String how) throws IOException {
+        MemoryDisk disk = written(false);
+        Path vote = LOG.resolveSibling("vote");
+        byte[] older = disk.bytes(vote);
+        LogStore store = DataDirectory.openExisting(disk, DIRECTORY, options()).openGroup(LogStoreContract.GROUP);
+        store.write(List.of(LogStoreContract.term(2, null)));
+        for (LogEntry entry : LogStoreContract.entries(LAST + 1, LAST + 2, 2, 100)) {
+            store.write(List.of(LogStoreContract.append(List.of(entry))));
+        }
+        disk.kill();
+        disk.flip(NEWEST, lastByte(disk.bytes(NEWEST)) - 10, 0xff);
+        disk.delete(vote);
+        if (!how.equals("missing")) {
+            try (var file = disk.create(vote)) {
+                file.write(ByteBuffer.wrap(how.equals("corrupt") ? new byte[older.length] : older), 0);
+            }
+        }
+
+        Verification verification = verify(disk);
+
+        assertThat(verification.findings())
+                .filteredOn(finding -> finding.file().equals(NEWEST))
+                .extracting(Finding::weight)
+                .containsExactly(Finding.Weight.DAMAGE);
+        assertThat(verification.problem()).startsWith(vote.toString()).endsWith(Remedies.CORRUPT);
+    }
+
+    @Test
+    void the_advice_depends_on_what_other_members_can_repair() throws IOException {
+        MemoryDisk disk = written(true);
+        Path identity = DIRECTORY.resolve("identity");
+        assertThat(verify(disk).problem()).isNull();
+        for (Path file : disk.files().keySet()) {
+            if (file.startsWith(DIRECTORY.resolve("groups"))) {
+                disk.delete(file);
+            }
+        }
+        assertThat(verify(disk).problem()).endsWith(Remedies.MISSING);
+        MemoryDisk withoutGroups =
+                MemoryDisk.holding(Map.of(identity, disk.bytes(identity), DIRECTORY.resolve("lock"), new byte[0]));
+        assertThat(verify(withoutGroups).problem()).endsWith(Remedies.MISSING);
+        disk.flip(identity, 30, 1);
+        assertThat(verify(disk).problem()).endsWith(Remedies.BEYOND_REPAIR);
+        disk.delete(identity);
+        assertThat(verify(disk).problem()).startsWith(identity + " is missing").endsWith(Remedies.MISSING);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REMOVED", "LACKING", "RESTORING"})
+    void a_member_that_must_not_start_is_not_predicted_to(Identity.State state) throws IOException {
+        MemoryDisk disk = written(true);
+        Identity identity;
+        try (DataDirectory directory = DataDirectory.openExisting(disk, DIRECTORY, options())) {
+            identity = directory.identity().orElseThrow().withState(state);
+            directory.save(identity);
+        }
+
+        assertThat(verify(disk).start().refusal()).isNotNull().isEqualTo(identity.refusal(DIRECTORY));
     }
 
     @Test

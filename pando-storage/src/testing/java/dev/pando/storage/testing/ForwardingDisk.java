@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A disk that delegates to another disk. Subclasses override the calls that they want to intercept. */
 public abstract class ForwardingDisk implements Disk {
@@ -57,6 +58,16 @@ public abstract class ForwardingDisk implements Disk {
     @Override
     public void syncDirectory(Path directory) throws IOException {
         disk.syncDirectory(directory);
+    }
+
+    @Override
+    public @Nullable Object fileKey(Path path) throws IOException {
+        return disk.fileKey(path);
+    }
+
+    @Override
+    public boolean canCreateSibling(Path directory) throws IOException {
+        return disk.canCreateSibling(directory);
     }
 
     @Override

@@ -45,6 +45,9 @@ public final class LogVerifier {
     private final List<Finding> joins = new ArrayList<>();
     private LogPosition durable = LogPosition.NONE;
 
+    /** Only the vote file records how far the log was durable, so without it no invalid data counts as a torn write. */
+    private boolean isVoteLost;
+
     private LogVerifier(Disk disk, Path groupFolder, long group, long coveredUpTo) {
         this.disk = disk;
         this.groupFolder = groupFolder;
@@ -59,7 +62,14 @@ public final class LogVerifier {
      * @param coveredUpTo the last index that a snapshot covers, up to which entries may be absent; 0 for none
      */
     public static LogVerifier of(Disk disk, Path groupFolder, long group, long coveredUpTo) throws IOException {
+        return of(disk, groupFolder, group, coveredUpTo, false);
+    }
+
+    /** @param isVoteLost whether a start rejects the vote file, which may be intact but older than the log */
+    public static LogVerifier of(Disk disk, Path groupFolder, long group, long coveredUpTo, boolean isVoteLost)
+            throws IOException {
         LogVerifier verifier = new LogVerifier(disk, groupFolder, group, coveredUpTo);
+        verifier.isVoteLost = isVoteLost;
         verifier.readVote();
         for (long sequence : SegmentNames.sequences(disk.list(verifier.log))) {
             verifier.segments.put(sequence, SegmentVerifier.of(disk, verifier.log, group, sequence));
@@ -91,9 +101,11 @@ public final class LogVerifier {
                                         + " runs."));
                 files.add(new SurveyedFile(path, size, contents, findings));
             } catch (StorageException e) {
+                isVoteLost = true;
                 files.add(new SurveyedFile(path, size, "term and vote", List.of(Finding.of(e, path))));
             }
         } catch (NoSuchFileException e) {
+            isVoteLost = true;
             files.add(missing(path, "term and vote", "the file is missing."));
         }
     }
@@ -108,7 +120,9 @@ public final class LogVerifier {
             return;
         }
         SegmentVerifier newest = segments.lastEntry().getValue();
-        newest.markNewest(durable.within(newest.sequence()));
+        if (!isVoteLost) {
+            newest.markNewest(durable.within(newest.sequence()));
+        }
         if (durable.sequence() > newest.sequence()) {
             Path path = SegmentNames.log(log, durable.sequence());
             joins.add(Finding.damage(
@@ -136,7 +150,8 @@ public final class LogVerifier {
             return previous;
         }
         long sequence = header.predecessor().sequence();
-        SegmentVerifier found = sequence >= segment.sequence() ? null : segments.get(sequence);
+        // Sequence 0 means that there is no predecessor.
+        SegmentVerifier found = sequence == 0 || sequence >= segment.sequence() ? null : segments.get(sequence);
         boolean isCovered = header.before().index() <= coveredUpTo;
         if (found == null && !isCovered) {
             Path path = SegmentNames.log(log, Math.max(1, sequence));
