@@ -240,6 +240,9 @@ public interface Member extends AutoCloseable {
      * transfers leadership, waiting at most one election timeout. An ephemeral member cannot be resumed, so it also
      * tries to leave the cluster, for up to about two election timeouts. This method is idempotent. An interrupt does
      * not end the wait, and the interrupt status stays set.
+     *
+     * <p>A snapshot that is being written or restored is abandoned: the state machine's next call on its stream throws
+     * {@link ClosedException}. No data is lost, because the log and the previous snapshot remain.
      */
     @Override
     void close();

@@ -10,6 +10,7 @@ import dev.pando.internal.Timeouts;
 import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.bootstrap.MemberLauncher;
+import dev.pando.storage.FileDisk;
 import dev.pando.transport.Address;
 import dev.pando.transport.TlsOptions;
 import java.io.IOException;
@@ -167,6 +168,7 @@ public final class RaftOptions {
         return MemberLauncher.restore(this, listen, new BackupReader.Source() {
             @Override
             public InputStream open() throws IOException {
+                FileDisk.checkPath(backup);
                 try {
                     return Files.newInputStream(backup);
                 } catch (NoSuchFileException e) {

@@ -20,7 +20,7 @@ public interface Recovery extends AutoCloseable {
     /** Returns the id of the cluster that the member belonged to. */
     ClusterId cluster();
 
-    /** Returns the index of the member's last entry, or 0 if it has none. */
+    /** Returns the index of the member's last entry before the recovery, or 0 if it has none. */
     long lastIndex();
 
     /** Returns the term of the member's last entry. */
@@ -31,8 +31,9 @@ public interface Recovery extends AutoCloseable {
 
     /**
      * Copies the data to a sibling directory, then makes this member the only member of a cluster with a new id. If the
-     * call fails or the host crashes, the data belongs either to the old cluster or to one that cannot elect a leader
-     * yet; run the recovery again. Afterwards, start the member with {@link RaftOptions#resume}.
+     * data directory is a mount point or its parent is not writable, the copy is made inside it. If the call fails or
+     * the host crashes, the data belongs either to the old cluster or to one that cannot elect a leader yet; run the
+     * recovery again. Afterwards, start the member with {@link RaftOptions#resume}.
      *
      * @return the location of the copy and the new cluster's id
      * @throws StorageFailedException if the disk fails or has no space for the copy

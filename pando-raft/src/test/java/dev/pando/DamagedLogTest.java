@@ -166,7 +166,7 @@ final class DamagedLogTest {
             String address = addresses.get(i);
             assertThatThrownBy(() -> options.resume(address))
                     .isInstanceOf(InvalidDataException.class)
-                    .hasMessageFindingMatch("mount or restore the (original )?data directory");
+                    .hasMessageFindingMatch("only moved or is not mounted");
         }
         for (int i = 0; i < 2; i++) {
             Files.deleteIfExists(logs.get(i));

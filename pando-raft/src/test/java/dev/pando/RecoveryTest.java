@@ -45,7 +45,9 @@ final class RecoveryTest {
             assertThatThrownBy(() -> options("1").recovery())
                     .isInstanceOf(InvalidDataException.class)
                     .hasMessageContaining("in use");
+            long lastIndex = recovery.lastIndex();
             Recovery.Recovered done = recovery.run();
+            assertThat(recovery.lastIndex()).isEqualTo(lastIndex);
             assertThat(done.cluster()).isNotEqualTo(cluster);
             aside = done.aside();
         }

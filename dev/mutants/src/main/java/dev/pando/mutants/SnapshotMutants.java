@@ -86,11 +86,11 @@ final class SnapshotMutants {
                     "A snapshot holds the sessions as they are when it is written.",
                     RAFT.edit(
                             "runtime/snapshot/LogCompactor",
-                            "SnapshotCodec.write(writer, state.sessions(), events);",
+                            "SnapshotCodec.write(writer, state.sessions(), events, resources.loops()::checkNotStopped);",
                             """
                             AppliedState later = AppliedState.at(node.core().durableIndex(), store);
                             SnapshotCodec.write(
-                                    writer, (later == null ? state : later).sessions(), events);
+                                    writer, (later == null ? state : later).sessions(), events, () -> {});
                             """)),
             Mutant.of(
                     "s26-sessions-are-not-restored",

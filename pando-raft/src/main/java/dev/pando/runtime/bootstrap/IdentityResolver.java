@@ -35,20 +35,9 @@ final class IdentityResolver {
         if (found == null) {
             return createIdentity(directory, intent, advertised, via);
         }
-        if (found.state() == Identity.State.REMOVED) {
-            throw new InvalidDataException("Member " + found.member()
-                    + " was removed from its cluster, or left it; its data in " + directory.path()
-                    + " can't be used again. Join as a new member with an empty data directory.");
-        }
-        if (found.state() == Identity.State.RESTORING) {
-            throw new InvalidDataException("Restoring a backup into " + directory.path()
-                    + " did not finish. Empty the directory, and restore the backup again.");
-        }
-        if (found.state() == Identity.State.LACKING) {
-            throw new InvalidDataException("The data of member " + found.member() + " in " + directory.path()
-                    + " lacks entries that it had acknowledged: it was restored from an earlier copy, or"
-                    + " its disk lost them. Replace this member by joining as a new member with an empty"
-                    + " data directory.");
+        String refusal = found.refusal(directory.path());
+        if (refusal != null) {
+            throw new InvalidDataException(refusal);
         }
         boolean isRejoining = found.state() == Identity.State.JOINING && intent == Intent.JOIN;
         return found.withAdvertised(advertised)

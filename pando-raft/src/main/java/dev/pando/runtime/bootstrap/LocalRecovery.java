@@ -46,6 +46,10 @@ public final class LocalRecovery implements Recovery {
     private final DataDirectory directory;
     private final Identity identity;
     private final LogStore store;
+
+    /** The last index before the recovery, which appends an entry. */
+    private final long lastIndex;
+
     private boolean isClosed;
 
     private LocalRecovery(RandomGenerator random, DataDirectory directory, Identity identity, LogStore store) {
@@ -53,6 +57,7 @@ public final class LocalRecovery implements Recovery {
         this.directory = directory;
         this.identity = identity;
         this.store = store;
+        this.lastIndex = store.lastIndex();
     }
 
     /** Opens a member's data directory on this host and reads its whole log. */
@@ -97,6 +102,7 @@ public final class LocalRecovery implements Recovery {
         }
         LogStore store = directory.openGroup(NodeConfig.GROUP);
         LocalRecovery recovery = new LocalRecovery(random, directory, identity, store);
+        directory.checkInPlace();
         recovery.readAll();
         return recovery;
     }
@@ -121,7 +127,7 @@ public final class LocalRecovery implements Recovery {
 
     @Override
     public long lastIndex() {
-        return store.lastIndex();
+        return lastIndex;
     }
 
     @Override
@@ -145,6 +151,7 @@ public final class LocalRecovery implements Recovery {
         Interrupts.check("the recovery began");
         try {
             Path aside = directory.copyAside(".before-recovery");
+            directory.checkInPlace();
             ClusterId cluster = new ClusterId(random.nextLong(), random.nextLong());
             directory.save(identity.withCluster(cluster).withAdmission(Admission.NONE));
             store.write(List.of(singleMemberWrite()));

@@ -165,6 +165,9 @@ public final class MemberBootstrap {
             if (!identity.equals(directory.identity().orElseThrow())) {
                 directory.save(identity); // saved last, so that an unusable log leaves the directory unchanged
             }
+            if (environment.watchesDataDirectory()) {
+                directory.checkInPlace(); // records which files are in use
+            }
             IdentityStore identityStore = new IdentityStore(loops, directory, identity, log);
             NodeResources resources = new NodeResources(
                     config, environment, loops, store, identityStore, log, incarnation, via, new CompletableFuture<>());
@@ -173,6 +176,9 @@ public final class MemberBootstrap {
             LocalMember member = new LocalMember(node, resources, closed);
             node.onStop(new MemberShutdown(resources, node.components(), member, listening, directory, closed));
             loops.attach(identity.member(), node::fail, node.components().repairCoordinator::found, log);
+            if (environment.watchesDataDirectory()) {
+                new DirectoryWatchdog(node, loops, directory).schedule();
+            }
             return new Started(member, launch(node, resources, acceptor, identity, intent));
         } catch (CorruptLogException e) {
             log.warn("{} The member can't start until it has fetched the missing data from other members.", e.damage());

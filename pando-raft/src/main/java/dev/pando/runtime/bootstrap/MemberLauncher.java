@@ -133,7 +133,7 @@ public final class MemberLauncher {
         return awaited.isEmpty()
                 ? " The repair from other members made no progress for " + timeoutMs
                         + " ms. The data fetched so far is kept. Start this member again when more members are"
-                        + " running, or mount or restore the original data directory."
+                        + " running, or put the data back if it was only moved or is not mounted."
                 : " Before this member can vote again, it must hear from a quorum that excludes itself or,"
                         + " with two voters, from the other voter and all replicas. These members did not respond"
                         + " within " + timeoutMs + " ms: " + awaited

@@ -33,6 +33,7 @@ record MemberShutdown(
         if (components.machines != null) {
             components.machines.close(reason);
         }
+        resources.loops().abandonLongTasks(reason);
         resources.voting().completeExceptionally(reason);
         listening.close();
         components.dispatcher.end(cause);

@@ -24,6 +24,11 @@ public interface Environment extends AutoCloseable {
 
     Disk disk();
 
+    /** Whether other programs can change the disk, so that a member must check its data directory periodically. */
+    default boolean watchesDataDirectory() {
+        return false;
+    }
+
     Transport transport();
 
     /** The Raft core's limits. The tick length and the election timeout come from the member's options instead. */

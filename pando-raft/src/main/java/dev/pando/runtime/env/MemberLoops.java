@@ -1,5 +1,6 @@
 package dev.pando.runtime.env;
 
+import dev.pando.RaftException;
 import dev.pando.StorageFailedException;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.ApplicationLoop;
@@ -7,7 +8,9 @@ import dev.pando.internal.ApplicationLoop.Work;
 import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Failures;
+import dev.pando.storage.directory.DataDirectory;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +42,9 @@ public final class MemberLoops {
 
     private final boolean withMachines;
     private volatile @Nullable Owner owner;
+
+    /** Why the member stopped; null while it runs. */
+    private volatile @Nullable RaftException stopReason;
 
     private record Owner(
             MemberId member,
@@ -129,10 +135,33 @@ public final class MemberLoops {
     }
 
     public static StorageFailedException storageFailed(IOException failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof NoSuchFileException missing) {
+                return new StorageFailedException(
+                        "The member has stopped. " + DataDirectory.describeLoss(missing), failure);
+            }
+        }
         return new StorageFailedException(
                 "The member's storage failed, and the member has stopped: " + Failures.messageOf(failure)
                         + " Fix the disk, then restart the member with its data directory (resume).",
                 failure);
+    }
+
+    /** Makes {@link #checkNotStopped} fail from now on. */
+    public void abandonLongTasks(RaftException reason) {
+        stopReason = reason;
+    }
+
+    /**
+     * Ends a long task, such as writing or restoring a snapshot, that would delay the shutdown.
+     *
+     * @throws dev.pando.ClosedException if the member has stopped
+     */
+    public void checkNotStopped() {
+        RaftException reason = stopReason;
+        if (reason != null) {
+            throw Failures.closed("The snapshot was abandoned because the member has stopped.", reason);
+        }
     }
 
     public void close() {

@@ -52,6 +52,11 @@ public final class SystemEnvironment implements Environment {
     }
 
     @Override
+    public boolean watchesDataDirectory() {
+        return !(disk instanceof InMemoryDisk);
+    }
+
+    @Override
     public Transport transport() {
         return transport;
     }

@@ -174,7 +174,7 @@ public final class LogCompactor {
             return false;
         }
         try (SnapshotStore.Writer writer = snapshots.create(state.point())) {
-            SnapshotCodec.write(writer, state.sessions(), events);
+            SnapshotCodec.write(writer, state.sessions(), events, resources.loops()::checkNotStopped);
             return writer.finish();
         }
     }

@@ -45,11 +45,17 @@ public final class SnapshotCodec {
     /** A state machine's name in the snapshot, and the view that writes its state. */
     public record Content(String name, StateMachine.View view) {}
 
-    /** Writes a complete snapshot of events that the application supplies. */
-    static void write(SnapshotStore.Writer writer, SessionTable sessions, Iterable<byte[]> events) throws IOException {
+    /**
+     * Writes a complete snapshot of events that the application supplies.
+     *
+     * @param abortCheck runs for every event, and abandons the snapshot by throwing
+     */
+    static void write(SnapshotStore.Writer writer, SessionTable sessions, Iterable<byte[]> events, Runnable abortCheck)
+            throws IOException {
         DataOutputStream out = begin(writer, sessions, TYPE_EVENTS);
         Iterator<byte[]> remaining = Failures.callApplication(events::iterator);
         while (Failures.callApplication(remaining::hasNext)) {
+            abortCheck.run();
             byte[] event = Objects.requireNonNull(
                     Failures.callApplication(remaining::next),
                     "A snapshot event is missing: the events must not contain null elements.");
@@ -64,12 +70,17 @@ public final class SnapshotCodec {
         out.flush();
     }
 
-    /** Writes a complete snapshot of state machines. */
+    /**
+     * Writes a complete snapshot of state machines.
+     *
+     * @param abortCheck runs for every write of a state machine, and abandons the snapshot by throwing
+     */
     public static void write(
             SnapshotStore.Writer writer,
             SessionTable sessions,
             List<ResultCache.Result> results,
-            List<Content> machines)
+            List<Content> machines,
+            Runnable abortCheck)
             throws IOException {
         DataOutputStream out = begin(writer, sessions, TYPE_MACHINES);
         out.writeInt(results.size());
@@ -81,8 +92,9 @@ public final class SnapshotCodec {
         }
         out.writeInt(machines.size());
         for (Content machine : machines) {
+            abortCheck.run();
             out.writeUTF(machine.name());
-            BlockOutputStream blocks = new BlockOutputStream(out);
+            BlockOutputStream blocks = new BlockOutputStream(out, abortCheck);
             try {
                 machine.view().writeTo(blocks);
             } catch (StorageException e) {
@@ -108,15 +120,18 @@ public final class SnapshotCodec {
     /** Frames a state machine's output, whose length is unknown in advance, as blocks that end with an empty one. */
     private static final class BlockOutputStream extends OutputStream {
         private final DataOutputStream out;
+        private final Runnable abortCheck;
         private final byte[] block = new byte[BUFFER_BYTES];
         private int filled;
 
-        BlockOutputStream(DataOutputStream out) {
+        BlockOutputStream(DataOutputStream out, Runnable abortCheck) {
             this.out = out;
+            this.abortCheck = abortCheck;
         }
 
         @Override
         public void write(int one) throws IOException {
+            abortCheck.run();
             if (filled == block.length) {
                 flushBlock();
             }
@@ -125,6 +140,7 @@ public final class SnapshotCodec {
 
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
+            abortCheck.run();
             int from = offset;
             int remaining = length;
             while (remaining > 0) {
@@ -146,6 +162,7 @@ public final class SnapshotCodec {
         }
 
         void end() throws IOException {
+            abortCheck.run(); // the state machine may have swallowed the exception
             if (filled > 0) {
                 flushBlock();
             }
@@ -271,11 +288,17 @@ public final class SnapshotCodec {
 
         /** Returns the state that the state machine wrote. The caller must read it to the end. */
         public InputStream content() {
+            return content(() -> {});
+        }
+
+        /** @param abortCheck runs for every read, and abandons the restore by throwing */
+        public InputStream content(Runnable abortCheck) {
             return new InputStream() {
                 private int remaining;
                 private boolean isAtEnd;
 
                 private boolean hasMore() throws IOException {
+                    abortCheck.run();
                     if (remaining == 0 && !isAtEnd) {
                         remaining = in.readInt();
                         isAtEnd = remaining == 0;

@@ -207,7 +207,7 @@ final class HostedMachines {
     private void restore(SnapshotCodec.Input in, SnapshotPoint point, IntPredicate which) throws IOException {
         for (String name = in.machine(); name != null; name = in.machine()) {
             int id = MachineIds.of(name);
-            InputStream content = in.content();
+            InputStream content = in.content(resources.loops()::checkNotStopped);
             used.add(id);
             if (id == OperatorEntries.MACHINE) {
                 skips.restore(content);
@@ -328,7 +328,8 @@ final class HostedMachines {
     }
 
     /** Returns the instance with this id, or null if there is none. */
-    @Nullable HostedMachine<?, ?> get(int id) {
+    @Nullable
+    HostedMachine<?, ?> get(int id) {
         return byId.get(id);
     }
 
@@ -375,7 +376,8 @@ final class HostedMachines {
     }
 
     /** The state at the last applied entry; null while loading, and after {@link #invalidate}. */
-    @Nullable AppliedState state() {
+    @Nullable
+    AppliedState state() {
         return state;
     }
 
@@ -395,7 +397,8 @@ final class HostedMachines {
     }
 
     /** Why the member stopped; null while it runs. Called by any thread. */
-    @Nullable RaftException stopReason() {
+    @Nullable
+    RaftException stopReason() {
         return stopReason;
     }
 

@@ -46,6 +46,7 @@ public final class SnapshotScheduler {
     private final HostedMachines machines;
     private final HaltController halts;
     private final AppliedIndexWaiters applied;
+    private final Runnable abortCheck;
 
     /** The log bytes applied since the current snapshot. The next two fields also count from that snapshot. */
     private long logBytes;
@@ -81,6 +82,7 @@ public final class SnapshotScheduler {
         this.machines = machines;
         this.halts = halts;
         this.applied = applied;
+        this.abortCheck = resources.loops()::checkNotStopped;
         this.sinceNanos = loop.nanoTime();
     }
 
@@ -216,7 +218,7 @@ public final class SnapshotScheduler {
         if (views.size() == included.size()) {
             task = snapshots -> {
                 try (SnapshotStore.Writer writer = snapshots.create(point)) {
-                    SnapshotCodec.write(writer, sessions, results, views);
+                    SnapshotCodec.write(writer, sessions, results, views, abortCheck);
                     return writer.finish();
                 }
             };
@@ -247,7 +249,7 @@ public final class SnapshotScheduler {
         SnapshotStore.Writer writer = store.create(point);
         boolean written = false;
         try {
-            SnapshotCodec.write(writer, sessions, results, contents);
+            SnapshotCodec.write(writer, sessions, results, contents, abortCheck);
             written = true;
             return writer;
         } finally {
@@ -260,7 +262,7 @@ public final class SnapshotScheduler {
     private void finished(@Nullable Throwable failure) {
         inProgress = false;
         notBeforeBytes = 0;
-        if (failure == null) {
+        if (failure == null || machines.isStopped()) {
             return;
         }
         notBeforeBytes = logBytes + logBytes / 4;
