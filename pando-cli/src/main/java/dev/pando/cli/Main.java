@@ -12,6 +12,7 @@ import dev.pando.cli.offline.DumpCommand;
 import dev.pando.cli.offline.RecoverCommand;
 import dev.pando.cli.offline.RepairCommand;
 import dev.pando.cli.offline.VerifyCommand;
+import dev.pando.cli.options.PathConverter;
 import dev.pando.cli.remote.AppendCommand;
 import dev.pando.cli.remote.BackupCommand;
 import dev.pando.cli.remote.LeaveCommand;
@@ -31,6 +32,7 @@ import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -112,7 +114,8 @@ public final class Main implements Runnable {
 
     /** Applies the standard output streams, error handlers and help format to a command tree. */
     static CommandLine prepared(CommandLine commands, CliContext environment) {
-        commands.setOut(writer(environment.out()))
+        commands.registerConverter(Path.class, new PathConverter())
+                .setOut(writer(environment.out()))
                 .setErr(writer(environment.err()))
                 .setUsageHelpWidth(HELP_COLUMNS)
                 .setParameterExceptionHandler((error, args) -> reportUsageError(error, environment))

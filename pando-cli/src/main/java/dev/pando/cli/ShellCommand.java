@@ -7,6 +7,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,6 +19,7 @@ import org.jline.reader.UserInterruptException;
 import org.jline.reader.impl.DefaultParser;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -38,7 +40,6 @@ final class ShellCommand implements Callable<Integer> {
     private static final String INTERACTIVE_PROPERTY = "pando.interactive";
 
     private static final String PROMPT = "pando> ";
-    private static final Path HISTORY = Path.of(System.getProperty("user.home"), ".pando_history");
 
     private final CliContext environment;
 
@@ -98,7 +99,7 @@ final class ShellCommand implements Callable<Integer> {
                     .terminal(terminal)
                     .parser(new DefaultParser())
                     .completer(shell.completer())
-                    .variable(LineReader.HISTORY_FILE, HISTORY)
+                    .variable(LineReader.HISTORY_FILE, historyFile())
                     .build();
             while (shell.isOpen()) {
                 try {
@@ -112,5 +113,14 @@ final class ShellCommand implements Callable<Integer> {
             }
         }
         return ExitCode.OK.code();
+    }
+
+    /** Returns null, so that no history is saved, if the locale cannot represent the home directory. */
+    private static @Nullable Path historyFile() {
+        try {
+            return Path.of(System.getProperty("user.home"), ".pando_history");
+        } catch (InvalidPathException e) {
+            return null;
+        }
     }
 }

@@ -107,6 +107,20 @@ final class OfflineCommandsTest {
     }
 
     @Test
+    void corruptionThatAStartWouldMissIsReportedWithItsRemedy() throws IOException {
+        Path snapshots = Files.createDirectory(data.resolve("groups/0000000000000000/snapshots"));
+        Files.write(snapshots.resolve("0000000000000001-0000000000000001.damaged"), new byte[200]);
+
+        assertThat(cli.run("verify", data.toString())).isEqualTo(1);
+        assertThat(cli.out())
+                .contains("the member would start", "a start would not notice the corruption: ", "replace the member");
+        assertThat(cli.run("verify", data.toString(), "--json")).isEqualTo(1);
+        String problem = Json.parse(cli.out()).path("problem").asText();
+        assertThat(cli.run("repair", data.toString())).isEqualTo(1);
+        assertThat(cli.err()).isEqualTo("pando repair: " + problem + "\n");
+    }
+
+    @Test
     void entriesAreDumpedAsTextAndAsJson() {
         assertThat(cli.run("dump", data.toString())).as(cli.err()).isZero();
         assertThat(cli.out()).isEqualTo("""
@@ -138,7 +152,7 @@ final class OfflineCommandsTest {
         byte[] before = Files.readAllBytes(data.resolve(LOG));
         assertThat(cli.run("repair", data.toString())).isEqualTo(1);
         assertThat(cli.err())
-                .contains("entry 2", "remove the member from the cluster", "`pando dump " + data + "` shows")
+                .contains("entry 2", "start this member", "replace the member", "`pando recover`", "`pando dump`")
                 .hasLineCount(1);
         assertThat(Files.readAllBytes(data.resolve(LOG))).isEqualTo(before);
     }

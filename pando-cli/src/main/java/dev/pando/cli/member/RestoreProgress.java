@@ -32,7 +32,8 @@ final class RestoreProgress {
     }
 
     private static void poll(Path data, long total, Progress progress) {
-        try (Stream<Path> files = Files.walk(data)) {
+        // Not the whole directory, which may have an unreadable lost+found.
+        try (Stream<Path> files = Files.walk(data.resolve("groups"))) {
             long bytes = files.mapToLong(file -> file.toFile().length()).sum();
             progress.stepTo(Math.min(bytes, total)); // capped because files are preallocated
         } catch (IOException | UncheckedIOException e) {

@@ -17,7 +17,8 @@ import picocli.CommandLine.Option;
         description = {
             "Creates a new cluster from one stopped member's data after a quorum is permanently lost."
                     + " Without --yes, only reports what the data holds and what may be lost.",
-            "The old data is kept next to the directory. Other surviving members cannot reuse their"
+            "The old data is kept next to the directory, or inside it if it is a mount point or its parent"
+                    + " is not writable. Other surviving members cannot reuse their"
                     + " data: they must join as new members with empty directories.",
             "With --json: one object with member, cluster, lastIndex, lastTerm, commitIndex, recovered"
                     + " (true or false), newCluster and aside (the old data's path). The last two are null"

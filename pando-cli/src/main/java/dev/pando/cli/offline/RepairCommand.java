@@ -7,6 +7,7 @@ import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.Failures;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.offline.OfflineDirectory;
 import dev.pando.storage.offline.Repair;
@@ -62,10 +63,7 @@ public final class RepairCommand implements Callable<Integer> {
             offline.open().close(); // rejects an unreadable directory as the other commands do
             return OfflineDirectory.repair(offline.directory, isDryRun);
         } catch (StorageException e) {
-            throw new CommandException(
-                    ExitCode.FAILED,
-                    e.getMessage() + " `pando dump " + offline.directory + "` shows which entries can still be read.",
-                    e);
+            throw new CommandException(ExitCode.FAILED, Failures.messageOf(e), e);
         } catch (IOException e) {
             throw offline.unreadable(e);
         }

@@ -26,8 +26,9 @@ import picocli.CommandLine.Mixin;
             "Checks all of a stopped member's data: identity, term and vote, log records and snapshots."
                     + " Reports any corruption and whether the member would start. Changes nothing, and works on"
                     + " a read-only disk.",
-            "With --json: one object with ok, files (file, holds, bytes, findings) and start (succeeds,"
-                    + " refusal, lastIndex, commitIndex). A finding has weight (note, damage or unknown_format),"
+            "With --json: one object with ok, files (file, holds, bytes, findings), start (succeeds,"
+                    + " refusal, lastIndex, commitIndex) and problem (what is wrong and what to do, or null)."
+                    + " A finding has weight (note, damage or unknown_format),"
                     + " file, offset, index and what."
         },
         exitCodeList = {
@@ -87,6 +88,9 @@ public final class VerifyCommand implements Callable<Integer> {
                         ? "the member would start: its log ends at entry " + start.lastIndex() + ", with entries up to "
                                 + start.commitIndex() + " known to be committed"
                         : "the member would not start: " + start.refusal());
+        if (start.succeeds() && verification.isDamaged()) {
+            out.println("a start would not notice the corruption: " + verification.problem());
+        }
     }
 
     private static String state(SurveyedFile file) {
@@ -124,6 +128,7 @@ public final class VerifyCommand implements Callable<Integer> {
                 .put("refusal", start.refusal())
                 .put("lastIndex", start.lastIndex())
                 .put("commitIndex", start.commitIndex());
+        node.put("problem", verification.problem());
         return node;
     }
 }

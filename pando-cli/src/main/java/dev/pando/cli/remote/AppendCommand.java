@@ -2,6 +2,7 @@ package dev.pando.cli.remote;
 
 import dev.pando.PandoClient;
 import dev.pando.cli.options.ClientOptions;
+import dev.pando.cli.options.PathConverter;
 import dev.pando.cli.output.Progress;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
@@ -47,7 +48,7 @@ public final class AppendCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         boolean standardInput = file.equals(STANDARD_INPUT);
-        Path path = Path.of(file);
+        Path path = PathConverter.parse(file);
         if (!standardInput && Files.isDirectory(path)) {
             throw new CommandException(file + " is a directory; give a file, or - for standard input");
         }

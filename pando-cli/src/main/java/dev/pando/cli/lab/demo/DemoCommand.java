@@ -7,6 +7,7 @@ import dev.pando.cli.lab.process.Supervision;
 import dev.pando.cli.lab.process.Workspace;
 import dev.pando.cli.options.ClusterOptions;
 import dev.pando.cli.options.DurationConverter;
+import dev.pando.cli.options.PathConverter;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
@@ -210,7 +211,7 @@ public final class DemoCommand implements Callable<Integer> {
             if (file.equals(STANDARD_INPUT)) {
                 return Input.spool(environment.in(), own, maxEntryBytes);
             }
-            Path path = Path.of(file);
+            Path path = PathConverter.parse(file);
             if (Files.isDirectory(path)) {
                 throw new CommandException(file + " is a directory; specify a file, or - for standard input");
             }

@@ -1,0 +1,102 @@
+package dev.pando.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Raft;
+import dev.pando.RaftException;
+import dev.pando.cli.support.CliContext;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Non-ASCII paths in a JVM whose locale cannot represent them. The shell builds the names, whatever this JVM's locale. */
+@EnabledOnOs(OS.LINUX)
+@Timeout(120)
+final class LocaleTest {
+    private static final String UTF_8_NAME = "d\\303\\251";
+    private static final String LATIN_1_NAME = "d\\351";
+    private static final String CAUSE = "has characters that the locale's character set";
+
+    @TempDir
+    private Path root;
+
+    /** Runs {@link Attempts} in a new directory with the given name, and returns its output. */
+    private List<String> attemptsIn(String name, String locale) throws IOException, InterruptedException {
+        String script = "d=$(printf \"$1\"); mkdir \"$d\" && cd \"$d\" &&"
+                + " \"$2\" -XX:TieredStopAtLevel=1 -Duser.home=\"$PWD\" -cp \"$3\" \"$4\" \"$PWD/file\"; cd .. && rmdir \"$d\"";
+        ProcessBuilder builder = new ProcessBuilder(
+                        "sh",
+                        "-c",
+                        script,
+                        "sh",
+                        name,
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        System.getProperty("java.class.path"),
+                        Attempts.class.getName())
+                .directory(root.toFile())
+                .redirectErrorStream(true);
+        builder.environment().put("LC_ALL", locale);
+        Process process = builder.start();
+        process.getOutputStream().close();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output.lines().filter(line -> line.startsWith("pando ")).toList();
+    }
+
+    private void assertAllRefused(List<String> output) throws IOException {
+        assertThat(output).hasSize(10).allSatisfy(line -> assertThat(line).contains(CAUSE, "LC_ALL=C.UTF-8"));
+        try (Stream<Path> created = Files.list(root)) {
+            assertThat(created).isEmpty();
+        }
+    }
+
+    @Test
+    void aNonAsciiPathIsRefusedInTheCLocale() throws Exception {
+        assertAllRefused(attemptsIn(UTF_8_NAME, "C"));
+    }
+
+    @Test
+    void aPathThatIsNotUtf8IsRefusedInAUtf8Locale() throws Exception {
+        assertAllRefused(attemptsIn(LATIN_1_NAME, "C.UTF-8"));
+    }
+
+    /** Uses relative paths, and the absolute path in its argument, through the CLI and the library. */
+    static final class Attempts {
+        public static void main(String[] arguments) {
+            String absolute = arguments[0];
+            run("start", "--listen", "127.0.0.1:0", "--exit-with-stdin", "--data", "one");
+            run("start", "--listen", "127.0.0.1:0", "--exit-with-stdin", "--data", absolute);
+            run("start", "--listen", "127.0.0.1:0", "--exit-with-stdin", "--restore", absolute);
+            run("start", "--listen", "127.0.0.1:0", "--exit-with-stdin", "--tls-cert", absolute);
+            run("recover", "--data", ".");
+            run("verify", absolute);
+            run("backup", "file");
+            call(() -> Raft.options().start("127.0.0.1:0").close());
+            call(() -> Raft.options().dataDir(Path.of("one")).recovery().close());
+            call(() -> Raft.options()
+                    .ephemeral()
+                    .restore("127.0.0.1:0", Path.of("file"))
+                    .close());
+        }
+
+        private static void run(String... arguments) {
+            int unused = Main.execute(CliContext.ofThisProcess(), arguments);
+        }
+
+        private static void call(Runnable library) {
+            try {
+                library.run();
+            } catch (RaftException e) {
+                System.err.println("pando library: " + e.getMessage());
+            }
+        }
+    }
+}
