@@ -1,8 +1,8 @@
 /** Durable storage for Pando: the write-ahead log, snapshots, the data directory and the disk abstraction. */
 module dev.pando.storage {
+    requires static jdk.unsupported;
     requires static transitive org.jspecify;
     requires transitive dev.pando.core;
-    requires jdk.unsupported;
     requires org.slf4j;
 
     exports dev.pando.storage;

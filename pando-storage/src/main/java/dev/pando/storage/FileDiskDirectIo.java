@@ -8,11 +8,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Opens files for direct I/O ({@code O_DIRECT}) where the operating system and the disk support it. Thread-safe. Used
  * for log writes and one-time reads. Direct I/O saves a copy and a page allocation per page, and evicts nothing from
- * the page cache.
+ * the page cache. It needs the optional module {@code jdk.unsupported}.
  */
 final class FileDiskDirectIo {
     /**
@@ -20,13 +21,26 @@ final class FileDiskDirectIo {
      */
     private static final String PROPERTY = "pando.uncachedWriting";
 
-    private static final boolean IS_ENABLED = !"false".equals(System.getProperty(PROPERTY));
+    private static final boolean IS_ENABLED = !"false".equals(System.getProperty(PROPERTY)) && isModulePresent();
 
     /** The last directory found to have a compatible block size. Cached because the check scans all mounts. */
     private volatile @Nullable Path compatibleFolder;
 
+    /** Returns whether {@link ExtendedOpenOption} can be loaded, and logs the fallback if it cannot. */
+    private static boolean isModulePresent() {
+        boolean isPresent = ModuleLayer.boot().findModule("jdk.unsupported").isPresent();
+        if (!isPresent) {
+            LoggerFactory.getLogger(FileDisk.class)
+                    .info("Direct I/O is unavailable without the module jdk.unsupported, so storage uses buffered I/O."
+                            + " Durability is the same. To use direct I/O, pass --add-modules jdk.unsupported to java"
+                            + " or jlink.");
+        }
+        return isPresent;
+    }
+
     /** Opens a file for direct I/O. Returns null if that is not possible; the caller then opens the file normally. */
-    @Nullable FileChannel open(Path path, StandardOpenOption mode) throws IOException {
+    @Nullable
+    FileChannel open(Path path, StandardOpenOption mode) throws IOException {
         if (!IS_ENABLED) {
             return null;
         }
