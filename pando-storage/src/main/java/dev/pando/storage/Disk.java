@@ -68,13 +68,20 @@ public interface Disk {
      */
     File create(Path path) throws IOException;
 
-    /** Atomically renames a file within its directory, replacing any file that has the new name. */
+    /**
+     * Atomically renames a file within its directory, replacing any file that has the new name.
+     *
+     * @throws java.nio.file.AccessDeniedException on Windows, if the file to replace is open
+     */
     void rename(Path from, Path to) throws IOException;
 
-    /** Deletes a file if it exists. */
+    /**
+     * Deletes a file if it exists. On Windows, an open file may stay listed until it is closed; until then, access to
+     * its name is denied and the deletion cannot become durable.
+     */
     void delete(Path path) throws IOException;
 
-    /** Makes all file creations, renames and deletions in a directory durable. */
+    /** Makes all file creations, renames and deletions in a directory durable. See {@link JournalBarrier} for Windows. */
     void syncDirectory(Path directory) throws IOException;
 
     /** Returns the free space on a directory's disk in bytes, or -1 if unknown. A quota may allow less. */

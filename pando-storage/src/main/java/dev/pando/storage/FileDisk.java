@@ -28,16 +28,22 @@ import org.jspecify.annotations.Nullable;
  * <p>Only Pando's own threads should write and sync; see {@link FileDiskFile} for the effect of interrupts.
  */
 public final class FileDisk implements Disk {
-    private static final boolean DIRECTORIES_CAN_BE_SYNCED =
-            !System.getProperty("os.name", "").startsWith("Windows");
-
     /** The locks held by this process. The operating system does not stop a process from locking a file twice. */
     private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
 
     private final FileDiskDirectIo directIo = new FileDiskDirectIo();
 
+    /** False only on Windows. Decided by name, so that no failure is mistaken for missing support. */
+    private final boolean canSyncDirectories;
+
     /** Creates a disk over all files that this process can access. The instance holds no open resources. */
-    public FileDisk() {}
+    public FileDisk() {
+        this(System.getProperty("os.name", ""));
+    }
+
+    FileDisk(String osName) {
+        canSyncDirectories = !osName.startsWith("Windows");
+    }
 
     @Override
     public void createDirectories(Path directory) throws IOException {
@@ -63,7 +69,7 @@ public final class FileDisk implements Disk {
             }
             Path parent = folder.getParent();
             if (parent != null) {
-                syncDirectory(parent);
+                syncParent(parent);
             }
         }
     }
@@ -75,6 +81,16 @@ public final class FileDisk implements Disk {
     private void syncParentOfExisting(Path directory) throws IOException {
         Path parent = directory.getParent();
         if (parent != null && Files.isWritable(parent) && Files.isReadable(parent)) {
+            syncParent(parent);
+        }
+    }
+
+    /**
+     * Syncs a directory that may not belong to Pando, and so must not get a {@link JournalBarrier}'s file. On Windows,
+     * a new directory becomes durable with the first file that is synced in it.
+     */
+    private void syncParent(Path parent) throws IOException {
+        if (canSyncDirectories) {
             syncDirectory(parent);
         }
     }
@@ -141,7 +157,8 @@ public final class FileDisk implements Disk {
 
     @Override
     public void syncDirectory(Path directory) throws IOException {
-        if (!DIRECTORIES_CAN_BE_SYNCED) {
+        if (!canSyncDirectories) {
+            JournalBarrier.flush(this, directory);
             return;
         }
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {

@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FileDiskTest {
     private final FileDisk disk = new FileDisk();
@@ -71,6 +73,24 @@ class FileDiskTest {
         disk.delete(two);
         disk.delete(two);
         assertThat(disk.exists(two)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Linux", "Mac OS X", "FreeBSD", "Windows 11", "Windows Server 2022"})
+    void a_directory_sync_that_fails_is_reported(String osName) {
+        assertThatThrownBy(() -> new FileDisk(osName).syncDirectory(directory.resolve("none")))
+                .isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void on_windows_a_directory_is_synced_through_a_file_that_is_then_deleted() throws IOException {
+        FileDisk windows = new FileDisk("Windows 11");
+        Path inner = directory.resolve("inner");
+        Files.createFile(directory.resolve(JournalBarrier.FILE_NAME)); // as a crash leaves it
+        windows.createDirectories(inner);
+        assertThat(windows.list(directory)).containsExactly("inner", JournalBarrier.FILE_NAME);
+        windows.syncDirectory(directory);
+        assertThat(windows.list(directory)).containsExactly("inner");
     }
 
     @Test

@@ -19,10 +19,7 @@ final class FsyncMutants {
             Mutant.of(
                             "real-folders-are-synced-on-windows-only",
                             "No directory on the real disk is fsynced.",
-                            STORAGE.edit(
-                                    "FileDisk",
-                                    "if (!DIRECTORIES_CAN_BE_SYNCED) {",
-                                    "if (DIRECTORIES_CAN_BE_SYNCED) {"))
+                            STORAGE.edit("FileDisk", "!osName.startsWith(", "osName.startsWith("))
                     .ruleTestsAlone(REAL_DISK),
             Mutant.of(
                             "active-segment-is-never-forced",

@@ -3,8 +3,10 @@ package dev.pando.storage.testing;
 import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.DiskFullException;
+import dev.pando.storage.JournalBarrier;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
@@ -16,17 +18,18 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.random.RandomGenerator;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An in-memory disk that simulates the behaviour and failures of a real one. Data is durable only after its file is
  * synced, and a name only after its directory is synced. Deterministic: the same calls and seeds produce the same
- * bytes.
+ * bytes. The disk follows the rules of a {@link Platform}.
  *
  * <p>Faults are scheduled by count, such as "the second write from now". {@link #crash} and {@link #kill} end the
  * simulated process: its open files and locks become invalid, and the disk can be used again.
@@ -37,6 +40,11 @@ public final class MemoryDisk implements Disk {
      * flips.
      */
     private final RandomGenerator random;
+
+    private final Platform platform;
+
+    /** The open files. Empty unless the platform is Windows, so that none of its rules apply elsewhere. */
+    private final WindowsHandles handles = new WindowsHandles();
 
     private final Set<Path> folders = new TreeSet<>();
     private NavigableMap<Path, MemoryFile> names = new TreeMap<>();
@@ -63,7 +71,12 @@ public final class MemoryDisk implements Disk {
     }
 
     public MemoryDisk(RandomGenerator random) {
+        this(random, Platform.POSIX.unlessOverridden());
+    }
+
+    public MemoryDisk(RandomGenerator random, Platform platform) {
         this.random = random;
+        this.platform = platform;
     }
 
     /** A file creation, rename or deletion that becomes durable when its directory is synced. */
@@ -101,13 +114,15 @@ public final class MemoryDisk implements Disk {
 
     /**
      * Simulates a power failure. The seed decides whether each unsynced sector is kept, lost or torn, and whether each
-     * unsynced name change is kept or lost.
+     * unsynced name change is kept or lost. On Windows, every name change after a lost one is lost too.
      */
     public synchronized void crash(long seed) {
         SplittableRandom chance = new SplittableRandom(seed);
         for (NameChange change : pendingNames) {
             if (chance.nextInt(3) > 0) {
                 makeDurable(change);
+            } else if (platform == Platform.WINDOWS) {
+                break;
             }
         }
         pendingNames.clear();
@@ -123,6 +138,7 @@ public final class MemoryDisk implements Disk {
 
     /** Simulates killing the process while the host keeps running: nothing is lost, and nothing becomes durable. */
     public synchronized void kill() {
+        handles.closeAll().forEach(this::removeName);
         endProcess();
     }
 
@@ -135,6 +151,7 @@ public final class MemoryDisk implements Disk {
         flipReadAt = Long.MAX_VALUE;
         failed = null;
         locks.clear();
+        handles.closeAll();
     }
 
     /**
@@ -297,12 +314,13 @@ public final class MemoryDisk implements Disk {
     @Override
     public synchronized boolean exists(Path path) throws IOException {
         alive(process);
-        return names.containsKey(path) || folders.contains(path);
+        return (names.containsKey(path) && !handles.isDeletePending(path)) || folders.contains(path);
     }
 
     @Override
     public synchronized File open(Path path) throws IOException {
         alive(process);
+        handles.checkNotDeletePending(path);
         return new Handle(path, file(path), process);
     }
 
@@ -310,6 +328,7 @@ public final class MemoryDisk implements Disk {
     @Override
     public synchronized File openBlocks(Path path) throws IOException {
         alive(process);
+        handles.checkNotDeletePending(path);
         return new Handle(path, file(path), process) {
             @Override
             public void write(ByteBuffer source, long position) throws IOException {
@@ -333,6 +352,7 @@ public final class MemoryDisk implements Disk {
         if (folder == null || !folders.contains(folder)) {
             throw new NoSuchFileException(String.valueOf(folder));
         }
+        handles.checkNotDeletePending(path);
         if (names.containsKey(path)) {
             throw new FileAlreadyExistsException(path.toString());
         }
@@ -344,6 +364,9 @@ public final class MemoryDisk implements Disk {
 
     @Override
     public synchronized void rename(Path from, Path to) throws IOException {
+        if (platform == Platform.WINDOWS) {
+            handles.checkRename(from, to, names);
+        }
         MemoryFile file = file(from);
         change();
         if (!String.valueOf(from.getParent()).equals(String.valueOf(to.getParent()))) {
@@ -357,13 +380,27 @@ public final class MemoryDisk implements Disk {
     @Override
     public synchronized void delete(Path path) throws IOException {
         change();
+        if (folders.contains(path) && !list(path).isEmpty()) {
+            throw new DirectoryNotEmptyException(path.toString());
+        }
+        handles.checkNotDeletePending(path);
+        if (!handles.postponeDeletion(path, names.get(path))) {
+            removeName(path);
+        }
+    }
+
+    private void removeName(Path path) {
         if (names.remove(path) != null) {
-            pendingNames.add(new NameChange(parent(path), path, null, null));
+            pendingNames.add(new NameChange(Objects.requireNonNull(path.getParent()), path, null, null));
         }
     }
 
     @Override
     public synchronized void syncDirectory(Path directory) throws IOException {
+        if (platform == Platform.WINDOWS) {
+            JournalBarrier.flush(this, directory); // as FileDisk does
+            return;
+        }
         change();
         if (++syncs == failSyncAt) {
             failed = directory;
@@ -375,6 +412,20 @@ public final class MemoryDisk implements Disk {
                 makeDurable(change);
                 changes.remove();
             }
+        }
+    }
+
+    /** Syncs a file. On Windows, also makes its name durable, and with it all earlier name changes. */
+    private void syncFile(MemoryFile file) {
+        file.sync();
+        if (platform == Platform.WINDOWS) {
+            int end = pendingNames.size();
+            while (end > 0 && pendingNames.get(end - 1).file() != file) {
+                end--;
+            }
+            List<NameChange> flushed = pendingNames.subList(0, end);
+            flushed.forEach(this::makeDurable);
+            flushed.clear();
         }
     }
 
@@ -392,16 +443,19 @@ public final class MemoryDisk implements Disk {
     @Override
     public synchronized Lock lock(Path file) throws IOException {
         if (!names.containsKey(file)) {
-            create(file);
+            create(file).close();
         }
+        handles.checkNotDeletePending(file);
         if (!locks.add(file)) {
             throw new DataDirectoryInUseException(file);
         }
         int owner = process;
+        Handle held = new Handle(file, file(file), owner);
         return () -> {
             synchronized (this) {
                 if (owner == process) {
                     locks.remove(file);
+                    held.close();
                 }
             }
         };
@@ -448,12 +502,16 @@ public final class MemoryDisk implements Disk {
             this.path = path;
             this.file = file;
             this.owner = owner;
+            if (platform == Platform.WINDOWS) {
+                handles.opened(file);
+            }
         }
 
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
             synchronized (MemoryDisk.this) {
                 check();
+                checkNotLocked();
                 int start = target.position();
                 checkReadable(position, position + target.remaining());
                 int length = file.read(target, position);
@@ -469,6 +527,7 @@ public final class MemoryDisk implements Disk {
         public void write(ByteBuffer source, long position) throws IOException {
             synchronized (MemoryDisk.this) {
                 check();
+                checkNotLocked();
                 byte[] bytes = new byte[source.remaining()];
                 source.get(bytes);
                 file.replaceBlocks(position, position + bytes.length);
@@ -488,6 +547,13 @@ public final class MemoryDisk implements Disk {
             }
         }
 
+        /** Locks on Windows are mandatory: they exclude every other handle, even one of the same process. */
+        private void checkNotLocked() throws IOException {
+            if (platform == Platform.WINDOWS && locks.contains(path)) {
+                throw new IOException(path + " is locked through another handle.");
+            }
+        }
+
         private void checkReadable(long from, long to) throws IOException {
             if (file.isUnreadable(from, to)) {
                 throw new IOException("Injected: a block of " + path + " can't be read.");
@@ -499,15 +565,15 @@ public final class MemoryDisk implements Disk {
             synchronized (MemoryDisk.this) {
                 check();
                 if (operations + 1 >= dieAt && random.nextBoolean()) {
-                    file.sync();
+                    syncFile(file);
                 }
                 change();
                 if (++syncs == failSyncAt) {
-                    failed = path;
+                    failed = path.endsWith(JournalBarrier.FILE_NAME) ? path.getParent() : path;
                     file.failSync(random);
                     throw new IOException("Injected: the sync of " + path + " failed.");
                 }
-                file.sync();
+                syncFile(file);
             }
         }
 
@@ -531,6 +597,10 @@ public final class MemoryDisk implements Disk {
         @Override
         public void close() {
             synchronized (MemoryDisk.this) {
+                Path deleted = closed || dead || owner != process ? null : handles.closed(file);
+                if (deleted != null) {
+                    removeName(deleted);
+                }
                 closed = true;
             }
         }
