@@ -4,6 +4,7 @@ import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.DiskFullException;
 import dev.pando.storage.Finding;
+import dev.pando.storage.JournalBarrier;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogRepair;
 import dev.pando.storage.LogStore;
@@ -52,7 +53,7 @@ public final class DataDirectory implements AutoCloseable {
     /**
      * Names allowed in an empty directory: leftovers of an earlier attempt, and what a file system puts in its root.
      */
-    private static final Set<String> EMPTY = Set.of(LOCK, NEW_IDENTITY, "lost+found");
+    private static final Set<String> EMPTY = Set.of(LOCK, NEW_IDENTITY, JournalBarrier.FILE_NAME, "lost+found");
 
     private final Disk disk;
     private final Path directory;
