@@ -190,7 +190,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         @Nullable Reader reader = null;
         try {
             // A failure to open does not imply that the file is corrupt.
-            Disk.File file = bypassCache ? directory.disk.openToCheck(path) : directory.disk.open(path);
+            Disk.File file = directory.openSnapshots.open(snapshot, path, bypassCache);
             try {
                 reader = new FileSnapshotReader(
                         snapshot,

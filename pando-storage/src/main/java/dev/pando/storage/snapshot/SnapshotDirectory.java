@@ -33,6 +33,7 @@ final class SnapshotDirectory {
     final Path folder;
     final long group;
     final LogOptions options;
+    final OpenSnapshots openSnapshots;
 
     private final AtomicLong unfinishedFiles = new AtomicLong();
     private boolean closed; // guarded by this
@@ -42,6 +43,7 @@ final class SnapshotDirectory {
         this.folder = SnapshotNames.folder(groupFolder);
         this.group = group;
         this.options = options;
+        this.openSnapshots = new OpenSnapshots(disk, group);
     }
 
     /** Lists the snapshot files, oldest first, since names sort by index. */
@@ -98,7 +100,20 @@ final class SnapshotDirectory {
     }
 
     synchronized void renameDurably(Path from, Path to) throws IOException {
-        disk.rename(from, to);
+        openSnapshots.rename(from, to);
+        disk.syncDirectory(folder);
+    }
+
+    /**
+     * Durably deletes a snapshot that readers may have open. Renames the file first, because Windows keeps a deleted
+     * file under its name, even through a power failure, until the last reader closes it.
+     */
+    synchronized void deleteDurably(Snapshot snapshot) throws IOException {
+        if (disk.exists(pathOf(snapshot))) {
+            Path discarded = unfinishedPath(snapshot.point());
+            disk.rename(pathOf(snapshot), discarded);
+            disk.delete(discarded);
+        }
         disk.syncDirectory(folder);
     }
 
@@ -114,7 +129,7 @@ final class SnapshotDirectory {
         for (SnapshotNames.Named name : list(disk, folder)) {
             Path path = folder.resolve(name.name());
             if (isStale(name, index) && !current.isRetained(path)) {
-                disk.delete(path);
+                deleteListed(path);
             }
         }
     }
@@ -135,8 +150,15 @@ final class SnapshotDirectory {
             if (SnapshotNames.isUnfinished(name)
                     || (snapshot != null && isStale(snapshot, index))
                     || (SnapshotNames.isIncoming(name) && !isIncomingUseful)) {
-                disk.delete(folder.resolve(name));
+                deleteListed(folder.resolve(name));
             }
+        }
+    }
+
+    /** Deletes a listed file. Windows also lists files that are deleted but still open, and denies access to them. */
+    private void deleteListed(Path path) throws IOException {
+        if (disk.exists(path)) {
+            disk.delete(path);
         }
     }
 

@@ -82,8 +82,7 @@ final class SnapshotQuarantine {
             directory.renameDurably(received, directory.pathOf(snapshot));
             if (!directory.pathOf(corrupt).equals(directory.pathOf(snapshot))) {
                 // Durably, or the next start would treat the old file as the current snapshot.
-                directory.disk.delete(directory.pathOf(corrupt));
-                directory.disk.syncDirectory(directory.folder);
+                directory.deleteDurably(corrupt);
             }
             makeCurrent.accept(snapshot);
         }

@@ -4,6 +4,8 @@ import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -43,6 +45,16 @@ public final class SegmentFile implements Disk.File {
     /** Opens a file whose reads throw {@link CorruptLogException} on an unreadable block. */
     public static SegmentFile open(Disk disk, Path path) throws IOException {
         return new SegmentFile(disk.open(path), path, false, 0);
+    }
+
+    /**
+     * Returns the exception to throw when a segment that is still part of the log is missing or access to it is denied.
+     * Either is normal for a segment that has left the log: Windows denies access to a deleted file while it is open.
+     */
+    public static IOException openFailure(FileSystemException cause, Path path, long index) {
+        return cause instanceof NoSuchFileException
+                ? new CorruptLogException(path, 0, index, "the file is missing.")
+                : cause;
     }
 
     /** Like {@link #open}, for reading the file once to verify it or to send it to a peer. */

@@ -14,6 +14,8 @@ import dev.pando.storage.wal.segment.SealedSegmentCache;
 import dev.pando.storage.wal.segment.SegmentChain;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -69,16 +71,16 @@ public final class SealedSegmentRepair implements LiveRepair {
             Corruption next = firstToFetch();
             requested = next;
             return next == null ? null : next.missing();
-        } catch (NoSuchFileException e) {
-            checkIsCompacted();
+        } catch (NoSuchFileException | AccessDeniedException e) {
+            checkIsCompacted(e);
             return null;
         }
     }
 
-    /** Checks that a missing file was deleted by compaction, which can happen at any time. */
-    private void checkIsCompacted() throws CorruptLogException {
+    /** Checks that a file that cannot be opened was deleted by compaction, which can happen at any time. */
+    private void checkIsCompacted(FileSystemException cause) throws IOException {
         if (chain.sealedAt(path) != null) {
-            throw new CorruptLogException(path, 0, 0, "the file is missing.");
+            throw SegmentFile.openFailure(cause, path, 0);
         }
     }
 
@@ -230,8 +232,8 @@ public final class SealedSegmentRepair implements LiveRepair {
         Corruption lost = Objects.requireNonNull(requested, "there is nothing left to repair");
         try {
             return chain.sealedAt(path) == null || put(lost, entries);
-        } catch (NoSuchFileException e) {
-            checkIsCompacted();
+        } catch (NoSuchFileException | AccessDeniedException e) {
+            checkIsCompacted(e);
             return true;
         }
     }

@@ -14,6 +14,7 @@ import dev.pando.storage.wal.format.SegmentIndex;
 import dev.pando.storage.wal.format.SegmentKey;
 import dev.pando.storage.wal.format.TermIndex;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -141,9 +142,9 @@ public final class LogReader {
             SealedSegment segment = ((SegmentChain.InSealed) location).segment();
             try {
                 return readSealed(segment, from, to);
-            } catch (NoSuchFileException e) {
+            } catch (NoSuchFileException | AccessDeniedException e) {
                 if (chain.contains(segment)) {
-                    throw new CorruptLogException(segment.path(), 0, from, "the file is missing.");
+                    throw SegmentFile.openFailure(e, segment.path(), from);
                 } // Otherwise the segment was deleted after a truncation, and the entry has moved or is gone.
             }
         }

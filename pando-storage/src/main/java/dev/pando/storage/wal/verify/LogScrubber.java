@@ -12,6 +12,7 @@ import dev.pando.storage.wal.format.SegmentScanner;
 import dev.pando.storage.wal.segment.SegmentChain;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -79,9 +80,9 @@ public final class LogScrubber implements Scrub {
             sequence = next.sequence();
             try {
                 return new CheckedSegment(next);
-            } catch (NoSuchFileException e) {
+            } catch (NoSuchFileException | AccessDeniedException e) {
                 if (chain.contains(next)) {
-                    throw new CorruptLogException(next.path(), 0, next.firstIndex(), "the file is missing.");
+                    throw SegmentFile.openFailure(e, next.path(), next.firstIndex());
                 }
             }
             next = chain.sealedAfter(sequence);
