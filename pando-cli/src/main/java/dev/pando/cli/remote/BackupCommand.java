@@ -10,6 +10,7 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.Failures;
+import dev.pando.storage.FileDisk;
 import java.io.BufferedOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -83,9 +84,7 @@ public final class BackupCommand implements Callable<Integer> {
         Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
         Path folder = file.toAbsolutePath().getParent();
         if (folder != null) {
-            try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-                channel.force(true); // makes the rename durable
-            }
+            new FileDisk().syncDirectory(folder); // makes the rename durable
         }
         return backup;
     }
