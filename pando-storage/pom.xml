@@ -73,6 +73,42 @@
 
   <profiles>
     <profile>
+      <id>full</id>
+      <build>
+        <plugins>
+          <!-- Runs the tests again with the simulated disk following the rules of Windows. -->
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>simulated-windows</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <excludedGroups>slow</excludedGroups>
+                  <excludes>
+                    <exclude>**/*$*</exclude>
+                    <exclude>**/*FileDiskTest</exclude>
+                    <exclude>**/ArchitectureTest</exclude>
+                    <!-- CrashTest chooses its platforms itself. The others spend their time on flipped bits. -->
+                    <exclude>**/CrashTest</exclude>
+                    <exclude>**/ChainReconstructorTest</exclude>
+                    <exclude>**/FlippedReadTest</exclude>
+                    <exclude>**/RotTest</exclude>
+                  </excludes>
+                  <reportNameSuffix>windows</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <pando.simulatedDisk>windows</pando.simulatedDisk>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <id>packages</id>
       <build>
         <plugins>

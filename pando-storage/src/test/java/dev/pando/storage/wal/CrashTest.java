@@ -11,6 +11,7 @@ import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.snapshot.Made;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
+import dev.pando.storage.testing.Platform;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -65,7 +66,7 @@ class CrashTest {
         Map<End, Integer> ends = new EnumMap<>(End.class);
         Map<Tried, Integer> tried = new EnumMap<>(Tried.class);
         for (long seed = 0; seed < SEEDS; seed++) {
-            run(seed, ends, tried);
+            run(seed, Platform.POSIX.unlessOverridden(), ends, tried);
         }
         for (Tried each : Tried.values()) {
             assertThat(tried.getOrDefault(each, 0)).as("%s of %s", each, tried).isGreaterThan(SEEDS / 20);
@@ -75,9 +76,20 @@ class CrashTest {
         }
     }
 
-    private static void run(long seed, Map<End, Integer> ends, Map<Tried, Integer> tried) {
+    @Test
+    void the_same_holds_on_windows() {
+        Map<End, Integer> ends = new EnumMap<>(End.class);
+        Map<Tried, Integer> tried = new EnumMap<>(Tried.class);
+        for (long seed = 0; seed < SEEDS / 10; seed++) {
+            run(seed, Platform.WINDOWS, ends, tried);
+        }
+        assertThat(tried).containsOnlyKeys(Tried.values());
+        assertThat(ends).containsOnlyKeys(End.values());
+    }
+
+    private static void run(long seed, Platform platform, Map<End, Integer> ends, Map<Tried, Integer> tried) {
         SplittableRandom random = new SplittableRandom(seed);
-        MemoryDisk disk = new MemoryDisk();
+        MemoryDisk disk = new MemoryDisk(new SplittableRandom(0), platform);
         LogModel model = new LogModel(seed, random.nextBoolean() ? 200 : 1500);
         SnapshotDriver snapshots = new SnapshotDriver(model, disk, random.nextInt(3) > 0, tried);
         for (int life = 0; life < LIVES; life++) {
