@@ -92,6 +92,9 @@ final class Run implements Cluster.Host {
                 plan.bounds(),
                 MemoryOptions.defaults().withDelays(plan.minDelayNanos(), plan.maxDelayNanos()));
         world.setUnfilledFrom(world.newRandom("files of the log").oneOf(List.of(1, 1_000, LogOptions.UNFILLED_FROM)));
+        if (world.newRandom("platform").nextInt(8) == 0) {
+            world.useWindowsDisks();
+        }
         history = new ClusterHistory(this::violated);
         reporter = new TraceReporter(world, trace);
         reached = new SituationCounter(reporter::situation);

@@ -86,7 +86,7 @@ public final class Machine {
         this.number = number;
         this.host = host;
         this.owner = owner;
-        disk = new MemoryDisk(world.newRandom("disk " + number));
+        disk = new MemoryDisk(world.newRandom("disk " + number), world.platform());
         SeededRandom random = world.newRandom("machine " + number);
         clock = new MachineClock(world.time());
         pace = new LatencyModel(world.time(), random.split(), QUICK_NANOS);

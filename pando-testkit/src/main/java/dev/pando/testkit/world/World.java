@@ -4,6 +4,7 @@ import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.core.CoreOptions;
 import dev.pando.storage.LogOptions;
+import dev.pando.storage.testing.Platform;
 import dev.pando.transport.testing.ManualScheduler;
 import dev.pando.transport.testing.MemoryNetwork;
 import dev.pando.transport.testing.MemoryOptions;
@@ -20,6 +21,7 @@ public final class World {
     private final CoreOptions bounds;
     private final List<Machine> machines = new ArrayList<>();
     private int unfilledFrom = LogOptions.UNFILLED_FROM;
+    private Platform platform = Platform.POSIX;
 
     /**
      * Creates a world without machines.
@@ -38,6 +40,15 @@ public final class World {
     /** Creates a world with default options, except for small segments, so that logs span several. */
     public World(long seed) {
         this(seed, Raft.options().segmentBytes(64 << 10), CoreOptions.DEFAULT, MemoryOptions.defaults());
+    }
+
+    /** Makes the disks of machines that are added from now on follow the rules of Windows. */
+    public void useWindowsDisks() {
+        platform = Platform.WINDOWS;
+    }
+
+    Platform platform() {
+        return platform.unlessOverridden();
     }
 
     /** Adds a machine with no running process. */
