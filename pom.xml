@@ -51,12 +51,11 @@
     <slf4j.version>2.0.17</slf4j.version>
     <jspecify.version>1.0.0</jspecify.version>
     <picocli.version>4.7.7</picocli.version>
-    <jackson.version>2.20.1</jackson.version>
+    <jackson.version>2.21.9</jackson.version>
     <jetty.version>12.1.15</jetty.version>
     <progressbar.version>0.10.1</progressbar.version>
     <micrometer.version>1.16.9</micrometer.version>
-    <!-- That of progressbar's jline-terminal. -->
-    <jline.version>3.24.1</jline.version>
+    <jline.version>3.30.17</jline.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <uplot.version>1.6.30</uplot.version>
@@ -197,6 +196,12 @@
       <dependency>
         <groupId>org.jline</groupId>
         <artifactId>jline-reader</artifactId>
+        <version>${jline.version}</version>
+      </dependency>
+      <!-- Overrides the older version that progressbar asks for. -->
+      <dependency>
+        <groupId>org.jline</groupId>
+        <artifactId>jline-terminal</artifactId>
         <version>${jline.version}</version>
       </dependency>
       <dependency>
