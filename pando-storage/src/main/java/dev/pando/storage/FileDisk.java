@@ -25,13 +25,20 @@ import org.jspecify.annotations.Nullable;
  * <p>Only Pando's own threads should write and sync; see {@link FileDiskFile} for the effect of interrupts.
  */
 public final class FileDisk implements Disk {
-    private static final boolean DIRECTORIES_CAN_BE_SYNCED =
-            !System.getProperty("os.name", "").startsWith("Windows");
 
     private final FileDiskDirectIo directIo = new FileDiskDirectIo();
 
+    /** False only on Windows. Decided by name, so that no failure is mistaken for missing support. */
+    private final boolean canSyncDirectories;
+
     /** Creates a disk over all files that this process can access. The instance holds no open resources. */
-    public FileDisk() {}
+    public FileDisk() {
+        this(System.getProperty("os.name", ""));
+    }
+
+    FileDisk(String osName) {
+        canSyncDirectories = !osName.startsWith("Windows");
+    }
 
     @Override
     public void createDirectories(Path directory) throws IOException {
@@ -57,7 +64,7 @@ public final class FileDisk implements Disk {
             }
             Path parent = folder.getParent();
             if (parent != null) {
-                syncDirectory(parent);
+                syncParent(parent);
             }
         }
     }
@@ -69,6 +76,16 @@ public final class FileDisk implements Disk {
     private void syncParentOfExisting(Path directory) throws IOException {
         Path parent = directory.getParent();
         if (parent != null && Files.isWritable(parent) && Files.isReadable(parent)) {
+            syncParent(parent);
+        }
+    }
+
+    /**
+     * Syncs a directory that may not belong to Pando, and so must not get a {@link JournalBarrier}'s file. On Windows,
+     * a new directory becomes durable with the first file that is synced in it.
+     */
+    private void syncParent(Path parent) throws IOException {
+        if (canSyncDirectories) {
             syncDirectory(parent);
         }
     }
@@ -136,7 +153,8 @@ public final class FileDisk implements Disk {
 
     @Override
     public void syncDirectory(Path directory) throws IOException {
-        if (!DIRECTORIES_CAN_BE_SYNCED) {
+        if (!canSyncDirectories) {
+            JournalBarrier.flush(this, directory);
             return;
         }
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
