@@ -104,6 +104,27 @@ public interface Member extends AutoCloseable {
     Status status();
 
     /**
+     * Returns whether this member can serve commands and reads now, or else why not. It is ready when it reaches a
+     * leader that has a quorum, its disk accepts writes, its state machines are restored and not halted, and it has
+     * caught up. It then stays caught up until it trails the cluster by five election timeouts, and at least 5 s. This
+     * call is cheap and sends no request.
+     *
+     * <p>The default implementation considers only what {@link #status} and {@link #closed} show.
+     */
+    default Readiness readiness() {
+        if (closed().isDone()) {
+            return new Readiness(Readiness.State.STOPPED, "The member has stopped.");
+        }
+        Status status = status();
+        return status.machines()
+                .filter(machines -> machines.haltedIndex() != 0)
+                .map(machines -> new Readiness(Readiness.State.HALTED, machines.trouble()))
+                .orElseGet(() -> status.canCommit()
+                        ? Readiness.READY
+                        : new Readiness(Readiness.State.NO_QUORUM, status.obstacle()));
+    }
+
+    /**
      * Requests the cluster's status from the leader, the only member that knows every member's progress. Falls back to
      * {@link #status()} if no leader responds within an election timeout.
      */

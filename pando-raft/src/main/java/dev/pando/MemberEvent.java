@@ -43,6 +43,10 @@ public record MemberEvent(long number, long atMs, Kind kind, long term, Optional
         /** The disk has no space for the log. The member resumes automatically when space is available. */
         FULL_DISK,
         /** An error occurred. {@link MemberEvent#detail} says whether the member continues or stops. */
-        FAILURE
+        FAILURE,
+        /** The member lost the leader or the quorum. A leadership transfer or a start is reported only if it lasts. */
+        UNAVAILABLE,
+        /** After {@link #UNAVAILABLE}, the cluster can commit again under the leader in {@link MemberEvent#about}. */
+        AVAILABLE
     }
 }

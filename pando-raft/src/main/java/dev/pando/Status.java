@@ -24,6 +24,10 @@ import java.util.Optional;
  * @param obstacle a human-readable reason why appends cannot be committed now, or empty if they can
  * @param vitals the reporting member's metrics
  * @param events the reporting member's latest events, oldest first; at most {@value #MAX_EVENTS}
+ * @param spareVoters how many more voters can fail while the cluster can still commit: 0 of one or two voters, 1 of
+ *     three or four, and so on. A voter does not count if it is unresponsive, fetching a snapshot or under repair, or if
+ *     its disk is full or stalled. It is 0 without a quorum. A follower reports the number that it last received from
+ *     the leader, normally within the last election timeout, and 0 until then
  */
 public record Status(
         ClusterId cluster,
@@ -40,7 +44,8 @@ public record Status(
         Optional<MachinesStatus> machines,
         String obstacle,
         Vitals vitals,
-        List<MemberEvent> events) {
+        List<MemberEvent> events,
+        int spareVoters) {
     /** The maximum number of events that a status holds. */
     public static final int MAX_EVENTS = 100;
 
@@ -49,25 +54,58 @@ public record Status(
         events = List.copyOf(events);
     }
 
+    /** Creates a status whose {@link #spareVoters} are estimated from the members' roles and states. */
+    public Status(
+            ClusterId cluster,
+            MemberId self,
+            long term,
+            Optional<MemberId> leader,
+            long commitIndex,
+            long appliedIndex,
+            long lastIndex,
+            boolean canCommit,
+            long rosterIndex,
+            int protocolLevel,
+            List<MemberStatus> members,
+            Optional<MachinesStatus> machines,
+            String obstacle,
+            Vitals vitals,
+            List<MemberEvent> events) {
+        this(
+                cluster,
+                self,
+                term,
+                leader,
+                commitIndex,
+                appliedIndex,
+                lastIndex,
+                canCommit,
+                rosterIndex,
+                protocolLevel,
+                members,
+                machines,
+                obstacle,
+                vitals,
+                events,
+                canCommit ? estimateSpareVoters(members) : 0);
+    }
+
+    private static int estimateSpareVoters(List<MemberStatus> members) {
+        List<String> states = members.stream()
+                .filter(member -> member.role().equals("voter") || member.role().equals("leader"))
+                .map(MemberStatus::state)
+                .toList();
+        long acknowledging = states.stream()
+                .filter(List.of("ok", "catching-up", "halted")::contains)
+                .count();
+        return (int) Math.max(0, acknowledging - (states.size() / 2 + 1));
+    }
+
     /** Returns the latest failure among the {@link #events}. */
     public Optional<MemberEvent> lastFailure() {
         return events.stream()
                 .filter(event -> event.kind() == MemberEvent.Kind.FAILURE)
                 .reduce((former, later) -> later);
-    }
-
-    /**
-     * Returns how many more voters can fail while the cluster can still commit: 0 of one or two voters, 1 of three or
-     * four, and so on, minus the voters already known to be unreachable. Only a leader's status reports unreachable
-     * voters. During joint consensus the true number may be lower.
-     */
-    public int spareVoters() {
-        int ofAll = (Members.of(this).roster().voters().size() - 1) / 2;
-        long lost = members.stream()
-                .filter(member ->
-                        member.role().equals("voter") && member.state().equals("unreachable"))
-                .count();
-        return (int) Math.max(0, ofAll - lost);
     }
 
     /**
@@ -84,7 +122,8 @@ public record Status(
      * @param id the member's id
      * @param address the member's advertised address
      * @param role {@code leader}, {@code voter}, {@code learner} or {@code replica}
-     * @param state {@code ok}, {@code probing}, {@code catching-up}, {@code unreachable} or {@code unknown}
+     * @param state {@code ok}, {@code probing}, {@code catching-up}, {@code unreachable}, {@code disk-full},
+     *     {@code stalled}, {@code repairing}, {@code halted} (a state machine) or {@code unknown}
      * @param matchIndex the highest index up to which the member's log is durable and matches the leader's, or -1 if
      *     unknown
      * @param lag the number of entries by which the member trails the leader, or -1 if unknown

@@ -7,6 +7,7 @@ import dev.pando.Vitals;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,9 +21,12 @@ public final class StatusPackets {
     private static final Map<String, MemberEvent.Kind> KINDS =
             Stream.of(MemberEvent.Kind.values()).collect(Collectors.toUnmodifiableMap(Enum::name, Function.identity()));
 
+    /** The name under which {@link Status#spareVoters} is sent among the metrics. Older versions do not send it. */
+    private static final String SPARE_VOTERS = "spareVoters";
+
     private StatusPackets() {}
 
-    /** @param requestId 0 for a ping or an unsolicited status; the packet then omits metrics, events and details */
+    /** @param requestId 0 for a ping or an unsolicited status; the packet then omits vitals, events and details */
     public static Packet.StatusReply packet(long requestId, Status status) {
         return new Packet.StatusReply(
                 requestId,
@@ -49,13 +53,15 @@ public final class StatusPackets {
                                                 .toList()))
                         .orElse(null),
                 status.obstacle(),
-                requestId == 0
-                        ? Packet.Vitals.NONE
-                        : new Packet.Vitals(
-                                StatusMetrics.of(status.vitals()),
-                                status.events().stream()
-                                        .map(StatusPackets::packet)
-                                        .toList()));
+                vitals(status, requestId != 0));
+    }
+
+    private static Packet.Vitals vitals(Status status, boolean isComplete) {
+        Map<String, Long> metrics = new LinkedHashMap<>(isComplete ? StatusMetrics.of(status.vitals()) : Map.of());
+        metrics.put(SPARE_VOTERS, (long) status.spareVoters());
+        return new Packet.Vitals(
+                metrics,
+                isComplete ? status.events().stream().map(StatusPackets::packet).toList() : List.of());
     }
 
     private static Packet.MemberStatus packet(Status.MemberStatus member) {
@@ -88,7 +94,37 @@ public final class StatusPackets {
                 event.detail());
     }
 
+    /** Returns the spare voters that a packet states, or an estimate if its sender is too old to state them. */
+    public static int spareVoters(Packet.StatusReply reply) {
+        Long stated = reply.vitals().figures().get(SPARE_VOTERS);
+        return stated == null
+                ? estimated(reply).spareVoters()
+                : (int) Math.max(0, Math.min(stated, reply.members().size()));
+    }
+
     public static Status status(Packet.StatusReply reply) {
+        Status s = estimated(reply);
+        return new Status(
+                s.cluster(),
+                s.self(),
+                s.term(),
+                s.leader(),
+                s.commitIndex(),
+                s.appliedIndex(),
+                s.lastIndex(),
+                s.canCommit(),
+                s.rosterIndex(),
+                s.protocolLevel(),
+                s.members(),
+                s.machines(),
+                s.obstacle(),
+                s.vitals(),
+                s.events(),
+                spareVoters(reply));
+    }
+
+    /** Converts a packet, estimating the spare voters from its members. */
+    private static Status estimated(Packet.StatusReply reply) {
         return new Status(
                 reply.cluster(),
                 reply.self(),

@@ -38,7 +38,8 @@ final class StatusPacketsTest {
             SampleVitals.of(100),
             List.of(
                     new MemberEvent(1, 50, MemberEvent.Kind.LEADER, 7, Optional.of(B), "B leads."),
-                    new MemberEvent(2, 60, MemberEvent.Kind.FAILURE, 7, Optional.empty(), "No room.")));
+                    new MemberEvent(2, 60, MemberEvent.Kind.FAILURE, 7, Optional.empty(), "No room.")),
+            1);
 
     @Test
     void aStatusComesThroughAsItWas() {
@@ -80,6 +81,7 @@ final class StatusPacketsTest {
 
         Status status = StatusPackets.status(other);
 
+        assertThat(status.spareVoters()).isZero();
         assertThat(status.events()).isEmpty();
         assertThat(status.vitals().uptimeMs()).isEqualTo(5);
         assertThat(status.vitals().elections()).isEqualTo(new Vitals.Elections(-1, -1));

@@ -26,8 +26,8 @@ public enum Colours {
     String state(String state) {
         return switch (state.replaceAll(" .*", "")) {
             case "ok" -> in(GREEN, state);
-            case "unreachable" -> in(RED, state);
-            case "probing", "catching-up" -> in(YELLOW, state);
+            case "unreachable", "disk-full", "stalled", "halted" -> in(RED, state);
+            case "probing", "catching-up", "repairing" -> in(YELLOW, state);
             default -> state;
         };
     }

@@ -110,7 +110,7 @@ public final class StatusReport {
         lines.add("committed   " + status.commitIndex() + " of " + status.lastIndex());
         lines.add("can commit  "
                 + (status.canCommit() ? "yes" : Colours.ofThisProcess().error("no. " + status.obstacle())));
-        lines.add("can lose    " + failureTolerance(status.spareVoters()));
+        lines.add("can lose    " + (status.canCommit() ? failureTolerance(status.spareVoters()) : "no voter"));
         lines.add("protocol    level " + protocolLevel(status));
         machines(status).ifPresent(machines -> lines.add("machines    " + machines.summary()));
         return String.join(System.lineSeparator(), lines) + System.lineSeparator();

@@ -12,6 +12,7 @@ import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.Peer;
 import dev.pando.RaftException;
+import dev.pando.Readiness;
 import dev.pando.Roster;
 import dev.pando.Status;
 import dev.pando.Sync;
@@ -175,6 +176,11 @@ public final class LocalMember implements Member {
     @Override
     public Status status() {
         return components.statusPublisher.status();
+    }
+
+    @Override
+    public Readiness readiness() {
+        return components.statusPublisher.readiness();
     }
 
     @Override

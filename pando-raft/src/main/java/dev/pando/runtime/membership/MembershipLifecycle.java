@@ -268,6 +268,11 @@ public final class MembershipLifecycle {
         }
     }
 
+    /** Returns whether the member is closing or leaving its cluster. */
+    public boolean isStopping() {
+        return handover != null || leaving != null;
+    }
+
     public void close() {
         stopJoining();
     }

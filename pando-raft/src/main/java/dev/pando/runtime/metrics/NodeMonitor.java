@@ -67,7 +67,8 @@ public final class NodeMonitor {
         return switch (kind) {
             case ELECTION, LEADER, NO_LEADER, MEMBERSHIP, HEARD, SNAPSHOT_TAKEN, SNAPSHOT_RECEIVED, MENDED ->
                 Level.INFO;
-            case SILENT, SLOW_DISK, FULL_DISK, DAMAGED -> Level.WARN;
+            case SILENT, SLOW_DISK, FULL_DISK, DAMAGED, UNAVAILABLE -> Level.WARN;
+            case AVAILABLE -> Level.WARN; // a log that shows the start of an outage must show its end
             case FAILURE -> Level.ERROR;
         };
     }

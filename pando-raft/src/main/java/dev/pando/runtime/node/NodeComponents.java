@@ -23,6 +23,7 @@ import dev.pando.runtime.membership.ConfigChangeQueue;
 import dev.pando.runtime.membership.MembershipLifecycle;
 import dev.pando.runtime.membership.UnresponsiveMemberRemover;
 import dev.pando.runtime.metrics.NodeMonitor;
+import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.runtime.peer.IncarnationRegistry;
 import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.runtime.peer.PeerDialer;
@@ -86,6 +87,8 @@ public final class NodeComponents {
     final AppendRouter appends;
     final SnapshotRouter snapshots;
     final SnapshotInstaller installer;
+    final StatusPoller poller;
+    final ReadinessCheck readiness;
     final PacketRouter packetRouter;
     final StateChangeNotifier stateChanges;
 
@@ -160,6 +163,8 @@ public final class NodeComponents {
         appends = new AppendRouter(node, sessions, memberSession, validator, peers, machines);
         timers = machines == null ? null : new TimerScheduler(node, machines, validator);
         skips = new SkipHandler(node, machines, requests, memberSession);
+        poller = new StatusPoller(node, peers::send);
+        readiness = new ReadinessCheck(node, this);
         statusPublisher = new StatusPublisher(node, this, loops.notifier);
         snapshots = new SnapshotRouter(node, resources, repairCoordinator, pipeline);
         installer = new SnapshotInstaller(node, resources, monitor, repairCoordinator, pipeline, applier);
@@ -186,10 +191,13 @@ public final class NodeComponents {
     }
 
     private void onResponse(MemberId from, Packet packet) {
-        packetRouter.onResponse(from, packet);
+        if (!poller.received(from, packet)) {
+            packetRouter.onResponse(from, packet);
+        }
     }
 
     private void leaderReachable() {
+        statusPublisher.refresh();
         memberSession.leaderChanged();
         requests.leaderReachable();
     }

@@ -169,7 +169,7 @@ public final class RaftNode implements NodeContext {
         components.monitor.tick(writer.waitingNanos(), writer.diskFull());
         components.stalledLeader.tick(writer.waitingNanos(), writer.sinceNanos());
         components.lifecycle.tick();
-        components.statusPublisher.refresh();
+        components.statusPublisher.tick();
     }
 
     @Override

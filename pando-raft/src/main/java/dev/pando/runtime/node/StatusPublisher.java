@@ -2,41 +2,36 @@ package dev.pando.runtime.node;
 
 import dev.pando.Member;
 import dev.pando.Peer;
+import dev.pando.Readiness;
 import dev.pando.Roster;
 import dev.pando.Status;
 import dev.pando.Term;
 import dev.pando.Vitals;
-import dev.pando.core.FollowerStatus;
 import dev.pando.core.RaftCore;
-import dev.pando.core.Role;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.env.Notifier;
-import dev.pando.runtime.metrics.NodeMonitor;
+import dev.pando.runtime.metrics.AvailabilityMonitor;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.Packet;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the member's {@link Status}, its {@link Term} and its {@link Roster} (the cluster's members) to the
- * application. The node's event loop writes them, and any thread may read them. The {@link Notifier} calls
+ * Publishes the member's {@link Status}, {@link Readiness}, {@link Term} and {@link Roster} (the cluster's members) to
+ * the application. The node's event loop writes them, and any thread may read them. The {@link Notifier} calls
  * subscribers.
  */
 public final class StatusPublisher {
     private final NodeContext node;
     private final NodeComponents components;
+    private final ClusterSurvey survey;
+    private final ReadinessCheck readiness;
+    private final AvailabilityMonitor availability;
     private final Notifier.Topic<Term> terms;
     private final Notifier.Topic<Roster> rosters;
 
@@ -57,11 +52,15 @@ public final class StatusPublisher {
             long rosterIndex,
             List<Status.MemberStatus> members,
             String obstacle,
+            int spareVoters,
             long waitingAppends) {}
 
     StatusPublisher(NodeContext node, NodeComponents components, Notifier notifier) {
         this.node = node;
         this.components = components;
+        this.survey = new ClusterSurvey(node, components);
+        this.readiness = components.readiness;
+        this.availability = new AvailabilityMonitor(node, components.monitor);
         this.terms = notifier.newTopic(1);
         this.rosters = notifier.newTopic(1);
         this.loopState = capture();
@@ -103,7 +102,13 @@ public final class StatusPublisher {
                 Optional.ofNullable(components.machines).map(StateMachineRunner::status),
                 seen.obstacle,
                 components.monitor.metrics().vitals(waiting),
-                components.monitor.events().events());
+                components.monitor.events().events(),
+                seen.spareVoters);
+    }
+
+    /** May be called from any thread. */
+    public Readiness readiness() {
+        return readiness.readiness(appliedIndex);
     }
 
     public long lastIndex() {
@@ -158,6 +163,18 @@ public final class StatusPublisher {
     }
 
     /** Called on the node's event loop. */
+    void tick() {
+        if (isStopped) {
+            return;
+        }
+        components.poller.tick();
+        refresh();
+        if (!components.lifecycle.isStopping()) {
+            availability.tick(loopState.obstacle);
+        }
+    }
+
+    /** Called on the node's event loop. */
     void refresh() {
         if (isStopped) {
             return;
@@ -179,7 +196,8 @@ public final class StatusPublisher {
         LoopState last = loopState;
         List<Status.MemberStatus> members =
                 last.members.stream().map(StatusPublisher::withoutProgress).toList();
-        loopState = new LoopState(last.term, Optional.empty(), last.rosterIndex, members, obstacle, 0);
+        loopState = new LoopState(last.term, Optional.empty(), last.rosterIndex, members, obstacle, 0, 0);
+        readiness.stopped(obstacle);
         Term ended = new Term(last.term, Optional.empty());
         if (!ended.equals(term)) {
             term = ended;
@@ -201,89 +219,16 @@ public final class StatusPublisher {
 
     private LoopState capture() {
         RaftCore core = node.core();
-        Map<MemberId, FollowerStatus> followers = new TreeMap<>();
-        core.followers().forEach(follower -> followers.put(follower.member(), follower));
-        List<Status.MemberStatus> members = new ArrayList<>();
-        for (Server server : node.configuration().servers()) {
-            members.add(memberStatus(server, followers.get(server.id())));
-        }
+        ClusterSurvey.Result cluster = survey.take();
+        readiness.update(cluster.obstacle());
         return new LoopState(
                 core.term(),
                 Optional.ofNullable(core.leader()),
                 core.configuration().index(),
-                Collections.unmodifiableList(members),
-                core.canCommit() ? diskObstacle() : obstacle(core, members) + components.peers.describeRejection(),
+                cluster.members(),
+                cluster.obstacle(),
+                cluster.spareVoters(),
                 components.memberSession.size());
-    }
-
-    /** Explains why a responsive quorum is not committing; empty if it is committing. */
-    private String diskObstacle() {
-        return components.stalledLeader.isCommitStalled()
-                ? "The disks of too many voters, including this member's, are not accepting writes. Check"
-                        + " their free space."
-                : "";
-    }
-
-    private Status.MemberStatus memberStatus(Server server, @Nullable FollowerStatus follower) {
-        MemberId id = server.id();
-        String address = server.address();
-        if (id.equals(node.self())) {
-            long durable = node.core().durableIndex();
-            return new Status.MemberStatus(
-                    id, address, role(id), "ok", durable, lagOf(durable), 0, 0, components.level.highest());
-        }
-        int known = components.peers.announcedLevel(id);
-        int level = known == 0 ? -1 : known;
-        if (follower == null) {
-            return new Status.MemberStatus(id, address, role(id), "unknown", -1, -1, -1, -1, level);
-        }
-        long silentMs = (long) follower.silentTicks() * node.config().core().tickMs();
-        String state = state(follower, silentMs);
-        if (!follower.hasAnswered()) {
-            return new Status.MemberStatus(id, address, role(id), state, -1, -1, -1, -1, level);
-        }
-        long match = follower.matchIndex();
-        long roundTrip = components.peers.roundTripMicros(id);
-        return new Status.MemberStatus(id, address, role(id), state, match, lagOf(match), silentMs, roundTrip, level);
-    }
-
-    private long lagOf(long matchIndex) {
-        return Math.max(0, node.core().lastIndex() - matchIndex);
-    }
-
-    private String role(MemberId id) {
-        if (id.equals(node.core().leader())) {
-            return "leader";
-        }
-        return node.configuration().isVoter(id) ? "voter" : node.configuration().isLearner(id) ? "learner" : "replica";
-    }
-
-    private String state(FollowerStatus follower, long silentMs) {
-        if (silentMs > node.config().electionTimeoutMs()) {
-            return NodeMonitor.UNREACHABLE;
-        }
-        if (follower.state() != FollowerStatus.State.PIPELINE) {
-            return "probing";
-        }
-        return follower.matchIndex() < node.commitIndex() ? "catching-up" : "ok";
-    }
-
-    /** Explains why an append could not be committed now. */
-    private static String obstacle(RaftCore core, List<Status.MemberStatus> members) {
-        MemberId leader = core.leader();
-        if (leader == null) {
-            return "This member knows of no leader.";
-        }
-        if (core.role() != Role.LEADER) {
-            return "No message was received from the leader, " + leader.brief() + ", within the election timeout.";
-        }
-        return "Too few voters are reachable for a quorum. Unreachable voters: "
-                + members.stream()
-                        .filter(member ->
-                                member.role().equals("voter") && member.state().equals(NodeMonitor.UNREACHABLE))
-                        .map(member -> member.id().brief() + " (" + member.address() + ")")
-                        .collect(Collectors.joining(", "))
-                + ".";
     }
 
     private Optional<Peer> leader() {

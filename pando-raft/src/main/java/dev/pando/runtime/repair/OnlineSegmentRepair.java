@@ -95,6 +95,10 @@ final class OnlineSegmentRepair {
         List.copyOf(repairs.values()).forEach(SegmentRepair::retryNow);
     }
 
+    boolean isRepairing() {
+        return repairs.values().stream().anyMatch(repair -> !repair.isSuspended);
+    }
+
     private void runNext() {
         current = queue.poll();
         if (current != null) {

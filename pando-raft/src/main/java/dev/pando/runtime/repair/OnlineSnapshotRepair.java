@@ -260,6 +260,10 @@ final class OnlineSnapshotRepair {
         });
     }
 
+    boolean isRepairing() {
+        return activeCorruption != null;
+    }
+
     void close() {
         if (copy != null) {
             copy.end();

@@ -80,6 +80,11 @@ public final class RepairCoordinator implements CorruptionListener {
         segments.onNewSnapshot();
     }
 
+    /** Returns whether corrupt data is being repaired. Called on the node's event loop. */
+    public boolean isRepairing() {
+        return segments.isRepairing() || snapshots.isRepairing();
+    }
+
     public void close() {
         scrubber.close();
         segments.close();

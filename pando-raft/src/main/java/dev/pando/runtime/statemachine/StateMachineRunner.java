@@ -53,6 +53,9 @@ public final class StateMachineRunner implements CommandResultSource, MachinePro
 
     private EntryDispatcher.@Nullable Feed feed;
 
+    /** Whether a state machine is being restored, or is replaying entries that the others have applied. */
+    private volatile boolean isRestoring = true;
+
     public StateMachineRunner(
             NodeContext node,
             NodeResources resources,
@@ -131,6 +134,11 @@ public final class StateMachineRunner implements CommandResultSource, MachinePro
         return MachineStatuses.of(applied, halts.all(), node.config().options().machines(), machines.configuration());
     }
 
+    /** Called by any thread. */
+    public boolean isRestoring() {
+        return isRestoring;
+    }
+
     @Override
     public long appliedIndex() {
         return indexWaiters.highestApplied();
@@ -199,6 +207,7 @@ public final class StateMachineRunner implements CommandResultSource, MachinePro
         if (machines.isStopped()) {
             return;
         }
+        isRestoring = true;
         closeFeed();
         try {
             if (machines.recover()) {
@@ -262,6 +271,7 @@ public final class StateMachineRunner implements CommandResultSource, MachinePro
      */
     private void progressed(AppliedState state) {
         indexWaiters.setHighestApplied(state.index()); // before any caller is notified
+        isRestoring = !machines.isCaughtUp();
         if (machines.isCaughtUp()) {
             clients.flush();
             indexWaiters.completeUpTo(state.index());

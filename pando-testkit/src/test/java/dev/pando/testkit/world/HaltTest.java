@@ -16,8 +16,11 @@ import dev.pando.CommandContext;
 import dev.pando.Consistency;
 import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
+import dev.pando.Member;
 import dev.pando.RaftOptions;
+import dev.pando.Readiness;
 import dev.pando.StateMachine;
+import dev.pando.Status;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.transport.Packet;
 import java.io.IOException;
@@ -66,6 +69,30 @@ final class HaltTest {
 
     private void assertEverywhere(MachineType<String, String> type, String text) {
         all.forEach(machine -> assertThat(cluster.await(read(machine, type))).isEqualTo(text));
+    }
+
+    @Test
+    void aHaltedMemberIsNotReadyButStillCountsAsAVoter() {
+        long index = poison();
+        cluster.runFor(1_000);
+
+        for (Machine machine : all) {
+            Member member = SimulatedCluster.member(machine);
+            String trouble = member.status().machines().orElseThrow().trouble();
+            assertThat(member.readiness()).isEqualTo(new Readiness(Readiness.State.HALTED, trouble));
+            assertThat(member.status().spareVoters()).isEqualTo(1);
+        }
+        assertThat(cluster.await(SimulatedCluster.member(second).clusterStatus())
+                        .members())
+                .map(Status.MemberStatus::state)
+                .containsExactly("halted", "halted", "halted");
+
+        cluster.await(SimulatedCluster.member(first).skipAsync(index));
+        cluster.runFor(500);
+
+        assertThat(all)
+                .map(machine -> SimulatedCluster.member(machine).readiness())
+                .containsOnly(Readiness.READY);
     }
 
     @ParameterizedTest

@@ -1,0 +1,42 @@
+package dev.pando;
+
+import java.util.Objects;
+
+/**
+ * Whether a member can serve commands and reads now. See {@link Member#readiness}.
+ *
+ * @param state {@link State#READY}, or the first of the other states that applies
+ * @param reason a human-readable reason why the member is not ready, or empty if it is ready
+ */
+public record Readiness(State state, String reason) {
+    /** The readiness of a member that can serve. */
+    public static final Readiness READY = new Readiness(State.READY, "");
+
+    public Readiness {
+        Objects.requireNonNull(state, "state");
+        Objects.requireNonNull(reason, "reason");
+    }
+
+    /** Returns whether the member can serve now. */
+    public boolean isReady() {
+        return state == State.READY;
+    }
+
+    /** Whether a member is ready, or why it is not. Later versions may add states. */
+    public enum State {
+        /** The member can serve. */
+        READY,
+        /** The member is closing, leaving or closed, or has stopped after a failure such as a disk error. */
+        STOPPED,
+        /** A state machine is halted on this member. */
+        HALTED,
+        /** The member's disk is full, or a write to it is stalled. */
+        DISK_UNWRITABLE,
+        /** The member cannot reach a leader, or the leader has no quorum. */
+        NO_QUORUM,
+        /** The state machines are being restored from a snapshot, or rebuilt after a failure. */
+        RESTORING,
+        /** The member has yet to apply entries that the cluster has committed. */
+        CATCHING_UP
+    }
+}

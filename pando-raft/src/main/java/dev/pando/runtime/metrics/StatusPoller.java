@@ -1,0 +1,106 @@
+package dev.pando.runtime.metrics;
+
+import dev.pando.core.FollowerStatus;
+import dev.pando.core.membership.MemberId;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.transport.Packet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects what Raft's own messages do not carry. A leader polls its followers for the state of their disks and state
+ * machines, and a follower polls its leader for the state of the quorum. The request is the ping that clients send,
+ * which members of every version answer with a short status. Runs on the node's loop.
+ */
+public final class StatusPoller {
+    private static final long PING_ID = 0;
+    private static final Packet PING = new Packet.Status(PING_ID, true);
+
+    /** A status is ignored after this many election timeouts. */
+    private static final int EXPIRY_TIMEOUTS = 3;
+
+    private final NodeContext node;
+    private final BiConsumer<MemberId, Packet> send;
+    private final Map<MemberId, Report> reports = new TreeMap<>();
+
+    /** The leader and the configuration at the last poll. A change of either causes a poll at once. */
+    private @Nullable MemberId leader;
+
+    private long configurationIndex;
+    private int ticksUntilPoll;
+
+    /** Ticks since the leader last answered a poll, or since it became known. */
+    private long unansweredTicks;
+
+    private record Report(Packet.StatusReply status, long atNanos) {}
+
+    /** @param send sends over the connection that this member opened to another */
+    public StatusPoller(NodeContext node, BiConsumer<MemberId, Packet> send) {
+        this.node = node;
+        this.send = send;
+    }
+
+    /** Polls twice per election timeout. */
+    public void tick() {
+        long expiryNanos = EXPIRY_TIMEOUTS * node.config().electionTimeoutNanos();
+        long now = node.loop().nanoTime();
+        reports.values().removeIf(report -> now - report.atNanos > expiryNanos);
+        boolean isNewLeader = !Objects.equals(leader, node.core().leader());
+        unansweredTicks = isNewLeader ? 0 : unansweredTicks + 1;
+        if (--ticksUntilPoll <= 0
+                || isNewLeader
+                || configurationIndex != node.core().configuration().index()) {
+            poll();
+        }
+    }
+
+    private void poll() {
+        ticksUntilPoll = node.config().electionTicks() / 2;
+        leader = node.core().leader();
+        configurationIndex = node.core().configuration().index();
+        if (node.isLeader()) {
+            for (FollowerStatus follower : node.core().followers()) {
+                if (node.isResponsive(follower.member())) {
+                    send.accept(follower.member(), PING);
+                }
+            }
+        } else if (leader != null) {
+            send.accept(leader, PING);
+        }
+    }
+
+    /** Handles a response from a member. Returns whether it was the response to a poll. */
+    public boolean received(MemberId from, Packet packet) {
+        if (!(packet instanceof Packet.StatusReply status) || status.requestId() != PING_ID) {
+            return false;
+        }
+        reports.put(from, new Report(status, node.loop().nanoTime()));
+        if (from.equals(leader)) {
+            unansweredTicks = 0;
+        }
+        return true;
+    }
+
+    /** Returns a member's recent status, or null if there is none. */
+    public Packet.@Nullable StatusReply of(MemberId member) {
+        Report report = reports.get(member);
+        return report == null ? null : report.status;
+    }
+
+    /** Returns the recent status that the leader reported in the current term, or null if there is none. */
+    public Packet.@Nullable StatusReply ofLeader() {
+        MemberId current = node.core().leader();
+        Packet.StatusReply status = current == null ? null : of(current);
+        return status != null && status.term() == node.term() ? status : null;
+    }
+
+    /** Returns how long the leader has left this follower's polls unanswered. */
+    public long unansweredNanos() {
+        boolean isPolled =
+                !node.isLeader() && Objects.equals(leader, node.core().leader());
+        return isPolled ? unansweredTicks * node.config().core().tickMs() * 1_000_000 : 0;
+    }
+}

@@ -1,0 +1,261 @@
+package dev.pando.runtime.node;
+
+import dev.pando.Status;
+import dev.pando.core.FollowerStatus;
+import dev.pando.core.RaftCore;
+import dev.pando.core.membership.Configuration;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Quorum;
+import dev.pando.core.membership.Server;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.metrics.NodeMonitor;
+import dev.pando.status.StatusPackets;
+import dev.pando.transport.Packet;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Works out the state of each member, whether the cluster can commit, and how many voters it can spare. A leader
+ * combines its replication progress with what the followers report. A follower relies on its leader's report. Runs on
+ * the node's event loop.
+ */
+final class ClusterSurvey {
+    private static final String OK = "ok";
+    private static final String CATCHING_UP = "catching-up";
+    private static final String HALTED = "halted";
+    private static final String DISK_FULL = "disk-full";
+    private static final String STALLED = "stalled";
+    private static final String REPAIRING = "repairing";
+
+    /** The states that a member reports of itself when it cannot be relied on to acknowledge entries. */
+    private static final Set<String> IMPAIRED = Set.of(DISK_FULL, STALLED, REPAIRING);
+
+    /** A member is stalled when it has stored nothing for this many election timeouts, although entries wait. */
+    private static final int STALL_TIMEOUTS = 2;
+
+    private final NodeContext node;
+    private final NodeComponents components;
+
+    /** For each follower that lacks committed entries, its match index and since when it has had that index. */
+    private final Map<MemberId, Lagging> lagging = new TreeMap<>();
+
+    private record Lagging(long matchIndex, long sinceNanos) {}
+
+    /** @param obstacle why an append could not be committed now; empty if it could */
+    record Result(List<Status.MemberStatus> members, String obstacle, int spareVoters) {}
+
+    ClusterSurvey(NodeContext node, NodeComponents components) {
+        this.node = node;
+        this.components = components;
+    }
+
+    Result take() {
+        Map<MemberId, FollowerStatus> followers = new TreeMap<>();
+        node.core().followers().forEach(follower -> followers.put(follower.member(), follower));
+        trackLagging(followers);
+        List<Status.MemberStatus> members = new ArrayList<>();
+        Set<MemberId> acknowledging = new TreeSet<>();
+        for (Server server : node.configuration().servers()) {
+            FollowerStatus follower = followers.get(server.id());
+            Status.MemberStatus member = memberStatus(server, follower);
+            members.add(member);
+            if (canAcknowledge(member.state(), follower)) {
+                acknowledging.add(server.id());
+            }
+        }
+        String obstacle = obstacle(members);
+        int spare = obstacle.isEmpty() ? spareVoters(acknowledging) : 0;
+        return new Result(Collections.unmodifiableList(members), obstacle, spare);
+    }
+
+    private void trackLagging(Map<MemberId, FollowerStatus> followers) {
+        lagging.keySet().retainAll(followers.keySet());
+        followers.forEach((id, follower) -> {
+            Lagging before = lagging.get(id);
+            if (follower.state() != FollowerStatus.State.PIPELINE || follower.matchIndex() >= node.commitIndex()) {
+                lagging.remove(id);
+            } else if (before == null || before.matchIndex != follower.matchIndex()) {
+                lagging.put(id, new Lagging(follower.matchIndex(), node.loop().nanoTime()));
+            }
+        });
+    }
+
+    private Status.MemberStatus memberStatus(Server server, @Nullable FollowerStatus follower) {
+        MemberId id = server.id();
+        String address = server.address();
+        if (id.equals(node.self())) {
+            long durable = node.core().durableIndex();
+            return new Status.MemberStatus(
+                    id, address, role(id), ownState(), durable, lagOf(durable), 0, 0, components.level.highest());
+        }
+        int known = components.peers.announcedLevel(id);
+        int level = known == 0 ? -1 : known;
+        if (follower == null) {
+            return new Status.MemberStatus(id, address, role(id), "unknown", -1, -1, -1, -1, level);
+        }
+        long silentMs = (long) follower.silentTicks() * node.config().core().tickMs();
+        String state = state(follower, silentMs);
+        if (!follower.hasAnswered()) {
+            return new Status.MemberStatus(id, address, role(id), state, -1, -1, -1, -1, level);
+        }
+        long match = follower.matchIndex();
+        long roundTrip = components.peers.roundTripMicros(id);
+        return new Status.MemberStatus(id, address, role(id), state, match, lagOf(match), silentMs, roundTrip, level);
+    }
+
+    private long lagOf(long matchIndex) {
+        return Math.max(0, node.core().lastIndex() - matchIndex);
+    }
+
+    private String role(MemberId id) {
+        if (id.equals(node.core().leader())) {
+            return "leader";
+        }
+        return node.configuration().isVoter(id) ? "voter" : node.configuration().isLearner(id) ? "learner" : "replica";
+    }
+
+    private String ownState() {
+        if (components.writer.diskFull() != null) {
+            return DISK_FULL;
+        } else if (components.writer.waitingNanos() > stallNanos()) {
+            return STALLED;
+        } else if (components.repairCoordinator.isRepairing()) {
+            return REPAIRING;
+        }
+        return components.machines != null && components.machines.haltMessage(false) != null ? HALTED : OK;
+    }
+
+    private String state(FollowerStatus follower, long silentMs) {
+        if (silentMs > node.config().electionTimeoutMs()) {
+            return NodeMonitor.UNREACHABLE;
+        }
+        String reported = reportedState(follower.member());
+        if (IMPAIRED.contains(reported)) {
+            return reported;
+        } else if (follower.state() == FollowerStatus.State.SNAPSHOT) {
+            return CATCHING_UP;
+        } else if (follower.state() != FollowerStatus.State.PIPELINE) {
+            return "probing";
+        }
+        Lagging lag = lagging.get(follower.member());
+        if (lag != null && node.loop().nanoTime() - lag.sinceNanos > stallNanos()) {
+            return STALLED;
+        } else if (reported.equals(HALTED)) {
+            return HALTED;
+        }
+        return lag == null ? OK : CATCHING_UP;
+    }
+
+    private String reportedState(MemberId id) {
+        Packet.StatusReply report = components.poller.of(id);
+        return report == null
+                ? OK
+                : report.members().stream()
+                        .filter(member -> member.id().equals(id))
+                        .map(Packet.MemberStatus::state)
+                        .findAny()
+                        .orElse(OK);
+    }
+
+    private long stallNanos() {
+        return STALL_TIMEOUTS * node.config().electionTimeoutNanos();
+    }
+
+    /** A halted state machine does not keep its member from storing entries. */
+    private static boolean canAcknowledge(String state, @Nullable FollowerStatus follower) {
+        return (state.equals(OK) || state.equals(CATCHING_UP) || state.equals(HALTED))
+                && (follower == null || follower.state() == FollowerStatus.State.PIPELINE);
+    }
+
+    private int spareVoters(Set<MemberId> acknowledging) {
+        if (!node.isLeader()) {
+            Packet.StatusReply leader = components.poller.ofLeader();
+            return leader == null ? 0 : StatusPackets.spareVoters(leader);
+        }
+        Configuration configuration = node.configuration();
+        int spare = beyondMajority(configuration.voters(), acknowledging);
+        if (configuration.isJoint()) { // needs a majority of both sets (§4.3)
+            spare = Math.min(spare, beyondMajority(configuration.outgoing(), acknowledging));
+        }
+        return Math.max(0, spare);
+    }
+
+    private static int beyondMajority(List<Server> voters, Set<MemberId> acknowledging) {
+        long count = voters.stream()
+                .filter(voter -> acknowledging.contains(voter.id()))
+                .count();
+        return (int) count - (voters.size() / 2 + 1);
+    }
+
+    private String obstacle(List<Status.MemberStatus> members) {
+        RaftCore core = node.core();
+        if (!core.canCommit()) {
+            return whyNoQuorum(members) + components.peers.describeRejection();
+        }
+        if (node.isLeader()) {
+            return diskObstacle(members);
+        }
+        Packet.StatusReply leader = components.poller.ofLeader();
+        return leader == null || leader.canCommit()
+                ? ""
+                : "The leader, " + leader.self().brief() + ", reports: " + leader.obstacle();
+    }
+
+    private String whyNoQuorum(List<Status.MemberStatus> members) {
+        MemberId leader = node.core().leader();
+        if (leader == null) {
+            return "This member knows of no leader.";
+        }
+        if (!node.isLeader()) {
+            return "No message was received from the leader, " + leader.brief() + ", within the election timeout.";
+        }
+        return "Too few voters are reachable for a quorum. Unreachable voters: "
+                + describe(followingVoters(members, ClusterSurvey::isUnreachable)) + ".";
+    }
+
+    /** Explains why a responsive quorum is not committing; empty if it is committing. */
+    private String diskObstacle(List<Status.MemberStatus> members) {
+        if (components.stalledLeader.isCommitStalled()) {
+            return "The disks of too many voters, including this member's, are not accepting writes. Check"
+                    + " their free space.";
+        }
+        List<Status.MemberStatus> blocked = followingVoters(members, this::cannotStore);
+        boolean hasQuorum = blocked.isEmpty()
+                || Quorum.isQuorum(node.configuration(), id -> blocked.stream()
+                        .noneMatch(member -> member.id().equals(id)));
+        return hasQuorum
+                ? ""
+                : "Too few voters can store entries for a quorum. Check the disks of: " + describe(blocked) + ".";
+    }
+
+    /** Relies on the follower's own report, because to the leader a slow link also looks like a stall. */
+    private boolean cannotStore(Status.MemberStatus follower) {
+        String reported = reportedState(follower.id());
+        return isUnreachable(follower) || reported.equals(DISK_FULL) || reported.equals(STALLED);
+    }
+
+    private static boolean isUnreachable(Status.MemberStatus member) {
+        return member.state().equals(NodeMonitor.UNREACHABLE);
+    }
+
+    private static List<Status.MemberStatus> followingVoters(
+            List<Status.MemberStatus> members, Predicate<Status.MemberStatus> which) {
+        return members.stream()
+                .filter(member -> member.role().equals("voter") && which.test(member))
+                .toList();
+    }
+
+    private static String describe(List<Status.MemberStatus> members) {
+        return members.stream()
+                .map(member -> member.id().brief() + " (" + member.address() + ")")
+                .collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,147 @@
+package dev.pando.runtime.node;
+
+import dev.pando.Readiness;
+import dev.pando.core.RaftCore;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.message.Message;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.metrics.CatchUpTracker;
+import dev.pando.runtime.statemachine.StateMachineRunner;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides whether the member can serve now. The node's event loop contributes what only it can see, on each tick and
+ * change. The caller's thread adds the progress of the state machines, so a member is ready as soon as it has caught
+ * up.
+ */
+final class ReadinessCheck {
+    /** A member tolerates lag, a slow write or an unanswering leader for this many election timeouts. */
+    private static final int TOLERATED_TIMEOUTS = 5;
+
+    /** Keeps a short election timeout from turning an ordinary pause into a failed probe. */
+    private static final long MIN_TOLERATED_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final NodeContext node;
+    private final NodeComponents components;
+    private final long toleratedNanos;
+    private final CatchUpTracker catchUp;
+
+    /** The commit index that the leader last sent. The Raft core's own is limited to the entries that it has. */
+    private long leaderCommitIndex;
+
+    private volatile LoopState loopState = new LoopState(Readiness.READY, Long.MAX_VALUE);
+
+    /**
+     * @param readiness the readiness, leaving aside the state machines and the lag
+     * @param requiredIndex the index that the member must apply to be ready
+     */
+    private record LoopState(Readiness readiness, long requiredIndex) {}
+
+    ReadinessCheck(NodeContext node, NodeComponents components) {
+        this.node = node;
+        this.components = components;
+        this.toleratedNanos =
+                Math.max(MIN_TOLERATED_NANOS, TOLERATED_TIMEOUTS * node.config().electionTimeoutNanos());
+        this.catchUp = new CatchUpTracker(toleratedNanos);
+    }
+
+    /** Called on the node's event loop for each Raft message, before the Raft core handles it. */
+    void received(Message message) {
+        if (message instanceof Message.AppendRequest request && request.term() >= node.term()) {
+            leaderCommitIndex = request.commitIndex();
+        } else if (message instanceof Message.InstallRequest install
+                && install.term() >= node.term()
+                && install.index() > node.commitIndex()) {
+            leaderCommitIndex = Math.max(leaderCommitIndex, install.index());
+            catchUp.reset();
+        }
+    }
+
+    /**
+     * Called on the node's event loop.
+     *
+     * @param obstacle why the cluster cannot commit; empty if it can
+     */
+    void update(String obstacle) {
+        Readiness readiness = checkNode(obstacle);
+        if (readiness.isReady()) {
+            catchUp.update(
+                    applied(node.appliedIndex()),
+                    clusterCommitIndex(),
+                    node.loop().nanoTime());
+        } else {
+            catchUp.reset();
+        }
+        loopState = new LoopState(readiness, catchUp.requiredIndex());
+    }
+
+    /** Called on the node's event loop. No update follows. */
+    void stopped(String reason) {
+        loopState = new LoopState(new Readiness(Readiness.State.STOPPED, reason), Long.MAX_VALUE);
+    }
+
+    /**
+     * Called by any thread.
+     *
+     * @param appliedIndex the node's applied index, which the state machines may trail
+     */
+    Readiness readiness(long appliedIndex) {
+        LoopState seen = loopState;
+        StateMachineRunner machines = components.machines;
+        String halt = machines == null ? null : machines.haltMessage(false);
+        if (halt != null && seen.readiness.state() != Readiness.State.STOPPED) {
+            return new Readiness(Readiness.State.HALTED, halt);
+        }
+        if (!seen.readiness.isReady()) {
+            return seen.readiness;
+        }
+        if (machines != null && machines.isRestoring()) {
+            return new Readiness(Readiness.State.RESTORING, "This member is restoring its state machines.");
+        }
+        long applied = applied(appliedIndex);
+        return applied >= seen.requiredIndex
+                ? Readiness.READY
+                : new Readiness(
+                        Readiness.State.CATCHING_UP,
+                        "This member is catching up: it has applied the log up to entry " + applied + " of "
+                                + seen.requiredIndex + ".");
+    }
+
+    private Readiness checkNode(String obstacle) {
+        if (components.lifecycle.isStopping()) {
+            return new Readiness(Readiness.State.STOPPED, "The member is closing or leaving its cluster.");
+        }
+        if (components.writer.diskFull() != null) {
+            return new Readiness(Readiness.State.DISK_UNWRITABLE, "This member's disk is full. Free some space.");
+        }
+        if (components.writer.waitingNanos() > toleratedNanos) {
+            return new Readiness(
+                    Readiness.State.DISK_UNWRITABLE, "A write to this member's disk is stalled. Check the disk.");
+        }
+        if (!obstacle.isEmpty()) {
+            return new Readiness(Readiness.State.NO_QUORUM, obstacle);
+        }
+        MemberId leader = node.core().leader();
+        if (leader != null
+                && !node.isLeader()
+                && (!components.peers.isOpen(leader) || components.poller.unansweredNanos() > toleratedNanos)) {
+            return new Readiness(
+                    Readiness.State.NO_QUORUM, "This member cannot reach the leader, " + leader.brief() + ".");
+        }
+        return Readiness.READY;
+    }
+
+    private long applied(long nodeApplied) {
+        StateMachineRunner machines = components.machines;
+        return machines == null ? nodeApplied : Math.min(nodeApplied, machines.appliedIndex());
+    }
+
+    /** Until an entry of the current term commits, any entry in the log may turn out to be committed (§6.4). */
+    private long clusterCommitIndex() {
+        RaftCore core = node.core();
+        long own = core.termAt(core.commitIndex()) == core.term()
+                ? core.commitIndex()
+                : Math.max(core.lastIndex(), core.commitIndex() + 1);
+        return node.isLeader() ? own : Math.max(own, leaderCommitIndex);
+    }
+}
