@@ -157,6 +157,7 @@ final class PacketRouter {
 
     private void step(MemberId sender, Message message) {
         if (message.from().equals(sender) && message.to().equals(node.self()) && !shouldDrop(message)) {
+            components.readiness.received(message);
             node.step(new Event.Received(message));
         }
     }
