@@ -103,7 +103,8 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # Ready means able to commit. A rolling update waits for that before it moves to the next pod.
+          # Ready means restored, caught up and able to commit. A rolling update waits for that before it moves to the next
+          # pod. Liveness depends on none of these, so a slow restore or a lost quorum causes no restart.
           readinessProbe:
             httpGet: {path: /health/ready, port: http}
             periodSeconds: 5

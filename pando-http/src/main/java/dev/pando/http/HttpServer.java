@@ -187,7 +187,7 @@ public final class HttpServer implements AutoCloseable {
         all.addAll(new MapEndpoints(service, changes).routes());
         all.addAll(new MemberEndpoints(service, statuses, timeline).routes());
         all.addAll(new MachineEndpoints(service).routes());
-        all.addAll(new PlainEndpoints(service, statuses, options.metrics()).routes());
+        all.addAll(new PlainEndpoints(service, options.metrics()).routes());
         return List.copyOf(all);
     }
 

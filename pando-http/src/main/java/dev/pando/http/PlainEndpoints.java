@@ -1,5 +1,6 @@
 package dev.pando.http;
 
+import dev.pando.Readiness;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -29,12 +30,10 @@ final class PlainEndpoints {
             "woff2", "font/woff2");
 
     private final ServerContext service;
-    private final StatusCache statuses;
     private final Optional<Supplier<String>> metrics;
 
-    PlainEndpoints(ServerContext service, StatusCache statuses, Optional<Supplier<String>> metrics) {
+    PlainEndpoints(ServerContext service, Optional<Supplier<String>> metrics) {
         this.service = service;
-        this.statuses = statuses;
         this.metrics = metrics;
     }
 
@@ -56,28 +55,19 @@ final class PlainEndpoints {
         exchange.respond(Json.object().put("status", "live"));
     }
 
-    /**
-     * Reports readiness from the leader's view, because a partitioned member cannot tell whether the others can commit.
-     * The endpoint needs no authentication, so it uses a cached status to limit the load on the leader.
-     */
+    /** The endpoint needs no authentication, so it withholds the reasons that can name addresses or files. */
     private void ready(Exchange exchange) {
-        exchange.then(statuses.recent(), status -> {
-            if (!status.canCommit()) {
+        Readiness readiness = service.member().readiness();
+        switch (readiness.state()) {
+            case READY -> exchange.respond(Json.object().put("status", "ready"));
+            case STOPPED -> throw new ProblemException(Problem.CLOSED, "The member is stopping or has stopped.");
+            case HALTED -> throw new ProblemException(Problem.HALTED, readiness.reason());
+            case NO_QUORUM ->
                 throw new ProblemException(
-                        Problem.NO_LEADER,
-                        status.leader().isEmpty()
-                                ? "No leader is known in term " + status.term() + "."
-                                : "A majority of the voters is not responding.");
-            }
-            service.member()
-                    .status()
-                    .machines()
-                    .filter(machines -> machines.haltedIndex() != 0)
-                    .ifPresent(machines -> {
-                        throw new ProblemException(Problem.HALTED, machines.trouble());
-                    });
-            exchange.respond(Json.object().put("status", "ready"));
-        });
+                        Problem.NO_LEADER, "This member cannot reach a leader that has a quorum. See /status.");
+            case DISK_UNWRITABLE, RESTORING, CATCHING_UP ->
+                throw new ProblemException(Problem.NOT_READY, readiness.reason());
+        }
     }
 
     private void metrics(Exchange exchange) {

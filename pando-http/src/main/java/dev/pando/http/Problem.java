@@ -36,6 +36,7 @@ enum Problem {
             "A state machine has halted on this member",
             "See `machines` in /status?local=true, or try another member. A write takes effect when the state machine"
                     + " resumes, so retry it only with the same Idempotency-Key."),
+    NOT_READY(503, "The member is not ready", "Try another member; `detail` says what this one is waiting for."),
     CLOSED(503, "The member has stopped", "Try another member."),
     OUTCOME_UNKNOWN(
             504,

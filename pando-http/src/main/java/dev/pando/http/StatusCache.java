@@ -1,7 +1,6 @@
 package dev.pando.http;
 
 import dev.pando.Member;
-import dev.pando.Status;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.util.thread.Scheduler;
@@ -14,19 +13,12 @@ final class StatusCache {
 
     private final Member member;
     private final Scheduler scheduler;
-    private final CoalescedRequest<Status> recent;
     private final CoalescedRequest<byte[]> recentJson;
 
     StatusCache(ServerContext service) {
         this.member = service.member();
         this.scheduler = service.scheduler();
-        this.recent = new CoalescedRequest<>(member::clusterStatus, FRESH_NANOS, service.nanoTime());
         this.recentJson = new CoalescedRequest<>(this::fetchJson, FRESH_NANOS, service.nanoTime());
-    }
-
-    /** Returns the status, possibly from the cache. */
-    CompletableFuture<Status> recent() {
-        return recent.get();
     }
 
     /** Fetches the status as JSON, bypassing the cache. */

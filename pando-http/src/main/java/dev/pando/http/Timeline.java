@@ -22,16 +22,18 @@ final class Timeline implements AutoCloseable {
     private static final int CHUNK_BYTES = 64 << 10;
 
     /** Type names of the member events to record. Term and membership changes are recorded separately. */
-    private static final Map<MemberEvent.Kind, String> NOTES = Map.of(
-            MemberEvent.Kind.SILENT, "silent",
-            MemberEvent.Kind.HEARD, "heard",
-            MemberEvent.Kind.SNAPSHOT_TAKEN, "snapshot-taken",
-            MemberEvent.Kind.SNAPSHOT_RECEIVED, "snapshot-received",
-            MemberEvent.Kind.DAMAGED, "damaged",
-            MemberEvent.Kind.MENDED, "mended",
-            MemberEvent.Kind.SLOW_DISK, "slow-disk",
-            MemberEvent.Kind.FULL_DISK, "full-disk",
-            MemberEvent.Kind.FAILURE, "failure");
+    private static final Map<MemberEvent.Kind, String> NOTES = Map.ofEntries(
+            Map.entry(MemberEvent.Kind.SILENT, "silent"),
+            Map.entry(MemberEvent.Kind.HEARD, "heard"),
+            Map.entry(MemberEvent.Kind.SNAPSHOT_TAKEN, "snapshot-taken"),
+            Map.entry(MemberEvent.Kind.SNAPSHOT_RECEIVED, "snapshot-received"),
+            Map.entry(MemberEvent.Kind.DAMAGED, "damaged"),
+            Map.entry(MemberEvent.Kind.MENDED, "mended"),
+            Map.entry(MemberEvent.Kind.SLOW_DISK, "slow-disk"),
+            Map.entry(MemberEvent.Kind.FULL_DISK, "full-disk"),
+            Map.entry(MemberEvent.Kind.FAILURE, "failure"),
+            Map.entry(MemberEvent.Kind.UNAVAILABLE, "unavailable"),
+            Map.entry(MemberEvent.Kind.AVAILABLE, "available"));
 
     private final Member member;
     private final RecentLines events;

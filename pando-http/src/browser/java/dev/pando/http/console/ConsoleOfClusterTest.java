@@ -10,8 +10,12 @@ import com.microsoft.playwright.Response;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.pando.Member;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.http.HttpServer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -60,8 +64,37 @@ final class ConsoleOfClusterTest {
             assertThat(page.locator("#news")).hasText(name(next) + " is the leader.");
             assertThat(condition(page, name(next))).hasText("leading");
             assertThat(next.term().leader()).contains(next.self());
-            assertThat((double) Objects.requireNonNull(page.evaluate("window.shifted"))).isLessThan(0.01);
+            assertThat((double) Objects.requireNonNull(page.evaluate("window.shifted")))
+                    .isLessThan(0.01);
             assertThat(chromium.complaints()).isEmpty();
+        }
+    }
+
+    @Test
+    void losingAndRegainingTheQuorumIsShown() {
+        RaftOptions second = Raft.options().dataDir(dir.resolve("second"));
+        try (Member watched = Raft.options().dataDir(dir.resolve("first")).start(":0");
+                HttpServer server = HttpServer.start(watched, ":0");
+                Chromium chromium = new Chromium()) {
+            Page page = chromium.blank(1280, 900, ColorScheme.LIGHT);
+            String address;
+            try (Member other = second.join(":0", List.of(watched.self().address()))) {
+                address = other.self().address();
+                page.navigate(server.uri().toString());
+                assertThat(page.locator("#verdict h1")).hasText(WELL);
+            }
+
+            assertThat(page.locator("#verdict h1")).hasText("No leader: appends are blocked");
+            assertThat(page.locator("#history [data-kind=unavailable]"))
+                    .containsText("This member has lost the leader or the quorum");
+            assertThat(page.locator("#grove [data-role=leader]")).hasCount(0);
+            page.screenshot(new Page.ScreenshotOptions().setPath(Path.of("target", "console-without-quorum.png")));
+
+            try (Member resumed = second.resume(address)) {
+                resumed.log().append(new byte[1]);
+                assertThat(page.locator("#history [data-kind=available]")).containsText("The cluster can commit again");
+                assertThat(page.locator("#verdict h1")).hasText(WELL);
+            }
         }
     }
 
@@ -69,8 +102,7 @@ final class ConsoleOfClusterTest {
     private static final Pattern WELL = Pattern.compile("The cluster is healthy|The disk of this member is slow");
 
     /** How much of the page has moved by itself, as browsers measure it; from 0.1 on people notice. */
-    private static final String COUNT_SHIFTS =
-            """
+    private static final String COUNT_SHIFTS = """
             window.shifted = 0.0;
             new PerformanceObserver((list) => list.getEntries().forEach((shift) => (window.shifted += shift.value)))
               .observe({ type: "layout-shift", buffered: true });""";
@@ -91,8 +123,7 @@ final class ConsoleOfClusterTest {
 
     /** Each of them is drawn anew, with figures in its legend, and entries go on being committed. */
     private static void chartsGoOn(Page page) {
-        page.waitForFunction(
-                """
+        page.waitForFunction("""
                 () => {
                   const drawn = [...document.querySelectorAll("#charts canvas")].map((canvas) => canvas.toDataURL());
                   const committed = document.querySelector("[data-fact=committed]").textContent;

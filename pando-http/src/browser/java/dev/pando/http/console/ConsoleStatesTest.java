@@ -60,13 +60,50 @@ final class ConsoleStatesTest {
 
     @Test
     void aSilentMemberIsNamedWithWhatToDo() {
-        open(MadeUpMember.of(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "unreachable")));
+        MadeUpMember member =
+                MadeUpMember.of(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "unreachable"));
+        member.says("{\"spareVoters\": 0}");
+
+        open(member);
 
         assertThat(verdict()).hasText(":10003 is unresponsive");
         assertThat(page.locator("#verdict"))
                 .containsText(
                         "The member has not responded for 12 s. The other members are still working. If one more voter fails, appends will"
                                 + " be blocked. Restart it with its data");
+    }
+
+    @Test
+    void aVoterWithAFullDiskIsNoSpare() {
+        MadeUpMember member =
+                MadeUpMember.of(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "disk-full"));
+        member.says("{\"spareVoters\": 0}");
+
+        open(member);
+
+        assertThat(verdict()).hasText(":10003 has a full disk");
+        assertThat(page.locator("#verdict .detail")).hasText("If one more voter fails, appends will be blocked.");
+        assertThat(page.locator("#grove svg"))
+                .hasAttribute("aria-label", ":10001 leading; :10002 following; :10003 disk full");
+    }
+
+    @Test
+    void aLeaderThatAFollowerNoLongerHearsIsNotShownAsLeading() {
+        MadeUpMember member = MadeUpMember.of(
+                member(1, "leader", "unknown"), member(2, "voter", "ok"), member(3, "voter", "unknown"));
+        member.says("{\"canCommit\": false, \"spareVoters\": 0}");
+
+        open(member);
+
+        assertThat(verdict()).hasText("No leader: appends are blocked");
+        assertThat(page.locator("#grove [data-role=leader]")).hasCount(0);
+    }
+
+    @Test
+    void aHaltOnAnotherFollowerIsNamed() {
+        open(MadeUpMember.of(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "halted")));
+
+        assertThat(verdict()).hasText("A state machine has halted on :10003");
     }
 
     @Test

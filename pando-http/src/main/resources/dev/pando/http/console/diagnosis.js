@@ -22,7 +22,9 @@ export function troubles(status, own, called, events) {
   return [
     ...noQuorum(status, called),
     ...halted(new Map([[status.leader ?? own.self, status.machines], [own.self, own.machines]]), called),
+    ...haltedElsewhere(status, own, called),
     ...silent(status, called),
+    ...impaired(status, called),
     ...failed(events),
     ...slow(status, called),
   ];
@@ -39,9 +41,12 @@ function bears(voters, spare) {
   if (voters === 1) {
     return "There is only one voter. Add two more to tolerate a failure.";
   }
-  return spare === 0
+  if (spare > 0) {
+    return `Any ${spare === 1 ? "one" : spare} of the ${voters} voters can fail.`;
+  }
+  return voters < 3
     ? `The ${voters} voters cannot tolerate a failure. That takes at least three voters.`
-    : `Any ${spare === 1 ? "one" : spare} of the ${voters} voters can fail.`;
+    : "No voter can be spared until the others have caught up.";
 }
 
 function noQuorum(status, called) {
@@ -61,12 +66,12 @@ function noQuorum(status, called) {
       },
     ];
   }
-  if (status.leader === null && isQuorumThere) {
+  if (isQuorumThere) {
     return [
       {
         level: "bad",
         title: "No leader: appends are blocked",
-        detail: status.obstacle || "The members are electing a leader. This takes a second or two if a majority is running.",
+        detail: `${status.obstacle ?? ""} An election takes a second or two if a majority of the voters is running.`.trim(),
         remedy: `If this persists, check that ${majority(voters.length)} of the ${voters.length} voters are running and can reach each other: ${list(voters, called)}.`,
       },
     ];
@@ -97,6 +102,33 @@ function halted(machines, called) {
   });
 }
 
+/** Reports the members whose halt the leader knows of, but whose details only their own consoles have. */
+function haltedElsewhere(status, own, called) {
+  return status.members
+    .filter((member) => member.state === "halted" && member.id !== own.self && member.id !== status.leader)
+    .map((member) => ({
+      level: "bad",
+      title: `A state machine has halted on ${called.get(member.id)}`,
+      detail: "The member still stores entries, but cannot serve that state machine.",
+      remedy: "Open that member's console or log output for the entry and the reason.",
+    }));
+}
+
+const IMPAIRMENTS = new Map([
+  ["disk-full", ["has a full disk", "Free space on its disk. It then catches up automatically."]],
+  ["stalled", ["is storing no entries", "Check its disk and its network."]],
+  ["repairing", ["is repairing corrupt data", "Keep the other members running until the repair is complete."]],
+]);
+
+function impaired(status, called) {
+  return status.members
+    .filter((member) => IMPAIRMENTS.has(member.state))
+    .map((member) => {
+      const [problem, remedy] = IMPAIRMENTS.get(member.state);
+      return { level: "warning", title: `${called.get(member.id)} ${problem}`, detail: leftToLose(status), remedy };
+    });
+}
+
 function silent(status, called) {
   if (!status.canCommit) {
     return [];
@@ -116,9 +148,8 @@ function silent(status, called) {
 }
 
 function leftToLose(status) {
-  const voters = status.members.filter(votes);
-  const spare = voters.filter(answers).length - majority(voters.length);
-  return spare <= 0 ? "If one more voter fails, appends will be blocked." : `${counted(spare, "more voter", "more voters")} can fail.`;
+  const spare = status.spareVoters;
+  return spare === 0 ? "If one more voter fails, appends will be blocked." : `${counted(spare, "more voter", "more voters")} can fail.`;
 }
 
 const FAILURES = new Map([

@@ -11,6 +11,7 @@ import { History } from "./history.js";
 import { LogView } from "./log.js";
 import { showMachines } from "./machines.js";
 import { Members } from "./members.js";
+import { withoutLostLeader } from "./member.js";
 import { names } from "./names.js";
 import { every } from "./pulse.js";
 import { Verdict } from "./verdict.js";
@@ -61,7 +62,7 @@ every(PERIOD_MS, async () => {
 });
 
 function show() {
-  const status = watch.status();
+  const status = withoutLostLeader(watch.status());
   const called = names(status?.members ?? []);
   const found = watch.problem === null ? troubles(status, watch.own ?? status, called, watch.events) : [unanswered(watch.problem)];
   set(document.body, "data-silent", watch.problem !== null);

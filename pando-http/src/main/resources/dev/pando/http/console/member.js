@@ -7,12 +7,23 @@ const VOTES = new Set(["leader", "voter"]);
 /** A member that lags by more entries than this is shown as behind. */
 const IN_STEP = 10_000;
 
+/** Labels for the states in which a member responds but cannot be relied on to acknowledge entries. */
+const IMPAIRED = new Map([
+  ["disk-full", "disk full"],
+  ["stalled", "stalled"],
+  ["repairing", "repairing"],
+]);
+
 export function votes(member) {
   return VOTES.has(member.role);
 }
 
 export function answers(member) {
   return member.state !== "unreachable";
+}
+
+export function acknowledges(member) {
+  return answers(member) && !IMPAIRED.has(member.state);
 }
 
 /** Returns the fraction of the leader's log that the member has, from 0 to 1; 1 if it is unknown. */
@@ -24,6 +35,12 @@ export function share({ matchIndex, lag }) {
 export function condition(member) {
   if (!answers(member)) {
     return member.lastContactMs === null ? "unresponsive" : `no reply for ${span(member.lastContactMs)}`;
+  }
+  if (IMPAIRED.has(member.state)) {
+    return IMPAIRED.get(member.state);
+  }
+  if (member.state === "halted") {
+    return "halted";
   }
   if (member.role === "leader") {
     return "leading";
@@ -38,6 +55,14 @@ export function condition(member) {
     return `${brief(member.lag)} behind`;
   }
   return votes(member) ? "following" : "read-only";
+}
+
+/** A follower names its leader until the next election. If it cannot commit, the page must not show that one as leading. */
+export function withoutLostLeader(status) {
+  if (status === null || status.canCommit || !status.members.some((member) => member.role === "leader" && member.state === "unknown")) {
+    return status;
+  }
+  return { ...status, leader: null, members: status.members.map((member) => (member.role === "leader" ? { ...member, role: "voter" } : member)) };
 }
 
 /** Sorts members by address, so that their order does not change with the leader. */

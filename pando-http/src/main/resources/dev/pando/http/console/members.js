@@ -5,7 +5,7 @@ import { confirmOrder, showCommand } from "./dialogs.js";
 import { el, keep, say, set } from "./dom.js";
 import { count, span } from "./format.js";
 import { joinNeeds } from "./machines.js";
-import { answers, condition, inOrder, votes } from "./member.js";
+import { acknowledges, answers, condition, inOrder, votes } from "./member.js";
 import { consequence } from "./quorum.js";
 
 const ROLES = { leader: "Leader", voter: "Voter", learner: "Learner", replica: "Read replica" };
@@ -60,7 +60,7 @@ export class Members {
     set(here, "hidden", member.id !== this.#own);
     say(role, ROLES[member.role] ?? member.role);
     say(state, condition(member));
-    set(state, "class", answers(member) ? null : "trouble");
+    set(state, "class", acknowledges(member) && member.state !== "halted" ? null : "trouble");
     say(match, count(member.matchIndex));
     say(lag, count(member.lag));
     say(heard, member.role === "leader" ? "–" : span(member.lastContactMs));

@@ -1,7 +1,7 @@
 // Predicts how a membership change affects the quorum. This is only advice: the leader makes its own check, and rejects a
 // change that would lose the quorum.
 
-import { answers, votes } from "./member.js";
+import { acknowledges, votes } from "./member.js";
 
 export function majority(voters) {
   return Math.floor(voters / 2) + 1;
@@ -16,7 +16,7 @@ export function votersAfter(members, { lost = null, won = null }) {
 export function consequence(members, change) {
   const before = members.filter(votes).length;
   const after = votersAfter(members, change);
-  const answering = after.filter(answers).length;
+  const answering = after.filter(acknowledges).length;
   const needed = majority(after.length);
   const count = after.length === before ? `There are ${before} voters, as before` : `The number of voters changes from ${before} to ${after.length}`;
   if (after.length === 0) {

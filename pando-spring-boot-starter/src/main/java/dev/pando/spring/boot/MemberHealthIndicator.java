@@ -1,15 +1,14 @@
 package dev.pando.spring.boot;
 
-import dev.pando.MachinesStatus;
 import dev.pando.Member;
+import dev.pando.Readiness;
 import dev.pando.Status;
 import org.springframework.boot.actuate.health.AbstractHealthIndicator;
 import org.springframework.boot.actuate.health.Health;
 
 /**
- * Reports the member's health: UP if a command sent through it could be committed now, OUT_OF_SERVICE while the cluster
- * has no leader or quorum (temporary), and DOWN if the member has stopped or a state machine has halted (permanent). Reads
- * only local state, so the check is cheap.
+ * Reports {@link Member#readiness}: UP if the member is ready, DOWN if it has stopped or a state machine has halted, and
+ * otherwise OUT_OF_SERVICE, which ends without a restart. Reads only local state, so the check is cheap.
  */
 final class MemberHealthIndicator extends AbstractHealthIndicator {
     private final Member member;
@@ -29,16 +28,12 @@ final class MemberHealthIndicator extends AbstractHealthIndicator {
                 .withDetail("commitIndex", status.commitIndex())
                 .withDetail("appliedIndex", status.appliedIndex())
                 .withDetail("spareVoters", status.spareVoters());
-        String trouble = status.machines().map(MachinesStatus::trouble).orElse("");
-        if (member.closed().isDone()) {
-            health.down().withDetail("trouble", "The member has stopped.");
-        } else if (!trouble.isEmpty()) {
-            health.down().withDetail("trouble", trouble);
-        } else if (status.canCommit()) {
-            health.up();
-        } else {
-            health.outOfService()
-                    .withDetail("trouble", "The cluster cannot commit entries: it has no leader or no quorum.");
+        Readiness readiness = member.readiness();
+        switch (readiness.state()) {
+            case READY -> health.up();
+            case STOPPED, HALTED -> health.down().withDetail("trouble", readiness.reason());
+            case DISK_UNWRITABLE, NO_QUORUM, RESTORING, CATCHING_UP ->
+                health.outOfService().withDetail("trouble", readiness.reason());
         }
     }
 }

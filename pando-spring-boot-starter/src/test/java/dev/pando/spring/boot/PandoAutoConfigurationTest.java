@@ -7,17 +7,21 @@ import dev.pando.InvalidDataException;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.Readiness;
 import dev.pando.recipes.LeaderElection;
 import dev.pando.recipes.ReplicatedCounter;
 import dev.pando.recipes.ReplicatedLock;
 import dev.pando.recipes.ReplicatedMap;
 import dev.pando.recipes.ReplicatedQueue;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.actuate.autoconfigure.metrics.MetricsAutoConfiguration;
 import org.springframework.boot.actuate.autoconfigure.metrics.export.simple.SimpleMetricsExportAutoConfiguration;
 import org.springframework.boot.actuate.health.Health;
@@ -190,5 +194,30 @@ final class PandoAutoConfigurationTest {
                 .withClassLoader(new FilteredClassLoader("org.springframework.boot.actuate", "io.micrometer.core"))
                 .withPropertyValues("pando.found=true")
                 .run(context -> assertThat(context).hasNotFailed().hasSingleBean(Member.class));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "STOPPED, DOWN",
+        "HALTED, DOWN",
+        "DISK_UNWRITABLE, OUT_OF_SERVICE",
+        "NO_QUORUM, OUT_OF_SERVICE",
+        "RESTORING, OUT_OF_SERVICE",
+        "CATCHING_UP, OUT_OF_SERVICE"
+    })
+    void healthFollowsTheMembersReadiness(Readiness.State state, String expected) {
+        try (Member member = Raft.options().ephemeral().start(":0")) {
+            Member unready = (Member) Proxy.newProxyInstance(
+                    Member.class.getClassLoader(),
+                    new Class<?>[] {Member.class},
+                    (proxy, method, arguments) -> method.getName().equals("readiness")
+                            ? new Readiness(state, "The reason.")
+                            : method.invoke(member, arguments));
+
+            Health health = new MemberHealthIndicator(unready).health();
+
+            assertThat(health.getStatus().getCode()).isEqualTo(expected);
+            assertThat(health.getDetails()).containsEntry("trouble", "The reason.");
+        }
     }
 }
