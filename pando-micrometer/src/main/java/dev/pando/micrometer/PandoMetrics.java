@@ -23,8 +23,8 @@ import java.util.function.ToLongFunction;
  * Exposes a member's metrics to Micrometer: {@code new PandoMetrics(member).bindTo(registry)}.
  * {@code docs/operations/monitoring.md} lists the meters and suggests alerts.
  *
- * <p>Every meter has the tags {@code member} (a prefix of the member's id) and {@code group}. Meters about another
- * member, which have values only on the leader, also have the tag {@code peer}.
+ * <p>Every meter has the tags {@code cluster} (the cluster's id), {@code member} (a prefix of the member's id) and
+ * {@code group}. Meters about another member, which have values only on the leader, also have the tag {@code peer}.
  *
  * <p>The meters reference the member weakly, and are removed from the registry when it stops.
  */
@@ -35,18 +35,24 @@ public final class PandoMetrics implements MeterBinder {
     private final Member member;
     private final Tags tags;
 
-    /** Creates meters with the tags {@code member} and {@code group}. */
+    /** Creates meters with the tags {@code cluster}, {@code member} and {@code group}. */
     public PandoMetrics(Member member) {
         this(member, Tags.empty());
     }
 
-    /** @param more tags to add to every meter, in addition to {@code member} and {@code group} */
+    /** @param more tags to add to every meter; a {@code cluster} tag among them replaces the cluster's id */
     public PandoMetrics(Member member, Iterable<Tag> more) {
         Objects.requireNonNull(member, "member");
         Objects.requireNonNull(more, "more");
         this.member = member;
-        this.tags =
-                Tags.of("member", member.self().id().brief(), "group", GROUP).and(more);
+        this.tags = Tags.of(
+                        "cluster",
+                        member.status().cluster().toString(),
+                        "member",
+                        member.self().id().brief(),
+                        "group",
+                        GROUP)
+                .and(more);
     }
 
     @Override
@@ -79,6 +85,15 @@ public final class PandoMetrics implements MeterBinder {
                     "pando.available",
                     "1 if, as far as the member knows, the cluster can commit appends, otherwise 0.",
                     status -> status.canCommit() ? 1 : 0);
+            meters.add(Gauge.builder("pando.ready", member, m -> m.readiness().isReady() ? 1 : 0)
+                    .description("1 if the member can serve commands and reads, otherwise 0.")
+                    .tags(tags)
+                    .register(registry));
+            meters.add(Gauge.builder(
+                            "pando.voters", member, m -> m.roster().voters().size())
+                    .description("Number of voters in the cluster.")
+                    .tags(tags)
+                    .register(registry));
             gauge(
                     "pando.spare.voters",
                     "Number of voters that can fail without losing the quorum.",

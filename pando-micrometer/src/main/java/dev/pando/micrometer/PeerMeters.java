@@ -63,6 +63,11 @@ final class PeerMeters {
     private List<Meter> register(MemberId peer) {
         Tags of = tags.and("peer", peer.brief());
         return List.of(
+                Gauge.builder("pando.peer.responding", member, m -> read(m, peer, PeerMeters::isResponding))
+                        .description(
+                                "0 if the peer has not responded to this leader for an election timeout, otherwise 1.")
+                        .tags(of)
+                        .register(registry),
                 Gauge.builder("pando.peer.lag", member, m -> read(m, peer, Status.MemberStatus::lag))
                         .description("Number of entries by which the peer lags behind this leader.")
                         .tags(of)
@@ -83,6 +88,15 @@ final class PeerMeters {
                         .description("Round-trip time of requests from this leader to the peer.")
                         .tags(of)
                         .register(registry));
+    }
+
+    /** Unlike the silence, this is also known of a peer that has never responded to this leader. */
+    private static long isResponding(Status.MemberStatus peer) {
+        return switch (peer.state()) {
+            case "unknown" -> -1;
+            case "unreachable" -> 0;
+            default -> 1;
+        };
     }
 
     private static double read(Member member, MemberId peer, ToLongFunction<Status.MemberStatus> value) {

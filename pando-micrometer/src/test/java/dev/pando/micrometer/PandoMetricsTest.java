@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import dev.pando.Member;
+import dev.pando.MemberEvent;
 import dev.pando.Raft;
+import dev.pando.RaftOptions;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -14,12 +16,15 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -125,11 +130,90 @@ final class PandoMetricsTest {
         try (Member member = seed()) {
             new PandoMetrics(member).bindTo(registry);
             append(member, 3);
-            String tags = "{group=\"0\",member=\"" + member.self().id().brief() + "\"}";
+            String tags = "{cluster=\"" + member.status().cluster() + "\",group=\"0\",member=\""
+                    + member.self().id().brief() + "\"}";
             assertThat(registry.scrape().lines())
-                    .contains("pando_appends_total" + tags + " 3.0", "pando_leading" + tags + " 1.0")
+                    .contains(
+                            "pando_appends_total" + tags + " 3.0",
+                            "pando_leading" + tags + " 1.0",
+                            "pando_ready" + tags + " 1.0",
+                            "pando_voters" + tags + " 1.0")
                     .anyMatch(line -> line.startsWith("pando_commit_seconds_sum" + tags))
                     .anyMatch(line -> line.startsWith("pando_log_size_bytes" + tags));
+        }
+    }
+
+    @Test
+    void everyMetricAndLabelOfTheAlertRulesIsScraped() throws Exception {
+        PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        List<String> samples;
+        try (Member member = seed();
+                Member second = Raft.options()
+                        .dataDir(dir.resolve("second"))
+                        .join(":0", List.of(member.self().address()))) {
+            new PandoMetrics(member).bindTo(registry);
+            awaitVoters(member, 2);
+            new PandoMetrics(second).bindTo(registry);
+            samples = registry.scrape()
+                    .lines()
+                    .filter(line -> !line.startsWith("#"))
+                    .toList();
+        }
+        String file = Files.readString(Path.of("..", "deploy", "prometheus", "alerts.yaml"));
+        List<String> rules = Stream.of(file.split("- alert: ", -1)).skip(1).toList();
+
+        assertThat(samples).allMatch(sample -> sample.contains("{cluster=\""));
+        assertThat(rules).isNotEmpty();
+        for (String rule : rules) {
+            List<String> metrics = matches("\\b(pando_\\w+)", rule);
+            List<String> labels =
+                    matches("(?:(?:by|on) \\(|\\$labels\\.|\\w\\{)([\\w, ]*\\w(?:=\"[^\"]*\")?)", rule).stream()
+                            .flatMap(list -> Stream.of(list.split(", ", -1)))
+                            .map(label -> label.contains("=") ? label : label + "=")
+                            .toList();
+            assertThat(metrics).as(rule).isNotEmpty();
+            for (String metric : metrics) {
+                assertThat(samples)
+                        .as("%s with the labels %s", metric, labels)
+                        .anyMatch(sample -> sample.startsWith(metric + "{")
+                                && labels.stream().allMatch(sample::contains));
+            }
+        }
+    }
+
+    private static List<String> matches(String regex, String text) {
+        return Pattern.compile(regex)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+    }
+
+    @Test
+    void aPeerThatNeverRespondedToThisLeaderIsReportedAsNotResponding() throws Exception {
+        RaftOptions options = Raft.options().electionTimeout(Duration.ofMillis(200));
+        String address;
+        try (Member member = options.dataDir(dir.resolve("seed")).start(":0")) {
+            address = member.self().address();
+            options.dataDir(dir.resolve("replica"))
+                    .readReplica()
+                    .join(":0", List.of(address))
+                    .close();
+        }
+        MeterRegistry registry = new SimpleMeterRegistry();
+        try (Member member = options.dataDir(dir.resolve("seed")).resume(address)) {
+            new PandoMetrics(member).bindTo(registry);
+            awaitVoters(member, 1);
+            CompletableFuture<Void> silent = new CompletableFuture<>();
+            member.onEvent(event -> {
+                if (event.kind() == MemberEvent.Kind.SILENT) {
+                    silent.complete(null);
+                }
+            });
+            silent.get(30, TimeUnit.SECONDS);
+
+            assertThat(registry.get("pando.peer.responding").gauge().value()).isZero();
+            assertThat(registry.get("pando.peer.silence").timeGauge().value()).isNaN();
         }
     }
 
