@@ -160,6 +160,7 @@ final class PacketRouter {
             if (message instanceof Message.VoteRequest request) {
                 components.peers.onVoteRequest(request);
             }
+            components.readiness.received(message);
             node.step(new Event.Received(message));
         }
     }
