@@ -9,6 +9,9 @@ import java.util.concurrent.CompletableFuture;
  * sequence number through any member: the request takes effect once and returns the same result.
  * {@link Member#openClientSession} opens a session, and {@link Member#clientSession} continues it on another member.
  *
+ * <p>A request whose sequence number is already used gets the result of the first request with that number, whatever
+ * it contains. To detect a caller that reuses a number for a different request, call {@link #isReused} afterwards.
+ *
  * <p>A request waits until all requests with lower sequence numbers have arrived, through any member. Results are kept
  * for the latest {@link #REMEMBERED} sequence numbers. Futures complete on one of the member's threads, so dependent
  * actions must not block. All methods are thread-safe.
@@ -72,4 +75,22 @@ public interface ClientSession {
      * @throws IllegalArgumentException if the state machine was not registered
      */
     <C, R> Machine<C, R> machine(MachineType<C, R> type, long firstNumber);
+
+    /**
+     * Checks whether any of the sequence numbers starting at {@code firstNumber} was used for something other than its
+     * payload, by comparing with the log. The check covers all requests that completed earlier, through any member.
+     *
+     * @param payloads as for {@link #append}
+     * @return a future of false if each number is unused or holds its payload. It fails with
+     *     {@link OutcomeUnknownException} if this member cannot tell, because it has compacted the entries, the numbers
+     *     are too old, or the session no longer exists
+     */
+    default CompletableFuture<Boolean> isReused(long firstNumber, List<byte[]> payloads) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement isReused().");
+    }
+
+    /** Like {@link #isReused(long, List)}, for a command. The codec must always encode it to the same bytes. */
+    default <C> CompletableFuture<Boolean> isReused(long number, MachineType<C, ?> type, C command) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement isReused().");
+    }
 }

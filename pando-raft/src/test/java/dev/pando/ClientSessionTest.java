@@ -82,7 +82,7 @@ final class ClientSessionTest {
 
             assertThatThrownBy(() -> session.append(1, payloads("first")).join())
                     .hasCauseInstanceOf(OutcomeUnknownException.class)
-                    .hasMessageContaining("The request took effect exactly once");
+                    .hasMessageContaining("A request with this sequence number took effect exactly once");
         }
     }
 

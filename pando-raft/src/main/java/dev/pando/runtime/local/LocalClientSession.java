@@ -66,14 +66,31 @@ final class LocalClientSession implements ClientSession {
 
     @Override
     public CompletableFuture<List<Appended>> append(long firstNumber, List<byte[]> payloads) {
+        checkPayloads(firstNumber, payloads);
+        return member.submit(new ProxiedAppend(session, opened, firstNumber, null, List.copyOf(payloads)))
+                .thenApply(
+                        outcomes -> outcomes.stream().map(Appended.class::cast).toList());
+    }
+
+    @Override
+    public CompletableFuture<Boolean> isReused(long firstNumber, List<byte[]> payloads) {
+        checkPayloads(firstNumber, payloads);
+        return member.isReused(new ReuseCheck.Request(session, opened, firstNumber, 0, List.copyOf(payloads)));
+    }
+
+    @Override
+    public <C> CompletableFuture<Boolean> isReused(long number, MachineType<C, ?> type, C command) {
+        checkNumber(number);
+        List<byte[]> payloads = List.of(Commands.encode(type, command));
+        return member.isReused(new ReuseCheck.Request(session, opened, number, type.id(), payloads));
+    }
+
+    private static void checkPayloads(long firstNumber, List<byte[]> payloads) {
         checkNumber(firstNumber);
         if (payloads.isEmpty() || payloads.size() > REMEMBERED) {
             throw new IllegalArgumentException(
                     "An append in a session must have 1 to " + REMEMBERED + " payloads, not " + payloads.size() + ".");
         }
-        return member.submit(new ProxiedAppend(session, opened, firstNumber, null, List.copyOf(payloads)))
-                .thenApply(
-                        outcomes -> outcomes.stream().map(Appended.class::cast).toList());
     }
 
     private static void checkNumber(long number) {

@@ -219,7 +219,8 @@ public final class LocalMember implements Member {
     }
 
     /** Returns the error for a payload that is too large, or null if the size is allowed. */
-    @Nullable EntryTooLargeException checkSize(int bytes) {
+    @Nullable
+    EntryTooLargeException checkSize(int bytes) {
         return bytes <= node.config().maxEntryBytes()
                 ? null
                 : new EntryTooLargeException("A payload is " + bytes
@@ -229,11 +230,24 @@ public final class LocalMember implements Member {
     }
 
     /** Returns why a command is invalid, if the leader could not replace it by a rejection entry; otherwise null. */
-    @Nullable NotDoneException checkCommand(MachineType<?, ?> type, byte[] command) {
+    @Nullable
+    NotDoneException checkCommand(MachineType<?, ?> type, byte[] command) {
         String problem = components.level.committed() >= ProtocolLevel.MACHINE_CATALOG
                 ? null
                 : components.validator.checkPayload(type.id(), command);
         return problem == null ? null : new NotDoneException(problem);
+    }
+
+    CompletableFuture<Boolean> isReused(ReuseCheck.Request request) {
+        CompletableFuture<Boolean> result = loops.guard.newFuture();
+        waiters.add(
+                result,
+                () -> result.completeExceptionally(new OutcomeUnknownException(Failures.withStopCause(
+                        "The member was closed before it had compared the request with the log. Send the same"
+                                + " request to another member.",
+                        stopCause()))));
+        new ReuseCheck(request, proxy, log, sync, callbacks, result).begin();
+        return result;
     }
 
     /** Submits an append in a client session and returns the outcome of each payload. */

@@ -232,8 +232,8 @@ public final class ProxiedAppend {
         RaftException halt = CommandOutcome.haltIn(encoded);
         RaftException failure = halt != null ? halt : CommandOutcome.notDoneIn(encoded);
         if (failure == null && (encoded.length == 0 || machine == 0)) {
-            return new OutcomeUnknownException("The command was applied exactly once, so do not retry it. Its result"
-                    + " is no longer cached or is too large to return.");
+            return new OutcomeUnknownException("A command with this sequence number was applied exactly once, so do not"
+                    + " retry it. Its result is no longer cached or is too large to return.");
         }
         return failure;
     }

@@ -18,7 +18,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -128,6 +130,20 @@ public final class SessionProxy implements Connection {
         });
     }
 
+    /**
+     * Passes a copy of a session's applied state to a consumer, on the callback loop. The state is empty if the session
+     * is not open here. May be called from any thread.
+     */
+    public void lookUp(long session, long opened, Consumer<Optional<Session>> consumer) {
+        loop.execute(() -> {
+            Optional<Session> found = Optional.ofNullable(
+                            node.components().sessions.get(connection.idOf(session)))
+                    .filter(known -> known.openedIndex() == opened)
+                    .map(Session::copy);
+            callbacks.execute(() -> consumer.accept(found));
+        });
+    }
+
     private static OutcomeUnknownException timeoutFailure(ProxiedAppend append) {
         return new OutcomeUnknownException(
                 "The request timed out and may or may not take effect. If you retry it in the same session with"
@@ -162,8 +178,8 @@ public final class SessionProxy implements Connection {
             fail(
                     append,
                     new OutcomeUnknownException(
-                            "The request took effect exactly once, but it is too old for its result to be known:"
-                                    + " the session has reached sequence number " + last + "."));
+                            "A request with this sequence number took effect exactly once, but too long ago to know"
+                                    + " its content or result: the session has reached sequence number " + last + "."));
             return;
         }
         retryAfter(append, RESEND_TIMEOUT_NANOS);

@@ -115,7 +115,7 @@ public final class Session {
         return recentRuns.stream().map(MutableRun::toRun).toList();
     }
 
-    Session copy() {
+    public Session copy() {
         return new Session(id, owner, ttlMs, openedIndex, lastSequence, lastIndex, lastTimeMs, runs());
     }
 
