@@ -27,6 +27,14 @@ sealed interface MapCommand {
     /** @param expected as for {@link Put} */
     record Remove(String key, long expected) implements MapCommand {}
 
+    /**
+     * Sets or removes a key if a condition holds. Needs protocol level 2.
+     *
+     * @param change a {@link Put} or {@link Remove} that expects {@link #ANY} version
+     * @param fingerprint identifies the request, and is returned in the result; never 0
+     */
+    record Guarded(MapCommand change, VersionCondition condition, long fingerprint) implements MapCommand {}
+
     /** Queries a key. */
     record Lookup(String key) implements MapCommand {}
 
@@ -38,26 +46,40 @@ sealed interface MapCommand {
      *
      * @param number the key's version afterwards, or the size of the map
      * @param value the value that a lookup found, otherwise null
+     * @param fingerprint that of a {@link Guarded} command, otherwise 0
      */
-    record Result(boolean done, long number, @Nullable MapValue value) {
+    record Result(boolean done, long number, @Nullable MapValue value, long fingerprint) {
+        private static final int HAS_VALUE = 1;
+        private static final int HAS_FINGERPRINT = 2;
+
         static final CompactCodec<Result> CODEC = new CompactCodec<>() {
             @Override
             void write(Result result, DataOutput out) throws IOException {
                 out.writeBoolean(result.done);
                 Wire.writeNumber(out, result.number);
                 MapValue value = result.value;
-                out.writeBoolean(value != null);
+                out.writeByte((value != null ? HAS_VALUE : 0) | (result.fingerprint != 0 ? HAS_FINGERPRINT : 0));
                 if (value != null) {
                     MapValue.FORMAT.write(value, out);
+                }
+                if (result.fingerprint != 0) {
+                    out.writeLong(result.fingerprint);
                 }
             }
 
             @Override
             Result read(DataInput in) throws IOException {
-                return new Result(
-                        in.readBoolean(), Wire.readNumber(in), in.readBoolean() ? MapValue.FORMAT.read(in) : null);
+                boolean done = in.readBoolean();
+                long number = Wire.readNumber(in);
+                int flags = in.readUnsignedByte();
+                MapValue value = (flags & HAS_VALUE) != 0 ? MapValue.FORMAT.read(in) : null;
+                return new Result(done, number, value, (flags & HAS_FINGERPRINT) != 0 ? in.readLong() : 0);
             }
         };
+
+        Result(boolean done, long number, @Nullable MapValue value) {
+            this(done, number, value, 0);
+        }
     }
 
     /** Encodes a command as a type letter followed by its fields. */
@@ -76,6 +98,11 @@ sealed interface MapCommand {
                 out.writeByte('r');
                 Wire.writeText(out, remove.key());
                 Wire.writeNumber(out, remove.expected() + 1);
+            } else if (command instanceof Guarded guarded) {
+                out.writeByte('g');
+                write(guarded.change(), out);
+                guarded.condition().write(out);
+                out.writeLong(guarded.fingerprint());
             } else if (command instanceof Lookup lookup) {
                 out.writeByte('l');
                 Wire.writeText(out, lookup.key());
@@ -88,11 +115,18 @@ sealed interface MapCommand {
         MapCommand read(DataInput in) throws IOException {
             int kind = in.readByte();
             return switch (kind) {
+                case 'g' -> new Guarded(readChange(in.readByte(), in), VersionCondition.read(in), in.readLong());
+                case 'l' -> new Lookup(Wire.readText(in));
+                case 's' -> new Size();
+                default -> readChange(kind, in);
+            };
+        }
+
+        private static MapCommand readChange(int kind, DataInput in) throws IOException {
+            return switch (kind) {
                 case 'p' ->
                     new Put(Wire.readText(in), Wire.readBytes(in), Wire.readNumber(in) - 1, Wire.readNumber(in));
                 case 'r' -> new Remove(Wire.readText(in), Wire.readNumber(in) - 1);
-                case 'l' -> new Lookup(Wire.readText(in));
-                case 's' -> new Size();
                 default -> throw new IOException("Unknown map command type " + kind + ".");
             };
         }

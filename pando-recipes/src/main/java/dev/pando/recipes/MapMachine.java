@@ -21,6 +21,20 @@ final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
     @Override
     public MapCommand.Result apply(CommandContext context, MapCommand command) {
         onDeadline(context); // results must not depend on whether the runtime has called it
+        return command instanceof MapCommand.Guarded guarded ? guarded(context, guarded) : execute(context, command);
+    }
+
+    private MapCommand.Result guarded(CommandContext context, MapCommand.Guarded guarded) {
+        MapCommand change = guarded.change();
+        String key = change instanceof MapCommand.Put put ? put.key() : ((MapCommand.Remove) change).key();
+        long version = version(values.find(key));
+        MapCommand.Result result = guarded.condition().holdsFor(version)
+                ? execute(context, change)
+                : new MapCommand.Result(false, version, null);
+        return new MapCommand.Result(result.done(), result.number(), null, guarded.fingerprint());
+    }
+
+    private MapCommand.Result execute(CommandContext context, MapCommand command) {
         if (command instanceof MapCommand.Put put) {
             return put(context, put);
         }

@@ -230,7 +230,7 @@ public final class ReplicatedMap {
         return version;
     }
 
-    private static MapUpdate update(MapCommand.Result result) {
+    static MapUpdate update(MapCommand.Result result) {
         return new MapUpdate(result.done(), result.number());
     }
 

@@ -1,0 +1,154 @@
+package dev.pando.recipes;
+
+import static dev.pando.recipes.Arguments.required;
+import static dev.pando.recipes.Arguments.text;
+
+import dev.pando.ClientSession;
+import dev.pando.MachineType;
+import dev.pando.Member;
+import dev.pando.NotDoneException;
+import dev.pando.OutcomeUnknownException;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A write to a {@link ReplicatedMap} that a server makes for an external caller, as the HTTP API does. It supports
+ * conditions on several versions, which are checked atomically with the write, and detects a reused sequence number.
+ * In conditions, version 0 means that the key is absent. Instances are immutable.
+ */
+public final class MapWrite {
+    /** The protocol level that {@link MapCommand.Guarded} needs. */
+    private static final int GUARDED_LEVEL = 2;
+
+    private final String key;
+
+    /** Null to remove the key. */
+    private final byte @Nullable [] value;
+
+    /** 0 for no expiry. */
+    private final long ttlMs;
+
+    private final VersionCondition condition;
+
+    private MapWrite(String key, byte @Nullable [] value, long ttlMs, VersionCondition condition) {
+        this.key = key;
+        this.value = value;
+        this.ttlMs = ttlMs;
+        this.condition = condition;
+    }
+
+    /** Returns a write that sets a key with no expiry. */
+    public static MapWrite put(String key, byte[] value) {
+        return new MapWrite(text(key, "key"), required(value, "value").clone(), 0, VersionCondition.ALWAYS);
+    }
+
+    /** Returns a write that sets a key with a time to live. */
+    public static MapWrite put(String key, byte[] value, long ttlMs) {
+        return new MapWrite(
+                text(key, "key"), required(value, "value").clone(), Deadlines.duration(ttlMs), VersionCondition.ALWAYS);
+    }
+
+    /** Returns a write that removes a key. It is not {@linkplain MapUpdate#done done} if the key is absent. */
+    public static MapWrite remove(String key) {
+        return new MapWrite(text(key, "key"), null, 0, VersionCondition.ALWAYS);
+    }
+
+    /** Adds the condition that the key has one of these versions. */
+    public MapWrite ifVersionIn(Collection<Long> versions) {
+        return with(false, versions);
+    }
+
+    /** Adds the condition that the key has none of these versions. */
+    public MapWrite ifVersionNotIn(Collection<Long> versions) {
+        return with(true, versions);
+    }
+
+    private MapWrite with(boolean isExcluding, Collection<Long> versions) {
+        List<Long> listed = List.copyOf(required(versions, "versions"));
+        if (listed.stream().anyMatch(version -> version < 0)) {
+            throw new IllegalArgumentException("The versions of a key must be at least 0, but were " + listed + ".");
+        }
+        return new MapWrite(key, value, ttlMs, condition.and(new VersionCondition(isExcluding, listed)));
+    }
+
+    /**
+     * Submits the write to the map with that name. At protocol level 1, a condition that accepts more than one version
+     * fails with {@link NotDoneException}.
+     */
+    public CompletableFuture<MapUpdate> submit(Member member, String name) {
+        MachineType<MapCommand, MapCommand.Result> type = ReplicatedMap.type(name);
+        required(member, "member");
+        Optional<MapCommand> plain = plain();
+        if (plain.isEmpty() && !supportsGuarded(member)) {
+            return CompletableFuture.failedFuture(needsUpgrade());
+        }
+        return Calls.map(member.machine(type).submitAsync(plain.orElseGet(this::guarded)), ReplicatedMap::update);
+    }
+
+    /**
+     * Like {@link #submit(Member, String)}, under a sequence number of one of the member's client sessions.
+     *
+     * <p>From protocol level 2 on, the result that the cluster keeps for retries includes a fingerprint of the write.
+     * A write made at level 1 is compared with its log entry instead, so retrying it after that entry was compacted
+     * fails with {@link OutcomeUnknownException}.
+     *
+     * @return a future that is empty if the number was used for a different request; this write then has no effect
+     */
+    public CompletableFuture<Optional<MapUpdate>> submit(
+            Member member, String name, ClientSession session, long number) {
+        MachineType<MapCommand, MapCommand.Result> type = ReplicatedMap.type(name);
+        required(session, "session");
+        MapCommand.Guarded guarded = guarded();
+        MapCommand plain = plain().orElse(null);
+        MapCommand command = supportsGuarded(required(member, "member")) ? guarded : plain;
+        if (command == null) {
+            return CompletableFuture.failedFuture(needsUpgrade());
+        }
+        return session.machine(type, number).submitAsync(command).thenCompose(result -> {
+            // The first attempt may have been made at another level, so the result decides how to compare.
+            CompletableFuture<Boolean> isReused = result.fingerprint() != 0 || plain == null
+                    ? CompletableFuture.completedFuture(result.fingerprint() != guarded.fingerprint())
+                    : session.isReused(number, type, plain);
+            return isReused.thenApply(reused -> reused ? Optional.empty() : Optional.of(ReplicatedMap.update(result)));
+        });
+    }
+
+    private static boolean supportsGuarded(Member member) {
+        return member.status().protocolLevel() >= GUARDED_LEVEL;
+    }
+
+    private static NotDoneException needsUpgrade() {
+        return new NotDoneException("A condition that accepts several versions of a key needs protocol level "
+                + GUARDED_LEVEL + ". Upgrade all members, or make the write conditional on one version.");
+    }
+
+    /** Returns the equivalent command of protocol level 1, if there is one. */
+    private Optional<MapCommand> plain() {
+        OptionalLong expected = condition.asExpected();
+        return expected.isPresent() ? Optional.of(change(expected.getAsLong())) : Optional.empty();
+    }
+
+    private MapCommand change(long expected) {
+        return value == null ? new MapCommand.Remove(key, expected) : new MapCommand.Put(key, value, expected, ttlMs);
+    }
+
+    /** The fingerprint must stay the same in later versions, because a retry may go to an upgraded member. */
+    private MapCommand.Guarded guarded() {
+        MapCommand change = change(MapCommand.ANY);
+        byte[] encoded = MapCommand.CODEC.encode(new MapCommand.Guarded(change, condition, 0));
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(encoded);
+            return new MapCommand.Guarded(
+                    change, condition, ByteBuffer.wrap(digest).getLong() | 1);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("SHA-256 is unavailable, although every Java runtime must provide it.", e);
+        }
+    }
+}
