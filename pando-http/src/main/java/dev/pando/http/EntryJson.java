@@ -5,9 +5,6 @@ import dev.pando.Entry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -39,14 +36,10 @@ final class EntryJson {
     }
 
     private static void writePayload(JsonGenerator json, byte[] payload) throws IOException {
-        try {
-            // A new decoder rejects malformed input, whereas new String(...) would replace it.
-            String text = StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(payload))
-                    .toString();
+        String text = Utf8.decode(payload);
+        if (text != null) {
             json.writeStringField("payload", text);
-        } catch (CharacterCodingException e) {
+        } else {
             json.writeBinaryField("payloadBase64", payload);
         }
     }

@@ -23,6 +23,7 @@ final class EntryStream implements StreamingResponse.Source {
     private final ServerContext service;
     private final Log log;
     private final SharedTail tail;
+    private final LogEventIds ids;
     private final Format format;
 
     /** The last index to send, or {@link Long#MAX_VALUE} for an endless stream. */
@@ -54,10 +55,11 @@ final class EntryStream implements StreamingResponse.Source {
      * @param from the first index
      * @param last the last index; the stream waits for it if it is not yet committed
      */
-    EntryStream(ServerContext service, SharedTail tail, Format format, long from, long last) {
+    EntryStream(ServerContext service, SharedTail tail, LogEventIds ids, Format format, long from, long last) {
         this.service = service;
         this.log = service.member().log();
         this.tail = tail;
+        this.ids = ids;
         this.format = format;
         this.next = from;
         this.lastIndex = last;
@@ -104,13 +106,21 @@ final class EntryStream implements StreamingResponse.Source {
         return new StreamingResponse.Chunk(Line.joined(lines, format), next > lastIndex);
     }
 
-    /** Returns the stream's preamble if nothing was sent yet, so that a client with no entries sees it is connected. */
+    /**
+     * Returns the stream's preamble if nothing was sent yet, so that a client with no entries sees it is connected, and
+     * has an id to resume from. A stream that starts in the future needs no id, because its request names the index.
+     */
     private StreamingResponse.@Nullable Chunk preamble() {
         if (hasStarted) {
             return null;
         }
         hasStarted = true;
-        return StreamingResponse.Chunk.of(format.preamble());
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.writeBytes(format.preamble());
+        if (format == Format.EVENTS && next - 1 <= log.committed()) {
+            out.writeBytes(ids.checkpoint(next - 1));
+        }
+        return StreamingResponse.Chunk.of(out.toByteArray());
     }
 
     private void releaseBudget() {
@@ -209,6 +219,9 @@ final class EntryStream implements StreamingResponse.Source {
                     return;
                 }
                 format.write(buffer, entry.index(), json);
+                if (format == Format.EVENTS) {
+                    buffer.writeBytes(ids.after(entry.index()));
+                }
                 next = entry.index() + 1;
                 if (next <= until && buffer.size() < ReadBudget.CHUNK_BYTES) {
                     return;

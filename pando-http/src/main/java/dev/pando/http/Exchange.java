@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -104,7 +106,26 @@ final class Exchange {
     }
 
     static String brief(String text) {
-        return text.length() <= 100 ? text : text.substring(0, 100) + "…";
+        return text.length() <= 100
+                ? text
+                : text.substring(0, Character.isHighSurrogate(text.charAt(99)) ? 99 : 100) + "…";
+    }
+
+    /** Returns whether the method is GET or HEAD. */
+    boolean isRead() {
+        return "GET".equals(request.getMethod()) || isHead();
+    }
+
+    boolean isHead() {
+        return "HEAD".equals(request.getMethod());
+    }
+
+    /**
+     * Returns the length of a request's body, or -1 if it is sent in chunks. A request with neither Content-Length nor
+     * Transfer-Encoding has no body (RFC 9112, section 6.3).
+     */
+    static long bodyLength(Request request) {
+        return request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING) ? -1 : Math.max(0, request.getLength());
     }
 
     Optional<String> header(String name) {
@@ -116,9 +137,13 @@ final class Exchange {
         return Guard.contentType(request);
     }
 
-    /** Returns whether the client accepts Server-Sent Events. */
+    /** Returns whether the client prefers Server-Sent Events to the other types that the server sends. */
     boolean wantsEvents() {
-        return request.getHeaders().getValuesList(HttpHeader.ACCEPT).stream().anyMatch(type -> type.startsWith(EVENTS));
+        return request.getHeaders().getQualityCSV(HttpHeader.ACCEPT).stream()
+                .map(type -> type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT))
+                .filter(List.of(EVENTS, JSON, LINES, BYTES)::contains)
+                .findFirst()
+                .equals(Optional.of(EVENTS));
     }
 
     /**
@@ -128,7 +153,7 @@ final class Exchange {
      * @param maxBytes the maximum body size
      */
     <T> CompletableFuture<T> withBody(int maxBytes, BodyBudget budget, Function<byte[], CompletableFuture<T>> use) {
-        long length = request.getLength();
+        long length = bodyLength(request);
         if (length > maxBytes) {
             throw tooLarge(maxBytes);
         }
@@ -176,7 +201,7 @@ final class Exchange {
         return body(MAX_ADMIN_BODY_BYTES).thenApply(bytes -> {
             ObjectNode object = bytes.length == 0 ? Json.object() : Json.parseObject(bytes);
             object.fieldNames().forEachRemaining(name -> {
-                if (!java.util.List.of(fields).contains(name)) {
+                if (!List.of(fields).contains(name)) {
                     throw ProblemException.invalid("Unknown field '" + brief(name)
                             + "' in the request body; allowed fields: " + String.join(", ", fields) + ".");
                 }
@@ -220,7 +245,24 @@ final class Exchange {
         respond(200, JSON, Json.bytes(body));
     }
 
+    /** Responds with a body or, if this is a conditional read, with 304 or 412 as the conditions require. */
     void respond(int status, String contentType, byte[] body) {
+        if (status == 200 && isRead()) {
+            Preconditions conditions = Preconditions.of(this);
+            String tag = response.getHeaders().get(HttpHeader.ETAG);
+            if (!conditions.passesIfMatch(tag)) {
+                throw Preconditions.untagged(); // an endpoint with tags checks first, to report the current one
+            }
+            if (!conditions.passesIfNoneMatch(tag)) {
+                response.getHeaders().put(HttpHeader.CONTENT_LENGTH, body.length); // any other length is forbidden
+                respond(304);
+                return;
+            }
+        }
+        send(status, contentType, body);
+    }
+
+    private void send(int status, String contentType, byte[] body) {
         response.setStatus(status);
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, contentType);
         response.getHeaders().put(HttpHeader.CONTENT_LENGTH, body.length);
@@ -242,9 +284,12 @@ final class Exchange {
             callback.failed(failure); // the client is gone, or the response has already started
             return;
         }
-        ProblemException problem =
-                request.getMethod().equals("GET") ? ProblemException.ofRead(failure) : ProblemException.of(failure);
-        respond(problem.problem().status(), PROBLEM, Json.bytes(problem.json()));
+        ProblemException problem = isRead() ? ProblemException.ofRead(failure) : ProblemException.of(failure);
+        if (Resumption.needsEvent(this, problem)) {
+            send(200, EVENTS, Resumption.event(problem));
+        } else {
+            send(problem.problem().status(), PROBLEM, Json.bytes(problem.json()));
+        }
     }
 
     /**

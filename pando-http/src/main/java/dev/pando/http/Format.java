@@ -67,6 +67,19 @@ enum Format {
         return contentType;
     }
 
+    /** Encodes the Server-Sent Event that ends a stream with an error. */
+    static byte[] problemEvent(ProblemException why) {
+        ByteArrayOutputStream event = new ByteArrayOutputStream();
+        event.writeBytes("event: problem\n".getBytes(US_ASCII));
+        EVENTS.write(event, 0, Json.bytes(why.json()));
+        return event.toByteArray();
+    }
+
+    /** Returns a Server-Sent Events block that sets the client's {@code Last-Event-ID} without dispatching an event. */
+    static byte[] checkpoint(String id) {
+        return ("id: " + id + "\n\n").getBytes(US_ASCII);
+    }
+
     /** @param id the event id that the client can resume from, or 0 for none */
     abstract void write(ByteArrayOutputStream out, long id, byte[] json);
 

@@ -74,15 +74,19 @@ final class Guard {
                     "Requests from pages of other sites are not allowed (Sec-Fetch-Site: " + site + ").");
         }
         String name = PORT.matcher(named).replaceFirst("");
-        if (isAuthenticationOff()
-                && !LITERAL_HOST.matcher(name).matches()
-                && !(name.equals(ownHost) && !ownHost.isEmpty())) {
+        // An HTTP/1.0 probe may send no Host, whereas a browser always does.
+        if (isAuthenticationOff() && !name.isEmpty() && !isLiteralHost(name) && !name.equals(ownHost)) {
             throw new ProblemException(
                     Problem.FOREIGN_PAGE,
                     "The Host header '" + Exchange.brief(name) + "' is rejected to prevent DNS rebinding, because this"
                             + " server has no authentication. Connect to localhost or an IP address, or set a token"
                             + " with --http-token-file (in Java, HttpOptions.token).");
         }
+    }
+
+    /** Returns whether a host without a port is an IP address or localhost. */
+    static boolean isLiteralHost(String host) {
+        return LITERAL_HOST.matcher(host.toLowerCase(Locale.ROOT)).matches();
     }
 
     private static boolean isLinkToPage(Request request) {
@@ -145,16 +149,21 @@ final class Guard {
     /** Returns the request's bearer token, or null if it has none. */
     private static @Nullable String bearerToken(Request request) {
         String header = request.getHeaders().get(HttpHeader.AUTHORIZATION);
-        return header == null || !header.startsWith(BEARER) ? null : header.substring(BEARER.length());
+        return header != null && header.regionMatches(true, 0, BEARER, 0, BEARER.length())
+                ? header.substring(BEARER.length()).strip()
+                : null;
     }
 
     /** Rejects a POST of a form or plain text, because any web page can send those to any address. */
     void checkContentType(Request request) {
-        if (!request.getMethod().equals("POST") || request.getLength() == 0) {
+        if (!request.getMethod().equals("POST") || Exchange.bodyLength(request) == 0) {
             return;
         }
         String type = contentType(request);
-        if (!TYPES.contains(type)) {
+        // Some clients send an empty body in chunks. Opening a session ignores the body.
+        boolean isBodiless =
+                type.isEmpty() && "/sessions".equals(request.getHttpURI().getPath());
+        if (!TYPES.contains(type) && !isBodiless) {
             throw new ProblemException(
                     Problem.UNSUPPORTED_TYPE,
                     "The Content-Type of a POST must be one of "

@@ -71,6 +71,7 @@ public final class HttpServer implements AutoCloseable {
     private final Guard guard;
     private final ServerContext service;
     private final Timeline timeline;
+    private final Optional<MapChanges> mapChanges;
     private final List<Route> routes;
 
     /** Guarded by this. */
@@ -96,6 +97,7 @@ public final class HttpServer implements AutoCloseable {
                 options.tuning().nanoTime());
         this.service = service(member, threads, scheduler, options);
         this.timeline = new Timeline(member, threads);
+        this.mapChanges = options.map().map(map -> new MapChanges(ReplicatedMap.of(member, map.name()), threads));
         this.routes = routes(options);
         this.guard = new Guard(
                 options.token(),
@@ -177,14 +179,13 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private List<Route> routes(HttpOptions options) {
-        Optional<MapChanges> changes = options.map()
-                .map(map -> new MapChanges(ReplicatedMap.of(service.member(), map.name()), service.executor()));
-        options.map().ifPresent(map -> map.setListener(changes.orElseThrow()));
+        options.map().ifPresent(map -> map.setListener(mapChanges.orElseThrow()));
+        LogEventIds ids = new LogEventIds(service.member());
         StatusCache statuses = new StatusCache(service);
         List<Route> all = new ArrayList<>();
-        all.addAll(new LogEndpoints(service).routes());
+        all.addAll(new LogEndpoints(service, ids).routes());
         all.addAll(new SessionEndpoints(service).routes());
-        all.addAll(new MapEndpoints(service, changes).routes());
+        all.addAll(new MapEndpoints(service, mapChanges, ids).routes());
         all.addAll(new MemberEndpoints(service, statuses, timeline).routes());
         all.addAll(new MachineEndpoints(service).routes());
         all.addAll(new PlainEndpoints(service, statuses, options.metrics()).routes());
@@ -195,8 +196,13 @@ public final class HttpServer implements AutoCloseable {
         HttpConfiguration http = new HttpConfiguration();
         http.setSendServerVersion(false);
         http.setRequestHeaderSize(MAX_HEADER_BYTES);
+        // Otherwise Jetty replaces a value with an earlier one on the connection that differs only in case.
+        http.setHeaderCacheCaseSensitive(true);
         // Routing uses the raw path, because encoded characters in it are part of a map key.
         http.setUriCompliance(UriCompliance.UNSAFE);
+        if (certificates != null) {
+            http.addCustomizer(new TlsHostCheck());
+        }
         ServerConnector connector = new ClientConnector(server, connections, protocols(http));
         connector.setHost(wanted.host().isEmpty() ? "127.0.0.1" : wanted.host());
         connector.setPort(wanted.port());
@@ -241,6 +247,7 @@ public final class HttpServer implements AutoCloseable {
         service.followers().keepAlive();
         service.followers().recheck(guard);
         service.limits().failExpired();
+        service.map().ifPresent(map -> mapChanges.orElseThrow().endIfStopped(service.member(), map.name()));
         connections.closeIdle();
         service.scheduler().schedule(this::keepAlive, KEEP_ALIVE_MS, TimeUnit.MILLISECONDS);
     }

@@ -3,6 +3,7 @@ package dev.pando.http;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
@@ -10,9 +11,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.core.entry.LogEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
 
@@ -25,7 +23,8 @@ final class Json {
             .streamReadConstraints(
                     StreamReadConstraints.builder().maxStringLength(MAX_STRING).build())
             .build();
-    private static final ObjectMapper MAPPER = new ObjectMapper(FACTORY);
+    private static final ObjectMapper MAPPER =
+            new ObjectMapper(FACTORY).enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     private Json() {}
 
@@ -43,8 +42,10 @@ final class Json {
 
     /** @throws ProblemException if the bytes are not a JSON object */
     static ObjectNode parseObject(byte[] bytes) {
+        checkEncoding(bytes);
         try {
             if (bytes.length > 0 && MAPPER.readTree(bytes) instanceof ObjectNode object) {
+                checkText(object.toString());
                 return object;
             }
         } catch (JsonProcessingException e) {
@@ -55,17 +56,37 @@ final class Json {
         throw ProblemException.invalid("The request body must be a JSON object, such as {}.");
     }
 
+    /**
+     * Rejects JSON that is not UTF-8. Jackson would accept overlong forms and encoded surrogates, and would take zero
+     * bytes, which JSON never contains, as a sign of UTF-16 or UTF-32.
+     */
+    static void checkEncoding(byte[] json) {
+        boolean isAscii = true;
+        boolean hasZero = false;
+        for (byte each : json) {
+            isAscii &= each >= 0;
+            hasZero |= each == 0;
+        }
+        if (hasZero || (!isAscii && Utf8.decode(json) == null)) {
+            throw ProblemException.invalid(
+                    "The JSON is not valid UTF-8 text. Encode it as UTF-8, and send binary payloads as payloadBase64.");
+        }
+    }
+
+    /** Rejects a parsed string in which an escape produced an unpaired surrogate. */
+    static void checkText(String text) {
+        if (!Utf8.canEncode(text)) {
+            throw ProblemException.invalid("A JSON string has an unpaired surrogate, so it is not valid Unicode."
+                    + " Escape both halves of a pair, and send binary payloads as payloadBase64.");
+        }
+    }
+
     /** Adds bytes as a string if they are valid UTF-8, and otherwise as Base64 with the name suffix {@code Base64}. */
     static void putBytes(ObjectNode node, String name, byte[] bytes) {
-        try {
-            // A new decoder rejects malformed input, whereas new String(...) would replace it.
-            node.put(
-                    name,
-                    StandardCharsets.UTF_8
-                            .newDecoder()
-                            .decode(ByteBuffer.wrap(bytes))
-                            .toString());
-        } catch (CharacterCodingException e) {
+        String text = Utf8.decode(bytes);
+        if (text != null) {
+            node.put(name, text);
+        } else {
             node.put(name + "Base64", Base64.getEncoder().encodeToString(bytes));
         }
     }

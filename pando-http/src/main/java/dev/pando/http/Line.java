@@ -11,21 +11,23 @@ import java.util.List;
  *
  * @param event the encoded event; must not be modified
  * @param json the offset of the JSON object in {@code event}
+ * @param jsonLength the length of the JSON object
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record Line(byte[] event, int json) {
+record Line(byte[] event, int json, int jsonLength) {
 
-    static Line of(long number, byte[] json) {
+    /** @param trailer follows the event in a stream of Server-Sent Events */
+    static Line of(long number, byte[] json, byte[] trailer) {
         byte[] head = ("id: " + number + "\ndata: ").getBytes(US_ASCII);
-        ByteBuffer event = ByteBuffer.allocate(head.length + json.length + 2);
-        event.put(head).put(json).put((byte) '\n').put((byte) '\n');
-        return new Line(event.array(), head.length);
+        ByteBuffer event = ByteBuffer.allocate(head.length + json.length + 2 + trailer.length);
+        event.put(head).put(json).put((byte) '\n').put((byte) '\n').put(trailer);
+        return new Line(event.array(), head.length, json.length);
     }
 
     ByteBuffer in(Format format) {
         return format == Format.EVENTS
                 ? ByteBuffer.wrap(event)
-                : ByteBuffer.wrap(event, json, event.length - 1 - json).slice();
+                : ByteBuffer.wrap(event, json, jsonLength + 1).slice();
     }
 
     int length() {

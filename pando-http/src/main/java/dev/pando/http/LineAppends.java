@@ -42,8 +42,6 @@ final class LineAppends {
     /** Enforces the minimum transfer rate for the current line. */
     private final MinimumRate minimumRate;
 
-    private long line;
-
     /** The latest line's payload, until the member accepts it. */
     private byte @Nullable [] payload;
 
@@ -75,7 +73,7 @@ final class LineAppends {
 
     private Scheduler.@Nullable Task progressTimer;
 
-    private record Pending(CompletableFuture<Appended> where, int bytes) {}
+    private record Pending(CompletableFuture<Appended> where, int bytes, long line) {}
 
     /** @throws ProblemException if the budget for request bodies is exhausted */
     LineAppends(Request request, ServerContext service, int maxLineBytes) {
@@ -162,18 +160,17 @@ final class LineAppends {
                 }
             }
         } catch (RuntimeException e) {
-            allRead(ProblemException.of(e).with("line", line));
+            allRead(ProblemException.of(e).with("line", Math.max(1, lines.lineNumber())));
         }
     }
 
     private byte @Nullable [] nextPayload() {
+        long before = lines.lineNumber();
         byte[] next = lines.next();
-        if (next == null) {
-            return null;
+        if (lines.lineNumber() != before) {
+            minimumRate.restart(); // also after a blank line, which a producer may send as a keep-alive
         }
-        line++;
-        minimumRate.restart();
-        return PayloadJson.parse(next);
+        return next == null ? null : PayloadJson.parse(next);
     }
 
     /** Reads the next chunk of the body. Returns false if none is available yet, or if reading failed. */
@@ -214,7 +211,7 @@ final class LineAppends {
             if (isRejected) {
                 return false;
             }
-            pending.add(new Pending(where, next.length));
+            pending.add(new Pending(where, next.length, lines.lineNumber()));
             pendingBytes += next.length;
         }
         CompletableFuture<?> unused = where.whenComplete((index, thrown) -> settled());
@@ -250,7 +247,7 @@ final class LineAppends {
             for (Pending first = pending.peek(); first != null && first.where().isDone(); first = pending.peek()) {
                 pending.remove();
                 pendingBytes -= first.bytes();
-                take(first.where());
+                take(first);
                 progressNanos = System.nanoTime();
             }
             canResume = isPaused && pending.size() <= MAX_PENDING / 2 && pendingBytes <= MAX_PENDING_BYTES / 2;
@@ -266,9 +263,9 @@ final class LineAppends {
         end();
     }
 
-    private void take(CompletableFuture<Appended> where) {
+    private void take(Pending append) {
         try {
-            Appended appended = where.join();
+            Appended appended = append.where().join();
             hasEffect = true;
             if (!isBroken) {
                 runs.add(appended);
@@ -277,7 +274,7 @@ final class LineAppends {
             ProblemException problem = ProblemException.of(e);
             hasEffect |= problem.mayHaveTakenEffect();
             if (!isBroken) {
-                failure = problem.with("line", runs.count() + 1);
+                failure = problem.with("line", append.line());
             }
             isBroken = true;
         }

@@ -5,7 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits a body that arrives in chunks into lines. Any bytes after the last newline form a final line. Not thread-safe.
+ * Splits a body that arrives in chunks into lines. Any bytes after the last newline form a final line. Blank
+ * lines are counted but skipped. Not thread-safe.
  */
 final class LineSplitter {
     private static final int FIRST_CAPACITY = 8 << 10;
@@ -25,6 +26,7 @@ final class LineSplitter {
     private int searched;
 
     private boolean isLast;
+    private long lineNumber;
 
     LineSplitter(int maxBytes) {
         this.maxBytes = maxBytes;
@@ -64,22 +66,46 @@ final class LineSplitter {
     }
 
     /**
-     * Returns the next line without its newline, or null if it is incomplete.
+     * Returns the next non-blank line without its newline, or null if it is incomplete.
      *
      * @throws ProblemException if the line is too long
      */
     byte @Nullable [] next() {
+        byte[] line = nextLine();
+        while (line != null && isBlank(line)) {
+            line = nextLine();
+        }
+        return line;
+    }
+
+    /** Returns the number of the line that was last returned or found too long, counted from 1. */
+    long lineNumber() {
+        return lineNumber;
+    }
+
+    private static boolean isBlank(byte[] line) {
+        for (byte each : line) {
+            if (each != ' ' && each != '\t' && each != '\r') {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private byte @Nullable [] nextLine() {
         while (searched < end && buffer[searched] != '\n') {
             searched++;
         }
         boolean isComplete = searched < end || (isLast && begin < end);
         if (searched - begin > maxBytes) {
+            lineNumber++;
             throw new ProblemException(
                     Problem.TOO_LARGE, "A line of the request body exceeds the limit of " + maxBytes + " bytes.");
         }
         if (!isComplete) {
             return null;
         }
+        lineNumber++;
         byte[] line = Arrays.copyOfRange(buffer, begin, searched);
         searched = Math.min(searched + 1, end);
         begin = searched;

@@ -17,6 +17,7 @@ final class LogEndpoints {
 
     private final ServerContext service;
     private final Log log;
+    private final LogEventIds ids;
     private final SharedTail tail;
 
     /** Maximum size of a JSON-encoded payload. Fits any payload in Base64, and any text without heavy escaping. */
@@ -25,10 +26,11 @@ final class LogEndpoints {
     /** Whether the member has state machines, which is fixed when it starts. */
     private final boolean hasMachines;
 
-    LogEndpoints(ServerContext service) {
+    LogEndpoints(ServerContext service, LogEventIds ids) {
         this.service = service;
         this.log = service.member().log();
-        this.tail = new SharedTail(log, service.executor());
+        this.ids = ids;
+        this.tail = new SharedTail(log, service.executor(), ids);
         this.maxJsonBytes = 2 * log.maxEntryBytes() + 1_024;
         this.hasMachines = service.member().status().machines().isPresent();
     }
@@ -81,8 +83,7 @@ final class LogEndpoints {
      * append the same payloads. The body counts against the budget until all its appends complete.
      */
     private void appendNumbered(Exchange exchange, SessionEndpoints.Numbered numbered, boolean isMany) {
-        Function<List<byte[]>, CompletableFuture<List<Appended>>> append =
-                payloads -> numbered.session().append(numbered.number(), payloads);
+        Function<List<byte[]>, CompletableFuture<List<Appended>>> append = payloads -> appendOnce(numbered, payloads);
         CompletableFuture<List<Appended>> appended = isMany
                 ? exchange.withBody(MAX_NUMBERED_BODY, service.bodies(), body -> append.apply(lines(body)))
                 : withPayload(exchange, payload -> append.apply(List.of(payload)));
@@ -93,44 +94,82 @@ final class LogEndpoints {
         });
     }
 
+    /**
+     * Appends payloads under their numbers, and then checks that the log holds these payloads and not those of another
+     * request. Several payloads are also checked first, because those with unused numbers would be appended anyway.
+     */
+    private CompletableFuture<List<Appended>> appendOnce(SessionEndpoints.Numbered numbered, List<byte[]> payloads) {
+        boolean isMany = payloads.size() > 1;
+        CompletableFuture<Void> allowed =
+                isMany ? checkNotReused(numbered, payloads, false) : CompletableFuture.completedFuture(null);
+        return allowed.thenCompose(nothing -> numbered.session().append(numbered.number(), payloads))
+                .thenCompose(where -> checkNotReused(numbered, payloads, isMany).thenApply(nothing -> where));
+    }
+
+    private CompletableFuture<Void> checkNotReused(
+            SessionEndpoints.Numbered numbered, List<byte[]> payloads, boolean mayHaveTakenEffect) {
+        return service.within(numbered.session().isReused(numbered.number(), payloads))
+                .thenAccept(isReused -> {
+                    if (isReused) {
+                        throw mayHaveTakenEffect ? numbered.reused().withPossibleEffect() : numbered.reused();
+                    }
+                });
+    }
+
     private List<byte[]> lines(byte[] body) {
         LineSplitter lines = new LineSplitter(maxJsonBytes);
         lines.add(ByteBuffer.wrap(body), true);
         List<byte[]> payloads = new ArrayList<>();
-        for (byte[] line = lines.next(); line != null; line = lines.next()) {
-            payloads.add(PayloadJson.parse(line));
+        try {
+            for (byte[] line = lines.next(); line != null; line = lines.next()) {
+                payloads.add(PayloadJson.parse(line));
+            }
+        } catch (ProblemException e) {
+            throw e.with("line", lines.lineNumber());
         }
         return payloads;
     }
 
     private void read(Exchange exchange) {
+        ids.refresh();
+        Optional<LogEventIds.Position> seen = Resumption.lastEventId(exchange).map(ids::parse);
+        if (seen.isEmpty() || seen.get().isOwn() || seen.get().index() <= log.committed()) {
+            read(exchange, seen);
+            return;
+        }
+        // Either this member lags, or the id is from another cluster and waiting for it would skip entries.
+        long index = seen.get().index();
+        exchange.then(service.within(service.member().sync().barrierAsync()), committed -> {
+            if (index > committed) {
+                throw Resumption.impossible(Long.toString(index), "this cluster's log ends at index " + committed);
+            }
+            read(exchange, seen);
+        });
+    }
+
+    private void read(Exchange exchange, Optional<LogEventIds.Position> seen) {
         boolean isFollowing = exchange.wantsEvents() || exchange.queryFlag("follow");
         if (isFollowing) {
-            read(exchange, log.committed(), true);
+            read(exchange, seen, log.committed(), true);
             return;
         }
         // The leader's commit index covers every acknowledged append. Without a leader, this member's is used.
         exchange.then(
                 service.member().clusterStatus(),
-                status -> read(exchange, Math.max(status.commitIndex(), log.committed()), false));
+                status -> read(exchange, seen, Math.max(status.commitIndex(), log.committed()), false));
     }
 
-    private void read(Exchange exchange, long committed, boolean isFollowing) {
+    private void read(Exchange exchange, Optional<LogEventIds.Position> seen, long committed, boolean isFollowing) {
         Format format = Format.of(exchange);
-        long from = from(exchange, committed, isFollowing);
+        long from = seen.isPresent() ? seen.get().index() + 1 : from(exchange, committed, isFollowing);
         long limit = exchange.queryNumber("limit", 1, Long.MAX_VALUE).orElse(Long.MAX_VALUE);
         long last = limit > Long.MAX_VALUE - from ? Long.MAX_VALUE : from + limit - 1;
         EntryStream entries =
-                new EntryStream(service, tail, format, from, isFollowing ? last : Math.min(last, committed));
+                new EntryStream(service, tail, ids, format, from, isFollowing ? last : Math.min(last, committed));
         entries.begin(exchange.stream(format, entries, service.followers()));
     }
 
     private static long from(Exchange exchange, long committed, boolean isFollowing) {
-        Optional<Long> seen =
-                exchange.header("Last-Event-ID").map(id -> Exchange.number("Last-Event-ID", id, 0, Long.MAX_VALUE - 1));
-        if (seen.isPresent()) {
-            return seen.get() + 1;
-        }
         Optional<Long> from = exchange.queryNumber("from", 1, Long.MAX_VALUE);
         Optional<Long> last = exchange.queryNumber("last", 0, Long.MAX_VALUE);
         if (from.isPresent() && last.isPresent()) {

@@ -1,38 +1,45 @@
 package dev.pando.http;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Consistency;
+import dev.pando.Member;
 import dev.pando.recipes.MapUpdate;
 import dev.pando.recipes.MapValue;
+import dev.pando.recipes.MapWrite;
 import dev.pando.recipes.ReplicatedMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The {@code /map} endpoints, which are available if the member runs a replicated key-value map. */
 final class MapEndpoints {
-    private static final Pattern VERSION = Pattern.compile("\"([0-9]{1,18})\"");
+    static final String KEY_PATH = "/map/{key}";
+
+    private static final Pattern VERSION = Pattern.compile("\"(0|[1-9][0-9]{0,17})\"");
     private static final long MAX_TTL_MS = 100L * 365 * 24 * 60 * 60 * 1_000;
-    private static final long ANY = -1;
+
+    /** The version of a key that has no value. */
     private static final long NONE = 0;
 
     private final ServerContext service;
     private final Optional<MapChanges> changes;
+    private final LogEventIds ids;
 
-    MapEndpoints(ServerContext service, Optional<MapChanges> changes) {
+    MapEndpoints(ServerContext service, Optional<MapChanges> changes, LogEventIds ids) {
         this.service = service;
         this.changes = changes;
+        this.ids = ids;
     }
 
     List<Route> routes() {
         return List.of(
                 Route.guarded("GET", "/map", this::all, "prefix"),
-                Route.guarded("GET", "/map/{key}", this::get, "consistency"),
-                Route.guarded("PUT", "/map/{key}", this::put, "ttlMs"),
-                Route.guarded("DELETE", "/map/{key}", this::delete));
+                Route.guarded("GET", KEY_PATH, this::get, "consistency"),
+                Route.guarded("PUT", KEY_PATH, this::put, "ttlMs"),
+                Route.guarded("DELETE", KEY_PATH, this::delete));
     }
 
     private ServedMap served() {
@@ -47,20 +54,11 @@ final class MapEndpoints {
         return ReplicatedMap.of(service.member(), served().name());
     }
 
-    /** Returns the map for a write, bound to the request's session if it has an {@code Idempotency-Key}. */
-    private ReplicatedMap map(Exchange exchange) {
-        return SessionEndpoints.numbered(exchange, service.member())
-                .map(numbered -> ReplicatedMap.of(numbered.session(), numbered.number(), served().name()))
-                .orElseGet(this::map);
-    }
-
     private void all(Exchange exchange) {
         ReplicatedMap map = map();
         if (exchange.wantsEvents()) {
             // A read first, so that a watch of a map that cannot be read fails instead of staying silent.
-            exchange.then(
-                    service.within(map.sizeAsync(Consistency.LOCAL)),
-                    size -> watch(exchange, exchange.query("prefix").orElse(""), true));
+            exchange.then(service.within(map.sizeAsync(Consistency.LOCAL)), size -> watchPrefix(exchange));
             return;
         }
         if (exchange.query("prefix").isPresent()) {
@@ -73,12 +71,24 @@ final class MapEndpoints {
                 size -> exchange.respond(Json.object().put("name", name).put("size", size)));
     }
 
-    private void watch(Exchange exchange, String watched, boolean isPrefix) {
-        long known = exchange.header("Last-Event-ID")
-                .map(id -> Exchange.number("Last-Event-ID", id, 0, Long.MAX_VALUE))
-                .orElse(ANY);
-        MapWatcher watcher = new MapWatcher(changes.orElseThrow(), watched, isPrefix, known);
-        watcher.begin(exchange.stream(Format.EVENTS, watcher, service.followers()));
+    private void watchPrefix(Exchange exchange) {
+        MapWatcher watcher = MapWatcher.ofPrefix(
+                changes.orElseThrow(), exchange.query("prefix").orElse(""));
+        watcher.begin(
+                exchange.stream(Format.EVENTS, watcher, service.followers()),
+                Resumption.lastEventId(exchange).orElse(null));
+    }
+
+    /** Watches a key. Its current value is sent first, unless the client is known to have it. */
+    private void watchKey(Exchange exchange, String key) {
+        ids.refresh();
+        long known = Resumption.lastEventId(exchange)
+                .map(ids::parse)
+                .filter(LogEventIds.Position::isOwn) // another cluster may have the same version with another value
+                .map(LogEventIds.Position::index)
+                .orElse(MapWatcher.UNKNOWN);
+        MapWatcher watcher = MapWatcher.ofKey(changes.orElseThrow(), key, known, ids);
+        watcher.begin(exchange.stream(Format.EVENTS, watcher, service.followers()), null);
     }
 
     private void get(Exchange exchange) {
@@ -86,19 +96,17 @@ final class MapEndpoints {
         String key = exchange.parameter();
         if (exchange.wantsEvents()) {
             // A linearizable read first, so that the watch starts no earlier than the last acknowledged write.
-            exchange.then(
-                    service.within(map.getAsync(key, Consistency.LINEARIZABLE)), now -> watch(exchange, key, false));
+            exchange.then(service.within(map.getAsync(key, Consistency.LINEARIZABLE)), now -> watchKey(exchange, key));
             return;
         }
         Consistency consistency = consistency(exchange.query("consistency").orElse("linearizable"));
         exchange.then(service.within(map.getAsync(key, consistency)), found -> {
             MapValue value = found.orElseThrow(() -> noValue(key));
             exchange.header("ETag", tag(value.version()));
-            if (exchange.header("If-None-Match").equals(Optional.of(tag(value.version())))) {
-                exchange.respond(304);
-            } else {
-                exchange.respond(200, Exchange.BYTES, value.bytes());
+            if (!Preconditions.of(exchange).passesIfMatch(tag(value.version()))) {
+                throw mismatch(key, value.version());
             }
+            exchange.respond(200, Exchange.BYTES, value.bytes());
         });
     }
 
@@ -113,90 +121,86 @@ final class MapEndpoints {
     }
 
     private void put(Exchange exchange) {
-        ReplicatedMap map = map(exchange);
         String key = exchange.parameter();
-        long expected = expected(exchange);
+        Function<MapWrite, CompletableFuture<MapUpdate>> writer = writer(exchange, Preconditions.of(exchange));
         Optional<Long> ttlMs = exchange.queryNumber("ttlMs", 1, MAX_TTL_MS);
         CompletableFuture<MapUpdate> update = exchange.withBody(
                 service.member().log().maxEntryBytes(),
                 service.bodies(),
-                value -> service.within(put(map, key, expected, value, ttlMs)));
-        exchange.then(update, done -> {
-            long version = checked(key, done).version();
-            exchange.header("ETag", tag(version));
-            ObjectNode answer = Json.object();
-            exchange.respond(answer.put("key", key).put("version", version));
+                value -> writer.apply(
+                        ttlMs.isPresent() ? MapWrite.put(key, value, ttlMs.get()) : MapWrite.put(key, value)));
+        exchange.then(update, result -> {
+            if (!result.done()) {
+                throw mismatch(key, result.version());
+            }
+            exchange.header("ETag", tag(result.version()));
+            exchange.respond(Json.object().put("key", key).put("version", result.version()));
         });
     }
 
-    private static CompletableFuture<MapUpdate> put(
-            ReplicatedMap map, String key, long expected, byte[] value, Optional<Long> ttlMs) {
-        if (expected == ANY) {
-            CompletableFuture<Long> version =
-                    ttlMs.map(ttl -> map.putAsync(key, value, ttl)).orElseGet(() -> map.putAsync(key, value));
-            return version.thenApply(set -> new MapUpdate(true, set));
-        }
-        return ttlMs.map(ttl -> map.compareAndSetAsync(key, expected, value, ttl))
-                .orElseGet(() -> map.compareAndSetAsync(key, expected, value));
-    }
-
     private void delete(Exchange exchange) {
-        ReplicatedMap map = map(exchange);
         String key = exchange.parameter();
-        long expected = expected(exchange);
-        if (expected == ANY) {
-            exchange.then(service.within(map.removeAsync(key)), was -> {
-                if (!was) {
-                    throw noValue(key);
-                }
-                exchange.respond(204);
-            });
-            return;
-        }
-        exchange.then(service.within(map.removeAsync(key, expected)), done -> {
-            checked(key, done);
+        Preconditions conditions = Preconditions.of(exchange);
+        exchange.then(writer(exchange, conditions).apply(MapWrite.remove(key)), result -> {
+            if (!result.done()) {
+                throw result.version() == NONE && conditions.ifMatch() == null
+                        ? noValue(key)
+                        : mismatch(key, result.version());
+            }
             exchange.respond(204);
         });
     }
 
-    private static MapUpdate checked(String key, MapUpdate update) {
-        if (!update.done()) {
-            throw new ProblemException(
-                            Problem.VERSION_MISMATCH,
-                            "The condition failed: the key '" + Exchange.brief(key) + "' "
-                                    + (update.version() == NONE
-                                            ? "has no value."
-                                            : "has version " + update.version() + "."))
-                    .with("version", update.version());
+    /** Returns the function that submits a write with the request's conditions and {@code Idempotency-Key}. */
+    private Function<MapWrite, CompletableFuture<MapUpdate>> writer(Exchange exchange, Preconditions conditions) {
+        Member member = service.member();
+        String name = served().name();
+        SessionEndpoints.Numbered numbered =
+                SessionEndpoints.numbered(exchange, member).orElse(null);
+        if (numbered == null) {
+            return write -> service.within(conditional(write, conditions).submit(member, name));
         }
-        return update;
+        return write -> service.within(
+                        conditional(write, conditions).submit(member, name, numbered.session(), numbered.number()))
+                .thenApply(update -> update.orElseThrow(numbered::reused));
+    }
+
+    /** Adds the conditions to a write. {@code If-Match: "0"} matches an absent key, whose version a 412 reports as 0. */
+    private static MapWrite conditional(MapWrite plain, Preconditions conditions) {
+        MapWrite write = plain;
+        Preconditions.Tags match = conditions.ifMatch();
+        if (match != null) {
+            write = match.isAny() ? write.ifVersionNotIn(List.of(NONE)) : write.ifVersionIn(versions(match));
+        }
+        Preconditions.Tags noneMatch = conditions.ifNoneMatch();
+        if (noneMatch != null) {
+            List<Long> excluded = versions(noneMatch).stream()
+                    .filter(version -> version != NONE)
+                    .toList();
+            write = noneMatch.isAny() ? write.ifVersionIn(List.of(NONE)) : write.ifVersionNotIn(excluded);
+        }
+        return write;
+    }
+
+    /** Returns the versions among the tags. No other tag can match. */
+    private static List<Long> versions(Preconditions.Tags tags) {
+        return tags.tags().stream()
+                .map(VERSION::matcher)
+                .filter(Matcher::matches)
+                .map(version -> Long.parseLong(version.group(1)))
+                .toList();
+    }
+
+    private static ProblemException mismatch(String key, long version) {
+        return new ProblemException(
+                        Problem.VERSION_MISMATCH,
+                        "The condition failed: the key '" + Exchange.brief(key) + "' "
+                                + (version == NONE ? "has no value." : "has version " + version + "."))
+                .with("version", version);
     }
 
     private static ProblemException noValue(String key) {
         return new ProblemException(Problem.NO_VALUE, "The key '" + Exchange.brief(key) + "' has no value.");
-    }
-
-    /** Returns the version that a conditional write expects, or {@link #ANY} or {@link #NONE}. */
-    private static long expected(Exchange exchange) {
-        Optional<String> match = exchange.header("If-Match");
-        Optional<String> noneMatch = exchange.header("If-None-Match");
-        if (noneMatch.isPresent()) {
-            if (match.isPresent() || !noneMatch.get().equals("*")) {
-                throw ProblemException.invalid(
-                        "A conditional write takes either 'If-None-Match: *' or 'If-Match' with one version.");
-            }
-            return NONE;
-        }
-        return match.map(MapEndpoints::version).orElse(ANY);
-    }
-
-    private static long version(String tag) {
-        Matcher matcher = VERSION.matcher(tag.strip());
-        if (!matcher.matches()) {
-            throw ProblemException.invalid("'If-Match' must be one quoted version from an ETag, such as \"4\", not "
-                    + Exchange.brief(tag) + ".");
-        }
-        return Long.parseLong(matcher.group(1));
     }
 
     private static String tag(long version) {

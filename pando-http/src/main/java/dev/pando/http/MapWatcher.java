@@ -9,8 +9,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Streams changes of the replicated key-value map to one HTTP client. A slow client receives only the latest value of
  * each key.
+ *
+ * <p>An event's id is its version, which says nothing about other keys. So a prefix watch follows each event with a
+ * {@linkplain Format#checkpoint checkpoint}: the position in the {@link ChangeHistory} up to which it has sent all.
  */
 final class MapWatcher implements StreamingResponse.Source {
+    /** Stands for the version of a key whose value the client has not seen. */
+    static final long UNKNOWN = -1;
+
+    /** An idle prefix watch gets a checkpoint after this many changes of other keys, so that it stays resumable. */
+    private static final int CHECKPOINT_CHANGES = ChangeHistory.MAX_CHANGES / 10;
+
     private static final int MAX_KEYS = 10_000;
     private static final long MAX_BYTES = 16 << 20;
 
@@ -19,7 +28,10 @@ final class MapWatcher implements StreamingResponse.Source {
 
     private final MapChanges changes;
     private final String watched;
-    private final boolean isOfPrefix;
+
+    /** Null for a prefix watch. */
+    private final @Nullable LogEventIds ids;
+
     private @Nullable StreamingResponse outflow;
 
     // Guarded by this.
@@ -33,25 +45,57 @@ final class MapWatcher implements StreamingResponse.Source {
     /** The version of the watched key that the client knows. Unused for a prefix watch. */
     private long knownVersion;
 
+    /** For a prefix watch, the position up to which all changes were sent or are pending; -1 before it has begun. */
+    private long reachedPosition = -1;
+
+    /** The position in the latest checkpoint. */
+    private long sentPosition = -1;
+
+    /** Whether events were sent that the latest checkpoint may not cover. */
+    private boolean isCheckpointBehind;
+
+    /** Changes may arrive while {@link #begin} runs. They are held back until it has set the position. */
+    private boolean hasBegun;
+
     private boolean hasStarted;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Change(long version, byte[] json) {}
 
-    /**
-     * @param watched a key, or a key prefix
-     * @param knownVersion the version that the client last saw, or -1 for none
-     */
-    MapWatcher(MapChanges changes, String watched, boolean isOfPrefix, long knownVersion) {
+    private MapWatcher(MapChanges changes, String watched, long knownVersion, @Nullable LogEventIds ids) {
         this.changes = changes;
         this.watched = watched;
-        this.isOfPrefix = isOfPrefix;
         this.knownVersion = knownVersion;
+        this.ids = ids;
     }
 
-    void begin(StreamingResponse to) {
+    /** @param knownVersion the version that the client last saw, or {@link #UNKNOWN} */
+    static MapWatcher ofKey(MapChanges changes, String key, long knownVersion, LogEventIds ids) {
+        return new MapWatcher(changes, key, knownVersion, ids);
+    }
+
+    static MapWatcher ofPrefix(MapChanges changes, String prefix) {
+        return new MapWatcher(changes, prefix, UNKNOWN, null);
+    }
+
+    /**
+     * @param lastEventId where a prefix watch resumes; null for none
+     * @throws ProblemException if it cannot resume there
+     */
+    void begin(StreamingResponse to, @Nullable String lastEventId) {
         outflow = to;
-        changes.add(this);
+        if (isOfPrefix()) {
+            long start = changes.addPrefixWatcher(this, lastEventId);
+            synchronized (this) {
+                sentPosition = start;
+                reachedPosition = Math.max(reachedPosition, start);
+            }
+        } else {
+            changes.addKeyWatcher(this);
+        }
+        synchronized (this) {
+            hasBegun = true;
+        }
         to.begin();
     }
 
@@ -59,14 +103,29 @@ final class MapWatcher implements StreamingResponse.Source {
         return watched;
     }
 
-    boolean isOfPrefix() {
-        return isOfPrefix;
+    private boolean isOfPrefix() {
+        return ids == null;
+    }
+
+    /** Called on a prefix watch that has been given all changes up to a position. */
+    void reached(long position) {
+        synchronized (this) {
+            reachedPosition = position;
+            if (!isCheckpointDue()) {
+                return;
+            }
+        }
+        outflow().iterate();
+    }
+
+    private boolean isCheckpointDue() {
+        return reachedPosition - sentPosition >= (isCheckpointBehind ? 1 : CHECKPOINT_CHANGES);
     }
 
     /** @param version 0 if the key has no value */
     void changed(String key, long version, byte[] json) {
         synchronized (this) {
-            boolean isRelevant = isOfPrefix ? key.startsWith(watched) : version != knownVersion;
+            boolean isRelevant = isOfPrefix() ? key.startsWith(watched) : version != knownVersion;
             if (!isRelevant || failure != null) {
                 return;
             }
@@ -103,25 +162,52 @@ final class MapWatcher implements StreamingResponse.Source {
 
     @Override
     public synchronized StreamingResponse.@Nullable Chunk next() {
+        if (!hasBegun) {
+            return null;
+        }
         if (failure != null) {
             throw failure;
         }
-        if (pending.isEmpty() && (hasStarted || !isOfPrefix)) {
+        // A new key watch starts with its value. Every other watch may have nothing to send, and starts with a comment.
+        boolean needsPreamble = !hasStarted && (isOfPrefix() || knownVersion != UNKNOWN);
+        if (pending.isEmpty() && !needsPreamble && !isCheckpointDue()) {
             return null;
         }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        if (pending.isEmpty()) {
+        if (!hasStarted && (isOfPrefix() || pending.isEmpty())) {
             out.writeBytes(Format.EVENTS.preamble());
+        }
+        if (!hasStarted && isOfPrefix()) {
+            writeCheckpoint(out);
         }
         Iterator<Change> rest = pending.values().iterator();
         while (rest.hasNext() && out.size() < CHUNK_BYTES) {
             Change change = rest.next();
-            Format.EVENTS.write(out, change.version(), change.json());
+            write(out, change);
             pendingBytes -= change.json().length;
             rest.remove();
         }
+        if (pending.isEmpty() && isCheckpointDue()) {
+            sentPosition = reachedPosition;
+            isCheckpointBehind = false;
+            writeCheckpoint(out);
+        }
         hasStarted = true;
         return StreamingResponse.Chunk.of(out.toByteArray());
+    }
+
+    private void write(ByteArrayOutputStream out, Change change) {
+        Format.EVENTS.write(out, change.version(), change.json());
+        if (ids == null) {
+            isCheckpointBehind = true;
+            writeCheckpoint(out);
+        } else {
+            out.writeBytes(ids.after(change.version()));
+        }
+    }
+
+    private void writeCheckpoint(ByteArrayOutputStream out) {
+        out.writeBytes(Format.checkpoint(changes.eventId(sentPosition)));
     }
 
     @Override

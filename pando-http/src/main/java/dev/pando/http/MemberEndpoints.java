@@ -57,10 +57,8 @@ final class MemberEndpoints {
 
     private void events(Exchange exchange) {
         Format format = Format.of(exchange);
-        long after = exchange.header("Last-Event-ID")
-                .map(id -> Exchange.number("Last-Event-ID", id, 0, Long.MAX_VALUE - 1))
-                .orElse(0L);
-        Timeline.Reading reading = timeline.new Reading(format, after);
+        Timeline.Reading reading =
+                timeline.new Reading(format, Resumption.lastEventId(exchange).orElse("0"));
         reading.begin(exchange.stream(format, reading, service.followers()));
     }
 

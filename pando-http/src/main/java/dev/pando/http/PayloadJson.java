@@ -16,6 +16,7 @@ final class PayloadJson {
 
     /** @throws ProblemException if the bytes have neither form */
     static byte[] parse(byte[] bytes) {
+        Json.checkEncoding(bytes);
         try (JsonParser json = Json.FACTORY.createParser(bytes)) {
             byte[] payload = json.nextToken() == JsonToken.START_OBJECT ? onlyField(json) : null;
             if (payload != null && json.nextToken() == JsonToken.END_OBJECT && json.nextToken() == null) {
@@ -35,7 +36,9 @@ final class PayloadJson {
             return null;
         }
         if ("payload".equals(name)) {
-            return json.getText().getBytes(StandardCharsets.UTF_8);
+            String text = json.getText();
+            Json.checkText(text);
+            return text.getBytes(StandardCharsets.UTF_8);
         }
         return "payloadBase64".equals(name) ? json.getBinaryValue() : null;
     }

@@ -20,10 +20,18 @@ enum Problem {
     STALE_ROSTER(409, "The membership has changed", "Read /members, then retry if the change is still needed."),
     REJECTED(409, "The state machine rejected the command", "See `detail` for the reason."),
     COMPACTED(410, "The entries were compacted", "Read from an index after `compactedIndex`."),
+    CANNOT_RESUME(
+            410,
+            "The stream cannot be resumed",
+            "Events may have been missed. Open a new stream without Last-Event-ID, then read the state again."),
     VERSION_MISMATCH(412, "Version mismatch", "Read the key again before retrying; `version` is its current version."),
     TOO_LARGE(413, "Request too large", "Split the request; `detail` gives the limit."),
     TOO_SLOW(408, "Request body too slow", "Send the body faster, or send smaller requests."),
     UNSUPPORTED_TYPE(415, "Unsupported content type", "Use a content type listed in `detail`."),
+    KEY_REUSED(
+            422,
+            "The Idempotency-Key was used for a different request",
+            "Send a new request with the session's next unused number; repeat a key only to retry."),
     TOO_MANY_REQUESTS(429, "Too many invalid tokens", "Send the correct token; it is never rate-limited."),
     FAILED(500, "Internal error", "Look for the exception in the member's logging output."),
     NO_LEADER(

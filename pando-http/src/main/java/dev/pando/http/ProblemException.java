@@ -1,5 +1,7 @@
 package dev.pando.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.ClosedException;
 import dev.pando.CommandRejectedException;
@@ -131,7 +133,8 @@ final class ProblemException extends RuntimeException {
         node.put("type", problem.type());
         node.put("title", problem.title());
         node.put("status", problem.status());
-        node.put("detail", getMessage());
+        // A message may quote input that was cut inside a surrogate pair, which strict JSON parsers would reject.
+        node.put("detail", new String(String.valueOf(getMessage()).getBytes(UTF_8), UTF_8));
         node.put("whatToDo", problem.whatToDo());
         node.put("mayHaveTakenEffect", mayHaveTakenEffect);
         node.setAll(more);

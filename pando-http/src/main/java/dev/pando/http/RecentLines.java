@@ -47,9 +47,10 @@ final class RecentLines {
         executor.execute(this::wakeWaiting); // the streams read the skipped lines elsewhere
     }
 
-    void add(byte[] json) {
+    /** @param trailer see {@link Line#of} */
+    void add(byte[] json, byte[] trailer) {
         synchronized (this) {
-            Line line = Line.of(next, json);
+            Line line = Line.of(next, json, trailer);
             lines.put(next, line);
             next++;
             bytes += line.length();

@@ -25,6 +25,11 @@ record Route(String method, String path, boolean isOpen, List<String> query, End
         return new Route(method, path, true, List.of(), endpoint);
     }
 
+    /** Returns the methods that the route serves. HEAD is served like GET, without the body. */
+    List<String> methods() {
+        return method.equals("GET") ? List.of("GET", "HEAD") : List.of(method);
+    }
+
     boolean hasParameter() {
         return path.endsWith("}");
     }

@@ -1,10 +1,7 @@
 package dev.pando.http;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.net.URLDecoder;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -16,7 +13,6 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.handler.ErrorHandler;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.Fields;
-import org.jspecify.annotations.Nullable;
 
 /** Authorizes each request and dispatches it to its {@link Route}. */
 final class Router extends Handler.Abstract.NonBlocking {
@@ -57,13 +53,37 @@ final class Router extends Handler.Abstract.NonBlocking {
                 Request.addCompletionListener(request, failure -> connections.ended(client));
             }
             guard.checkContentType(request);
-            route.endpoint().handle(exchange(request, response, callback, route));
+            Exchange exchange = exchange(request, response, callback, route);
+            if (!exchange.isRead()) {
+                checkWrite(exchange, route);
+            }
+            route.endpoint().handle(exchange);
         } catch (ProblemException e) {
             reject(plain, e);
         } catch (RuntimeException e) {
             plain.reject(e);
         }
         return true;
+    }
+
+    /** Rejects headers that would change the meaning of a write, and that the endpoint would otherwise ignore. */
+    private static void checkWrite(Exchange exchange, Route route) {
+        if (exchange.header("Content-Range").isPresent()) {
+            throw ProblemException.invalid(
+                    "Partial writes are not supported. Send the whole body, without Content-Range.");
+        }
+        for (String coding : exchange.request().getHeaders().getCSV(HttpHeader.CONTENT_ENCODING, false)) {
+            if (!coding.equalsIgnoreCase("identity")) {
+                exchange.header("Accept-Encoding", "identity");
+                throw new ProblemException(
+                        Problem.UNSUPPORTED_TYPE,
+                        "The Content-Encoding '" + Exchange.brief(coding) + "' is not supported. Send the body"
+                                + " uncompressed or, to store compressed bytes, omit the header.");
+            }
+        }
+        if (!route.path().equals(MapEndpoints.KEY_PATH)) {
+            Preconditions.of(exchange).checkUntaggedWrite();
+        }
     }
 
     /** Sends an error response, delaying it for a client that is guessing tokens. */
@@ -90,8 +110,9 @@ final class Router extends Handler.Abstract.NonBlocking {
 
     private Exchange exchange(Request request, Response response, Callback callback, Route route) {
         String path = String.valueOf(request.getHttpURI().getPath());
-        String parameter =
-                route.hasParameter() ? decoded(path.substring(route.prefix().length())) : "";
+        String parameter = route.hasParameter()
+                ? Utf8.percentDecode(path.substring(route.prefix().length()), "request path")
+                : "";
         return exchange(request, response, callback, parameter, query(request, route));
     }
 
@@ -105,14 +126,17 @@ final class Router extends Handler.Abstract.NonBlocking {
         for (Route route : there) {
             boolean isCloser =
                     best == null || route.prefix().length() > best.prefix().length();
-            if (route.method().equals(method) && isCloser) {
+            if (route.methods().contains(method) && isCloser) {
                 best = route;
             }
         }
         if (best != null) {
             return best;
         }
-        String allowed = there.stream().map(Route::method).distinct().collect(Collectors.joining(", "));
+        String allowed = there.stream()
+                .flatMap(route -> route.methods().stream())
+                .distinct()
+                .collect(Collectors.joining(", "));
         if (allowed.isEmpty()) {
             throw new ProblemException(Problem.NOT_FOUND, "No resource exists at " + Exchange.brief(path) + ".");
         }
@@ -123,11 +147,16 @@ final class Router extends Handler.Abstract.NonBlocking {
 
     /** Parses the query. An unknown parameter is rejected rather than ignored. */
     private static Fields query(Request request, Route route) {
-        Fields fields;
-        try {
-            fields = Request.extractQueryParameters(request, StandardCharsets.UTF_8);
-        } catch (RuntimeException e) {
-            throw ProblemException.invalid("Malformed query string: " + Failures.messageOf(e));
+        Fields fields = new Fields(true);
+        String query = request.getHttpURI().getQuery();
+        for (String pair :
+                query == null ? new String[0] : query.replace('+', ' ').split("&", -1)) {
+            if (!pair.isEmpty()) {
+                String[] parts = pair.split("=", 2);
+                fields.add(
+                        Utf8.percentDecode(parts[0], "query string"),
+                        parts.length == 1 ? "" : Utf8.percentDecode(parts[1], "query string"));
+            }
         }
         for (String name : fields.getNames()) {
             if (!route.query().contains(name)) {
@@ -138,32 +167,5 @@ final class Router extends Handler.Abstract.NonBlocking {
             }
         }
         return fields;
-    }
-
-    /** Decodes a percent-encoded UTF-8 path. A plus sign in a path is literal. */
-    private static String decoded(String text) {
-        String decoded = null;
-        try {
-            decoded = URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.ISO_8859_1);
-        } catch (IllegalArgumentException e) {
-            // Reported below.
-        }
-        String name = decoded == null ? null : utf8(decoded.getBytes(StandardCharsets.ISO_8859_1));
-        if (name == null) {
-            throw ProblemException.invalid(
-                    "'" + Exchange.brief(text) + "' in the request path is not valid percent-encoded UTF-8.");
-        }
-        return name;
-    }
-
-    private static @Nullable String utf8(byte[] bytes) {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            return null;
-        }
     }
 }

@@ -20,7 +20,14 @@ final class SessionEndpoints {
     private final Member member;
 
     /** A session and a sequence number within it. */
-    record Numbered(ClientSession session, long number) {}
+    record Numbered(ClientSession session, long number) {
+        ProblemException reused() {
+            return new ProblemException(
+                    Problem.KEY_REUSED,
+                    "The " + HEADER + " " + session.id() + "/" + number + " was used for a different request."
+                            + " A request with several payloads uses one number for each.");
+        }
+    }
 
     SessionEndpoints(ServerContext service) {
         this.member = service.member();
@@ -47,6 +54,9 @@ final class SessionEndpoints {
 
     /** Parses the request's {@code Idempotency-Key}. Returns empty if it has none. */
     static Optional<Numbered> numbered(Exchange exchange, Member member) {
+        if (exchange.request().getHeaders().getValuesList(HEADER).size() > 1) {
+            throw ProblemException.invalid("The request has several " + HEADER + " headers. Send only one.");
+        }
         return exchange.header(HEADER).map(key -> {
             Matcher matcher = KEY.matcher(key.strip());
             if (!matcher.matches()) {

@@ -16,14 +16,16 @@ final class SharedTail {
 
     private final Log log;
     private final Executor executor;
+    private final LogEventIds ids;
     private final RecentLines lines;
 
     // Guarded by this.
     private int followers;
     private @Nullable Reader reader;
 
-    SharedTail(Log log, Executor executor) {
+    SharedTail(Log log, Executor executor, LogEventIds ids) {
         this.log = log;
+        this.ids = ids;
         this.executor = executor;
         this.lines = new RecentLines(executor, MAX_LINES, MAX_BYTES);
     }
@@ -95,7 +97,7 @@ final class SharedTail {
             byte[] json = EntryJson.of(entry);
             synchronized (SharedTail.this) {
                 if (isCurrent(this)) {
-                    lines.add(json);
+                    lines.add(json, ids.after(entry.index()));
                 }
             }
         }

@@ -1,8 +1,5 @@
 package dev.pando.http;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -16,8 +13,6 @@ import org.jspecify.annotations.Nullable;
  * may be available.
  */
 final class StreamingResponse extends IteratingCallback {
-    private static final byte[] PROBLEM_EVENT = "event: problem\n".getBytes(US_ASCII);
-
     private final Exchange exchange;
     private final Response response;
     private final Callback callback;
@@ -38,7 +33,8 @@ final class StreamingResponse extends IteratingCallback {
          *
          * @throws ProblemException to end the stream with an error
          */
-        @Nullable Chunk next();
+        @Nullable
+        Chunk next();
 
         /** Called when the stream has ended. No more chunks are requested. */
         void ended();
@@ -106,7 +102,8 @@ final class StreamingResponse extends IteratingCallback {
         if (isLastWritten) {
             return Action.SUCCEEDED;
         }
-        Chunk chunk = nextOrProblem();
+        // The first chunk decides the status. A response to HEAD ends there, and Jetty discards its body.
+        Chunk chunk = exchange.isHead() && response.isCommitted() ? Chunk.END : nextOrProblem();
         if (chunk == null && isKeepAliveDue) {
             chunk = Chunk.of(format.keepAlive());
         }
@@ -140,10 +137,7 @@ final class StreamingResponse extends IteratingCallback {
         if (!response.isCommitted() || format == Format.LINES) {
             throw why;
         }
-        ByteArrayOutputStream event = new ByteArrayOutputStream();
-        event.writeBytes(PROBLEM_EVENT);
-        format.write(event, 0, Json.bytes(why.json()));
-        return new Chunk(ByteBuffer.wrap(event.toByteArray()), true);
+        return new Chunk(ByteBuffer.wrap(Format.problemEvent(why)), true);
     }
 
     @Override

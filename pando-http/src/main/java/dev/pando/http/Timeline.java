@@ -6,6 +6,7 @@ import dev.pando.MemberEvent;
 import dev.pando.Peer;
 import dev.pando.Roster;
 import dev.pando.Term;
+import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -33,6 +34,14 @@ final class Timeline implements AutoCloseable {
             MemberEvent.Kind.FULL_DISK, "full-disk",
             MemberEvent.Kind.FAILURE, "failure");
 
+    /** Keeps ids below 2^53, which JavaScript represents exactly. */
+    private static final long MAX_BASE_ID = 1L << 52;
+
+    private static final byte[] NO_TRAILER = {};
+
+    /** Ids count up from here. It is random, so that an id from another member or an earlier start is recognized. */
+    private final long baseId = new SecureRandom().nextLong(MAX_BASE_ID / 2, MAX_BASE_ID);
+
     private final Member member;
     private final RecentLines events;
     private final Member.Subscription notes;
@@ -40,12 +49,12 @@ final class Timeline implements AutoCloseable {
     private final Member.Subscription rosters;
 
     // Guarded by this.
-    private long lastId;
+    private long lastId = baseId;
 
     Timeline(Member member, Executor executor) {
         this.member = member;
         events = new RecentLines(executor, MAX_EVENTS, MAX_BYTES);
-        events.restart(1);
+        events.restart(baseId + 1);
         notes = member.onEvent(this::happened);
         rosters = member.onRoster(this::rosterChanged);
         terms = member.onTerm(this::termChanged);
@@ -90,7 +99,7 @@ final class Timeline implements AutoCloseable {
                 "at",
                 Instant.now().minusMillis(agoMs).truncatedTo(ChronoUnit.MILLIS).toString());
         event.setAll(what);
-        events.add(Json.bytes(event));
+        events.add(Json.bytes(event), NO_TRAILER);
     }
 
     private synchronized long lastId() {
@@ -112,11 +121,22 @@ final class Timeline implements AutoCloseable {
         private boolean hasStarted;
         private @Nullable StreamingResponse outflow;
 
-        /** @param after the id of the last event that the client has seen, or 0 for none */
-        Reading(Format format, long after) {
+        /** Whether the client needs every event from {@link #next} on, rather than the oldest that are still kept. */
+        private boolean isPositioned;
+
+        /**
+         * @param lastEventId the id of the last event that the client has seen, or "0" for none
+         * @throws ProblemException if this timeline has no such event
+         */
+        Reading(Format format, String lastEventId) {
+            long after = Resumption.number(lastEventId);
+            if (after != 0 && (after <= baseId || after > lastId())) {
+                throw Resumption.impossible(lastEventId, "it belongs to another member, or this member has restarted");
+            }
             this.format = format;
             this.until = format == Format.EVENTS ? Long.MAX_VALUE : lastId();
             this.next = after + 1;
+            this.isPositioned = after != 0;
         }
 
         void begin(StreamingResponse to) {
@@ -133,7 +153,10 @@ final class Timeline implements AutoCloseable {
             if (next > until) {
                 return StreamingResponse.Chunk.END;
             }
-            next = Math.max(next, events.first());
+            if (isPositioned && next < events.first()) {
+                throw Resumption.impossible(Long.toString(next - 1), "the events after it are no longer kept");
+            }
+            next = isPositioned ? next : events.first();
             List<Line> lines = events.from(next, until - next + 1, CHUNK_BYTES, outflow());
             if (lines == null) {
                 return next(); // the events were evicted in the meantime
@@ -144,6 +167,7 @@ final class Timeline implements AutoCloseable {
                 return isFirst ? StreamingResponse.Chunk.of(format.preamble()) : null;
             }
             hasStarted = true;
+            isPositioned = true;
             next += lines.size();
             return new StreamingResponse.Chunk(Line.joined(lines, format), next > until);
         }

@@ -46,7 +46,7 @@ class BadInputTest {
         POST   | /log                     | {"payload": "a"} x          | 400 | Invalid payload
         POST   | /log                     | {"payloadBase64": "*"}      | 400 | Invalid payload
         POST   | /log                     | nonsense                    | 400 | Invalid payload
-        PUT    | /log                     | x                           | 405 | supports POST, GET, not PUT
+        PUT    | /log                     | x                           | 405 | supports POST, GET, HEAD, not PUT
         PUT    | /sessions/nonsense       |                             | 400 | 'nonsense' is not a valid session id
         GET    | /map                     |                             | 409 | with --map NAME
         GET    | /map/a                   |                             | 409 | with --map NAME

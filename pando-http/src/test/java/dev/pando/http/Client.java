@@ -136,12 +136,23 @@ final class Client {
             for (String line = line(); ; line = line()) {
                 if (line.startsWith("id: ")) {
                     id = line.substring(4);
+                } else if (line.isEmpty()) {
+                    id = ""; // a checkpoint is not part of the next event
                 } else if (line.startsWith("event: ")) {
                     type = line.substring(7);
                 } else if (line.startsWith("data: ")) {
                     return new Event(id, type, Client.json(line.substring(6)));
                 }
             }
+        }
+
+        /** Waits for the next id. After {@link #next}, that is the checkpoint with which a browser would reconnect. */
+        String nextId() {
+            String line = line();
+            while (!line.startsWith("id: ")) {
+                line = line();
+            }
+            return line.substring(4);
         }
 
         /** Waits for the next line, whatever it is. */

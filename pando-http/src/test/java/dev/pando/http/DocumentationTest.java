@@ -3,82 +3,124 @@ package dev.pando.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.transport.testing.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code docs/reference/http.md} shows is what servers answer. */
+/** Runs every curl command in the documentation with the real curl, and compares the response with the one shown. */
+@Timeout(120)
 class DocumentationTest {
-    private static final Pattern EXAMPLE =
-            Pattern.compile("```sh\\n(curl [^`]+)\\n```\\n\\n```(json|text)\\n([^`]*)```", Pattern.DOTALL);
+    private static final Path ROOT = Path.of("..");
+    private static final String TOKEN = "0123456789abcdef";
 
-    /** What is different each time. */
+    /** A command, which may span lines inside quotes, and the block that follows it, if any. */
+    private static final Pattern EXAMPLE =
+            Pattern.compile("(?m)^(curl (?:'[^']*+'|[^'\\n]++)++)(?:\\n```\\n\\n```(json|text)\\n([^`]*)```)?");
+
+    private static final Pattern ADDRESS = Pattern.compile("(https://)?(localhost|host1):8080(/[^?' ]*)");
     private static final Pattern SESSION = Pattern.compile("[0-9a-f]{16}-[0-9]+");
 
-    private static final Pattern VARYING =
-            Pattern.compile("\"([0-9a-f]{32}|[0-9a-f]{16}-[0-9]+|[^\"]*:[0-9]{4,5}|[0-9-]+T[0-9:.]+Z)\"|[0-9]+");
+    /** What differs from run to run. */
+    private static final Pattern VARYING = Pattern.compile(
+            "\"([0-9a-f]{32}|[0-9a-f]{16}-[0-9]+|[^\"]*:[0-9]{4,5}|[0-9-]+T[0-9:.]+Z)\"|@[0-9a-f]{8}|[0-9]+");
+
+    @TempDir
+    private Path dir;
+
+    private String session = "";
 
     @Test
-    void everyExampleRunsAndIsAnsweredAsItSays() throws IOException {
-        String text = Files.readString(Path.of("..", "docs", "reference", "http.md"));
-        Map<String, String> wrong = new TreeMap<>();
+    void everyExampleRunsAndIsAnsweredAsItSays() throws IOException, InterruptedException {
+        TestAuthority authority = new TestAuthority("authority");
+        TestAuthority.Issued ann = authority.client();
+        Files.writeString(dir.resolve("ca.crt"), authority.certificate());
+        Files.writeString(dir.resolve("ann.crt"), ann.certificate());
+        Files.writeString(dir.resolve("ann.key"), ann.key());
+        Files.writeString(dir.resolve("token"), TOKEN + "\n");
+        HttpOptions withTls = HttpServer.options().tls(authority.member().in(dir, "member", authority));
         int count = 0;
         try (ServedCluster ofLog = new ServedCluster(1, false);
-                ServedCluster ofMap = new ServedCluster(1, true)) {
-            String session = "";
-            for (Matcher example = EXAMPLE.matcher(text); example.find(); count++) {
-                String command = SESSION.matcher(example.group(1)).replaceAll(session);
-                CurlExample curl = CurlExample.parse(command);
-                Client client = (curl.path().startsWith("/map") ? ofMap : ofLog).client(0);
-                String answer = run(client, curl);
-                Matcher opened = SESSION.matcher(answer);
-                session = opened.find() ? opened.group() : session;
-                String shown = example.group(3);
-                boolean isAlike = example.group(2).equals("json")
-                        ? shapes(answer).equals(shapes(shown))
-                        : shape(answer).equals(shape(shown));
-                if (!isAlike) {
-                    wrong.put(example.group(1), answer);
+                ServedCluster ofMap = new ServedCluster(1, true);
+                HttpServer guarded = HttpServer.options().token(TOKEN).start(ofLog.member(0), ":0");
+                HttpServer secure = withTls.start(ofLog.member(0), ":0")) {
+            OpenApi api = OpenApi.of(ofLog.client(0));
+            for (Path page : pages()) {
+                for (Matcher example = EXAMPLE.matcher(Files.readString(page)); example.find(); count++) {
+                    Matcher address = ADDRESS.matcher(example.group(1));
+                    assertThat(address.find())
+                            .as("%s calls localhost:8080 or host1:8080: %s", page, example.group(1))
+                            .isTrue();
+                    HttpServer open = (address.group(3).startsWith("/map") ? ofMap : ofLog).server(0);
+                    HttpServer remote = address.group(1) == null ? guarded : secure;
+                    check(example, address.group(3), address.group(2).equals("host1") ? remote : open, api);
                 }
             }
         }
-
-        assertThat(wrong).isEmpty();
-        assertThat(count).as("examples that were found").isEqualTo(14);
+        assertThat(count).as("examples that were found").isGreaterThanOrEqualTo(17);
     }
 
-    private static String run(Client client, CurlExample curl) {
-        String[] headers = curl.headers().toArray(String[]::new);
-        if (curl.headers().contains(Exchange.EVENTS)) {
-            try (Client.Stream stream = client.follow(curl.path())) {
-                return stream.line() + "\n" + stream.line() + "\n" + stream.line() + "\n";
-            }
+    /** The reference comes first, because its examples show the indexes of a new log. */
+    private static List<Path> pages() throws IOException {
+        try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
+            return Stream.concat(
+                            Stream.of(ROOT.resolve("docs/reference/http.md"), ROOT.resolve("README.md")),
+                            docs.filter(file -> file.toString().endsWith(".md")).sorted())
+                    .distinct()
+                    .toList();
         }
-        Client.Answer answer = client.send(curl.method(), curl.path(), curl.body(), headers);
-        assertThat(answer.status()).as(curl + ": " + answer.text()).isEqualTo(200);
-        if (answer.header("Content-Type").equals(Exchange.BYTES)) {
-            return "HTTP/1.1 200 OK\nContent-Type: " + Exchange.BYTES + "\nETag: " + answer.header("ETag") + "\n\n"
-                    + answer.text() + "\n";
+    }
+
+    private void check(Matcher example, String path, HttpServer server, OpenApi api)
+            throws IOException, InterruptedException {
+        String command = SESSION.matcher(example.group(1))
+                .replaceAll(session)
+                .replaceAll("(localhost|host1):8080", server.address())
+                .replace("/etc/pando/token", "token");
+        Curl curl = Curl.run(dir, command);
+        assertThat(curl.status()).as("%s: %s", command, curl.output()).isEqualTo(200);
+        Matcher opened = SESSION.matcher(curl.output());
+        session = opened.find() ? opened.group() : session;
+        String shown = example.group(3);
+        if ("json".equals(example.group(2))) {
+            assertThat(shapes(curl.output())).as(command).isEqualTo(shapes(shown));
+            String described =
+                    path.replaceAll("/map/.+", "/map/{key}").replaceAll("/sessions/.+", "/sessions/{session}");
+            String schema = api.schemaOf(methodOf(command), described, curl.contentType());
+            assertThat(curl.output().lines().filter(line -> !schema.isEmpty()))
+                    .allSatisfy(line -> assertThat(api.violations(schema, Client.json(line)))
+                            .as(command)
+                            .isEmpty());
+        } else if (shown != null) {
+            assertThat(shape(withoutOtherHeaders(curl.output(), shown)).strip())
+                    .as(command)
+                    .isEqualTo(shape(shown).strip());
         }
-        OpenApi api = OpenApi.of(client);
-        String path = curl.path().replaceAll("\\?.*", "").replaceAll("(/sessions|/map)/.*", "$1/{x}");
-        String schema = api.schemaOf(
-                curl.method().toLowerCase(java.util.Locale.ROOT),
-                path.replace("/map/{x}", "/map/{key}").replace("/sessions/{x}", "/sessions/{session}"),
-                answer.header("Content-Type"));
-        for (JsonNode object : answer.lines()) {
-            assertThat(schema.isEmpty() ? List.of() : api.violations(schema, object))
-                    .as(curl + ": " + object)
-                    .isEmpty();
+    }
+
+    private static String methodOf(String command) {
+        Matcher explicit = Pattern.compile("-X (\\w+)").matcher(command);
+        if (explicit.find()) {
+            return explicit.group(1).toLowerCase(Locale.ROOT);
         }
-        return answer.text();
+        return command.contains("--json") || command.contains("--data") ? "post" : "get";
+    }
+
+    /** Removes the response headers that the documentation leaves out. */
+    private static String withoutOtherHeaders(String output, String shown) {
+        return Pattern.compile("(?m)^([A-Z][\\w-]*:) .*\r\n")
+                .matcher(output)
+                .replaceAll(header -> shown.contains(header.group(1)) ? "$0" : "")
+                .replace("\r\n", "\n");
     }
 
     /** Of each object, whatever is between them. */

@@ -102,6 +102,35 @@ class MachineEndpointsTest {
     }
 
     @Test
+    void retiringTheMapEndsItsWatches() {
+        try (Member member = map.register(options).start(":0");
+                HttpServer server = http.start(member, ":0")) {
+            Client client = new Client(server);
+            client.send("PUT", "/map/k", "v");
+            try (Client.Stream key = client.follow("/map/k");
+                    Client.Stream prefix = client.follow("/map")) {
+                key.next();
+                retire(client, "settings");
+                assertThat(List.of(key.next(), prefix.next()))
+                        .extracting(event ->
+                                event.type() + " " + event.data().path("type").asText())
+                        .containsOnly("problem /problems/not-done");
+            }
+        }
+    }
+
+    @Test
+    void aHaltOfTheMapEndsItsWatches() {
+        MachineType<?, ?> type = map.register(Raft.options()).machines().get(0).type();
+        try (Member member = withFailingCommands(type).start(":0");
+                HttpServer server = http.start(member, ":0");
+                Client.Stream watch = new Client(server).follow("/map")) {
+            new Client(server).send("PUT", "/map/k", "v");
+            assertThat(watch.next().data().path("type").asText()).isEqualTo(Problem.HALTED.type());
+        }
+    }
+
+    @Test
     void aPendingMapRejectsWritesDefinitely() {
         try (Member seed = options.start(":0");
                 Member member =
@@ -163,6 +192,13 @@ class MachineEndpointsTest {
                 () -> new Fragile<C, R>(command -> true, () -> {
                     throw new IllegalStateException("no result");
                 }));
+    }
+
+    /** Answers each query like an empty map. */
+    private <C, R> RaftOptions withFailingCommands(MachineType<C, R> type) {
+        return options.machine(
+                type,
+                () -> new Fragile<C, R>(command -> true, () -> type.results().decode(new byte[3])));
     }
 
     private static Client.Answer retire(Client client, String name) {

@@ -32,8 +32,8 @@ class MapWatcherTest {
         ServedMap map = new ServedMap("map");
         try (Member member = map.register(Raft.options().ephemeral()).start(":0")) {
             MapWatcher watcher =
-                    new MapWatcher(new MapChanges(ReplicatedMap.of(member, map.name()), Runnable::run), "", true, -1);
-            watcher.begin(outflow(watcher));
+                    MapWatcher.ofPrefix(new MapChanges(ReplicatedMap.of(member, map.name()), Runnable::run), "");
+            watcher.begin(outflow(watcher), null);
             for (int i = 0; i < KEYS; i++) {
                 watcher.changed("" + i, 1, new byte[MapWatcher.CHUNK_BYTES / 4]);
             }

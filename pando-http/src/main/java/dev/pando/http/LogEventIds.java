@@ -1,0 +1,55 @@
+package dev.pando.http;
+
+import dev.pando.Member;
+
+/**
+ * The event ids of the streams whose positions are log indexes. An event's own id is the index. It is followed by a
+ * {@linkplain Format#checkpoint checkpoint} of the form {@code INDEX@CLUSTER}, so that the id with which a client
+ * reconnects names its cluster. Thread-safe.
+ */
+final class LogEventIds {
+    /** A member that supports only a lower protocol level would reject an id that names the cluster. */
+    private static final int NAMED_LEVEL = 2;
+
+    private static final int CLUSTER_DIGITS = 8;
+    private static final byte[] NOTHING = {};
+
+    private final Member member;
+    private final String suffix;
+    private volatile boolean namesCluster;
+
+    /** @param isOwn whether the id names this cluster; otherwise it is a bare index, which may come from anywhere */
+    record Position(long index, boolean isOwn) {}
+
+    LogEventIds(Member member) {
+        this.member = member;
+        this.suffix = "@" + member.status().cluster().toString().substring(0, CLUSTER_DIGITS);
+    }
+
+    /** Checks whether the protocol level has risen. Called for each new stream. */
+    void refresh() {
+        if (!namesCluster && member.status().protocolLevel() >= NAMED_LEVEL) {
+            namesCluster = true;
+        }
+    }
+
+    /** @throws ProblemException if the id is not a position in this cluster's log */
+    Position parse(String id) {
+        boolean isOwn = id.endsWith(suffix);
+        long index = Resumption.number(isOwn ? id.substring(0, id.length() - suffix.length()) : id);
+        if (index < 0) {
+            throw Resumption.impossible(id, "it belongs to another cluster or another stream");
+        }
+        return new Position(index, isOwn);
+    }
+
+    /** Returns the checkpoint for a position that the client has received no event for. */
+    byte[] checkpoint(long index) {
+        return Format.checkpoint(namesCluster ? index + suffix : Long.toString(index));
+    }
+
+    /** Returns the bytes to send after the event with this index. */
+    byte[] after(long index) {
+        return namesCluster ? checkpoint(index) : NOTHING;
+    }
+}
