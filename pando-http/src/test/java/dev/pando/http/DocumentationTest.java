@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -45,7 +46,10 @@ class DocumentationTest {
         TestAuthority.Issued ann = authority.client();
         Files.writeString(dir.resolve("ca.crt"), authority.certificate());
         Files.writeString(dir.resolve("ann.crt"), ann.certificate());
-        Files.writeString(dir.resolve("ann.key"), ann.key());
+        String key =
+                Base64.getMimeEncoder().encodeToString(ann.keys().getPrivate().getEncoded());
+        Files.writeString(
+                dir.resolve("ann.key"), "-----BEGIN PRIVATE KEY-----\n" + key + "\n-----END PRIVATE KEY-----\n");
         Files.writeString(dir.resolve("token"), TOKEN + "\n");
         HttpOptions withTls = HttpServer.options().tls(authority.member().in(dir, "member", authority));
         int count = 0;

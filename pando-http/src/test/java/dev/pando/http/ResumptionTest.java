@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -195,6 +196,7 @@ class ResumptionTest {
     }
 
     @Test
+    @Tag("slow")
     void evictedEventsAreReported() {
         try (Member member = Raft.options().ephemeral().start(":0");
                 HttpServer server = HttpServer.start(member, ":0")) {
