@@ -190,6 +190,7 @@ class ResumptionTest {
                 assertThat(resumed.next()).isEqualTo(all.next());
             }
             assertCannotResume(other, "/events", id);
+            assertCannotResume(one, "/events", firstId(other, "/events"));
             assertThat(other.get("/events", ID, id).status()).isEqualTo(410);
             assertThat(other.get("/events", ID, "0").status()).isEqualTo(200);
         }
