@@ -5,7 +5,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -21,7 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A PEM file (RFC 7468): blocks between BEGIN and END lines, with any text around them.
+ * A PEM file (RFC 7468) in UTF-8 or UTF-16: blocks between BEGIN and END lines, with any text around them.
  *
  * @param path the file's path, for messages
  * @param content the file's bytes, from a single read
@@ -69,7 +68,11 @@ record PemFile(Path path, ByteBuffer content) {
     }
 
     List<Block> blocks() {
-        Matcher matcher = BLOCK.matcher(StandardCharsets.ISO_8859_1.decode(content.duplicate()));
+        byte[] bytes = new byte[content.remaining()];
+        content.duplicate().get(bytes);
+        // NULs remain where UTF-16 was appended to a UTF-8 file, and no-break spaces where a web page was copied.
+        Matcher matcher =
+                BLOCK.matcher(TextFiles.decode(bytes).replace("\0", "").replace('\u00a0', ' '));
         List<Block> blocks = new ArrayList<>();
         while (matcher.find()) {
             blocks.add(new Block(matcher.group(1), matcher.group(2)));

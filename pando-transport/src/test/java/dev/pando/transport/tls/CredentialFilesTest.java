@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.testing.TestAuthority;
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.KeyPair;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +56,28 @@ final class CredentialFilesTest {
 
         TestAuthority.write(options.key(), "Some text before.\n" + pkcs8(keys));
         assertThat(new CredentialFiles(options, "localhost").refresh()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8,true", "UTF-16LE,true", "UTF-16BE,true", "UTF-16LE,false", "UTF-16BE,false"})
+    void filesMayBeSavedOnWindows(Charset charset, boolean hasBom) throws IOException, UnusableFileException {
+        TlsOptions options = member();
+        var certificates = PemFile.read(options.certificate()).certificates();
+        for (Path file : List.of(options.certificate(), options.key(), options.authorities())) {
+            String text = Files.readString(file).replaceAll("\\R", "\r\n");
+            Files.writeString(file, (hasBom ? "\ufeff" : "") + text, charset);
+        }
+
+        assertThat(new CredentialFiles(options, "localhost").refresh()).isFalse();
+        assertThat(PemFile.read(options.certificate()).certificates()).isEqualTo(certificates);
+    }
+
+    @Test
+    void aCertificateAppendedInUtf16IsNotSkipped() throws IOException, UnusableFileException {
+        Path bundle = Files.writeString(directory.resolve("bundle.pem"), AUTHORITY.certificate());
+        Files.writeString(bundle, AUTHORITY.certificate(), StandardCharsets.UTF_16LE, StandardOpenOption.APPEND);
+
+        assertThat(PemFile.read(bundle).certificates()).hasSize(2);
     }
 
     @Test
