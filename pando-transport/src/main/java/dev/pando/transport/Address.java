@@ -3,7 +3,9 @@ package dev.pando.transport;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A host and port: {@code host:port}, {@code :port} for loopback, or {@code [::1]:port} for an IPv6 address. Parsing
@@ -17,6 +19,13 @@ public record Address(String host, int port) {
     private static final int MAX_HOST_LENGTH = 253;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_]([A-Za-z0-9_.-]*[A-Za-z0-9_.])?");
     private static final Pattern IPV6 = Pattern.compile("[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*(%[A-Za-z0-9_.-]+)?");
+
+    /** Groups: the scheme with its slashes, the host with any port, and the path. */
+    private static final Pattern URL =
+            Pattern.compile("([A-Za-z][A-Za-z0-9+.-]*://)(?:[^/?#]*@)?([^/?#]*)([^?#]*).*", Pattern.DOTALL);
+
+    private static final Pattern HOST_AND_PORT = Pattern.compile(".+:\\d+");
+    private static final String EXAMPLE = "localhost:10240";
 
     public Address {
         boolean isHost = host.isEmpty()
@@ -32,11 +41,22 @@ public record Address(String host, int port) {
     }
 
     /**
-     * Parses an address.
+     * Parses an address, ignoring white space around it.
      *
      * @throws IllegalArgumentException if the text is not a valid address; the message gives the expected form
      */
-    public static Address parse(String text) {
+    public static Address parse(String address) {
+        String text = address.strip();
+        Matcher url = URL.matcher(text);
+        if (url.matches()) {
+            throw urlGiven(url);
+        }
+        if (text.indexOf(',') >= 0) {
+            throw invalid(text, "has a comma, but only one address is expected here");
+        }
+        if (text.indexOf('/') >= 0) {
+            throw invalid(text, "has a slash, as a URL or a path does");
+        }
         int colon = text.lastIndexOf(':');
         if (colon < 0) {
             throw invalid(text, "has no port");
@@ -58,6 +78,26 @@ public record Address(String host, int port) {
         return new Address(host, port(text, text.substring(colon + 1)));
     }
 
+    /**
+     * Splits comma-separated lists into single addresses, without white space around them and without empty ones. Does
+     * not validate the addresses.
+     */
+    public static List<String> split(List<String> lists) {
+        return lists.stream()
+                .flatMap(list -> Stream.of(list.split(",", -1)))
+                .map(String::strip)
+                .filter(address -> !address.isEmpty())
+                .toList();
+    }
+
+    /** The message omits the URL's user, password and query, which may be secret. */
+    private static IllegalArgumentException urlGiven(Matcher url) {
+        String authority = url.group(2);
+        String example = HOST_AND_PORT.matcher(authority).matches() ? abbreviate(authority) : EXAMPLE;
+        return new IllegalArgumentException("The address '" + abbreviate(url.group(1) + authority + url.group(3))
+                + "' is a URL: write HOST:PORT without a scheme or path, for example " + example + ".");
+    }
+
     private static int port(String text, String digits) {
         boolean isNumber =
                 !digits.isEmpty() && digits.length() <= 5 && digits.chars().allMatch(c -> c >= '0' && c <= '9');
@@ -69,7 +109,7 @@ public record Address(String host, int port) {
 
     private static IllegalArgumentException invalid(String text, String what) {
         return new IllegalArgumentException(
-                "The address '" + abbreviate(text) + "' " + what + ": write HOST:PORT, for example localhost:10240.");
+                "The address '" + abbreviate(text) + "' " + what + ": write HOST:PORT, for example " + EXAMPLE + ".");
     }
 
     private static String abbreviate(String text) {

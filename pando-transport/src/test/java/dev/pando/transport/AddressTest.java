@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.UnknownHostException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,9 +46,6 @@ final class AddressTest {
                 "[host]:1",
                 "[]:1",
                 "ho st:1",
-                " host:1",
-                "host:1 ",
-                "http://host:80",
                 "host:1/path",
                 "a,b:1",
                 "-a:1",
@@ -58,6 +56,26 @@ final class AddressTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("The address '" + text + "' has ")
                 .hasMessageEndingWith(": write HOST:PORT, for example localhost:10240.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http://host:80, http://host:80, host:80",
+        "HTTPS://[::1]:8080/status?token=secret, HTTPS://[::1]:8080/status, [::1]:8080",
+        "tcp://user:secret@host:1/, tcp://host:1/, host:1",
+        "https://host, https://host, localhost:10240"
+    })
+    void aUrlIsCalledAUrlWithoutRepeatingItsSecrets(String url, String shown, String example) {
+        assertThatThrownBy(() -> Address.parse(url))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessage("The address '" + shown + "' is a URL: write HOST:PORT without a scheme or path, for"
+                        + " example " + example + ".");
+    }
+
+    @Test
+    void spacesAroundAddressesAreIgnored() {
+        assertThat(Address.parse(" host:1\r\n")).isEqualTo(new Address("host", 1));
+        assertThat(Address.split(List.of("a:1, b:2,", " ", "\t[::1]:3 "))).containsExactly("a:1", "b:2", "[::1]:3");
     }
 
     @Test
