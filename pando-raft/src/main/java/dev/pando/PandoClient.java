@@ -1,6 +1,7 @@
 package dev.pando;
 
 import dev.pando.client.RemoteClient;
+import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.transport.TlsOptions;
@@ -33,7 +34,8 @@ public interface PandoClient extends AutoCloseable {
     /**
      * Connects with the default options.
      *
-     * @param via member addresses, as {@code host:port}. One reachable address is enough; the others are for failover
+     * @param via member addresses, each as {@code host:port} or a comma-separated list of them. One reachable address
+     *     is enough; the others are for failover
      * @throws NoLeaderException if no member responds within 10 seconds; the message lists the error for each address
      */
     static PandoClient connect(List<String> via) {
@@ -91,6 +93,14 @@ public interface PandoClient extends AutoCloseable {
      * @throws ClosedException if the client is already closed; the payload was not appended
      */
     Appended append(byte[] payload);
+
+    /**
+     * Returns the maximum payload size in bytes, which all members set with {@link RaftOptions#maxEntryBytes}. The
+     * default implementation returns the highest possible setting, 64 MiB.
+     */
+    default int maxEntryBytes() {
+        return LogEntry.MAX_PAYLOAD_BYTES;
+    }
 
     /**
      * Returns a handle to one of the cluster's state machines, accessed through the member that this client is

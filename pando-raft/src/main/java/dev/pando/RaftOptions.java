@@ -105,14 +105,15 @@ public final class RaftOptions {
      * directory already holds a member, resumes that member instead, and completes its join if that was unfinished.
      *
      * @param listen the address to listen on, as for {@link #start}
-     * @param via addresses of existing members; one reachable address is enough
+     * @param via addresses of existing members, each as {@code host:port} or a comma-separated list of them; one
+     *     reachable address is enough
      * @throws JoinException if the member does not join within {@link #joinTimeout} or is rejected, for example
      *     because its state machines do not fit the cluster's; the message lists the response from each address
      * @throws StartException if the address is unusable
      * @throws InvalidDataException if the data directory is unusable or does not fit the registered state machines
      */
     public Member join(String listen, List<String> via) {
-        return MemberLauncher.start(MemberBootstrap.Intent.JOIN, this, listen, List.copyOf(via));
+        return MemberLauncher.start(MemberBootstrap.Intent.JOIN, this, listen, Address.split(via));
     }
 
     /**
@@ -227,7 +228,7 @@ public final class RaftOptions {
         require(
                 !parsed.host().isEmpty() && parsed.port() > 0,
                 "The advertised address needs a host and a port, as HOST:PORT, but was '" + address + "'.");
-        return with(b -> b.advertise = address);
+        return with(b -> b.advertise = address.strip());
     }
 
     /**

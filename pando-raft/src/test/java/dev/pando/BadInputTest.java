@@ -127,6 +127,27 @@ final class BadInputTest {
     }
 
     @Test
+    void addressListsMayHaveCommasAndSpaces() {
+        try (Member seed = at("1").maxEntryBytes(2_000).start(" :0 ")) {
+            List<String> via =
+                    List.of(" " + seed.self().address() + " , " + seed.self().address() + ",", "");
+            try (Member second = at("2").maxEntryBytes(2_000).join(":0", via);
+                    PandoClient client = PandoClient.connect(via)) {
+                assertThat(second.status().members()).hasSize(2);
+                assertThat(client.maxEntryBytes()).isEqualTo(2_000);
+            }
+        }
+    }
+
+    @Test
+    void joiningThroughAUrlFailsBeforeAnythingIsWritten() {
+        assertThatExceptionOfType(JoinException.class)
+                .isThrownBy(() -> at("1").join(":0", List.of("http://127.0.0.1:0")))
+                .withMessageStartingWith("The address 'http://127.0.0.1:0' is a URL");
+        assertThat(dir.resolve("1")).doesNotExist();
+    }
+
+    @Test
     void aMemberWithOtherOptionsIsRefusedByName() {
         try (Member seed = at("1").start(":0")) {
             String address = seed.self().address();

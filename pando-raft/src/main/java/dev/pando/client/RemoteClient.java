@@ -29,6 +29,7 @@ import dev.pando.internal.QueryOutcome;
 import dev.pando.internal.ThreadEventLoop;
 import dev.pando.internal.Timeouts;
 import dev.pando.status.StatusPackets;
+import dev.pando.transport.Address;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.Transport;
 import dev.pando.transport.tcp.TcpOptions;
@@ -106,7 +107,7 @@ public final class RemoteClient implements PandoClient {
      * @throws dev.pando.NoLeaderException if no member responds within the timeout
      */
     public static RemoteClient overTcp(List<String> via, Duration timeout, @Nullable TlsOptions tls) {
-        KnownAddresses addresses = new KnownAddresses(List.copyOf(via));
+        KnownAddresses addresses = new KnownAddresses(Address.split(via));
         Objects.requireNonNull(timeout, "timeout");
         Interrupts.check("the client connected");
         TcpOptions options = TcpOptions.builder().tls(tls).build();
@@ -128,6 +129,11 @@ public final class RemoteClient implements PandoClient {
             client.close();
             throw failure;
         }
+    }
+
+    @Override
+    public int maxEntryBytes() {
+        return maxEntryBytes;
     }
 
     @Override

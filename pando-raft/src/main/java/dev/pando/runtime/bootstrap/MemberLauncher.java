@@ -50,8 +50,8 @@ public final class MemberLauncher {
 
     /** Implements {@link RaftOptions#start}, {@link RaftOptions#join} and {@link RaftOptions#resume}. */
     public static Member start(MemberBootstrap.Intent intent, RaftOptions options, String listen, List<String> via) {
-        if (intent == MemberBootstrap.Intent.JOIN && via.isEmpty()) {
-            throw new JoinException("Joining a cluster requires the address of at least one member.");
+        if (intent == MemberBootstrap.Intent.JOIN) {
+            requireValidAddress(via);
         }
         try {
             return start(intent, options, listen, startup -> startup.start(intent, listen, via));
@@ -62,6 +62,20 @@ public final class MemberLauncher {
             repairLog(options, listen, via, e);
             return start(intent, options, listen, startup -> startup.start(intent, listen, via));
         }
+    }
+
+    /** Fails at once, instead of after the join timeout, if no address can ever be dialled. */
+    private static void requireValidAddress(List<String> via) {
+        String problem = "Joining a cluster requires the address of at least one member.";
+        for (String address : via) {
+            try {
+                Address unused = Address.parse(address);
+                return;
+            } catch (IllegalArgumentException e) {
+                problem = String.valueOf(e.getMessage());
+            }
+        }
+        throw new JoinException(problem);
     }
 
     /** Starts the first member of a new cluster from a backup. */

@@ -109,6 +109,16 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    void aUrlToJoinThroughIsCalledAUrl() {
+        application()
+                .withPropertyValues("pando.found=false", "pando.join[0]=http://127.0.0.1:0, http://127.0.0.1:0/")
+                .run(context -> assertThat(context.getStartupFailure())
+                        .rootCause()
+                        .hasMessage("The address 'http://127.0.0.1:0/' is a URL: write HOST:PORT without a scheme or"
+                                + " path, for example 127.0.0.1:0."));
+    }
+
+    @Test
     void aValueThatCantWorkIsRefusedByItsName() {
         application().withPropertyValues("pando.election-timeout=1ms").run(context -> {
             assertThat(context.getStartupFailure())
