@@ -12,6 +12,9 @@ import dev.pando.cli.offline.DumpCommand;
 import dev.pando.cli.offline.RecoverCommand;
 import dev.pando.cli.offline.RepairCommand;
 import dev.pando.cli.offline.VerifyCommand;
+import dev.pando.cli.options.Counts;
+import dev.pando.cli.options.DurationConverter;
+import dev.pando.cli.options.SizeConverter;
 import dev.pando.cli.remote.AppendCommand;
 import dev.pando.cli.remote.BackupCommand;
 import dev.pando.cli.remote.LeaveCommand;
@@ -27,14 +30,19 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommonFlags;
 import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.TerminalStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
@@ -51,6 +59,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         footer = {"", "Run `pando COMMAND --help` for details."})
 public final class Main implements Runnable {
     private static final int HELP_COLUMNS = 100;
+    private static final Set<Class<?>> COUNT_TYPES = Set.of(int.class, Integer.class, long.class, Long.class);
 
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -67,12 +76,16 @@ public final class Main implements Runnable {
     private Main() {}
 
     public static void main(String[] args) {
-        System.exit(execute(CliContext.ofThisProcess(), args));
+        CliContext environment = CliContext.ofThisProcess();
+        if (environment.err() instanceof TerminalStream) {
+            System.setErr(environment.err()); // log lines and stack traces also quote users and peers
+        }
+        System.exit(execute(environment, args));
     }
 
     /** Runs a command and returns its exit code. */
     static int execute(CliContext environment, String... args) {
-        return commandLine(environment).execute(args);
+        return ListArguments.execute(() -> commandLine(environment), args);
     }
 
     /** Builds the full command tree. The CLI reference and the completion script are generated from it. */
@@ -112,11 +125,12 @@ public final class Main implements Runnable {
 
     /** Applies the standard output streams, error handlers and help format to a command tree. */
     static CommandLine prepared(CommandLine commands, CliContext environment) {
-        commands.setOut(writer(environment.out()))
+        commands.setOut(writer(environment.unescapedOut()))
                 .setErr(writer(environment.err()))
                 .setUsageHelpWidth(HELP_COLUMNS)
                 .setParameterExceptionHandler((error, args) -> reportUsageError(error, environment))
                 .setExecutionExceptionHandler((error, command, parsed) -> reportFailure(error, command, environment));
+        Counts.register(commands);
         addCommonOptions(commands);
         return commands;
     }
@@ -134,7 +148,31 @@ public final class Main implements Runnable {
         if (usage.exitCodeList().isEmpty()) { // otherwise the command lists its own
             usage.exitCodeList(ExitCode.listed());
         }
+        describeUnits(command.getCommandSpec());
         command.getSubcommands().values().stream().distinct().forEach(Main::addCommonOptions); // aliases appear twice
+    }
+
+    /** Ends a command's help with the syntax of the kinds of quantities that its options take. */
+    private static void describeUnits(CommandSpec command) {
+        List<String> syntaxes = command.args().stream()
+                .flatMap(argument -> Stream.ofNullable(syntaxOf(argument)))
+                .distinct()
+                .sorted()
+                .toList();
+        if (!syntaxes.isEmpty()) {
+            command.usageMessage().footerHeading("%n").footer(syntaxes.toArray(String[]::new));
+        }
+    }
+
+    private static @Nullable String syntaxOf(ArgSpec argument) {
+        if (argument.converters().length == 0) {
+            return COUNT_TYPES.contains(argument.type()) ? Counts.HELP : null;
+        }
+        Class<?> family = argument.converters()[0].getClass().getNestHost();
+        if (family == SizeConverter.class) {
+            return SizeConverter.HELP;
+        }
+        return family == DurationConverter.class ? DurationConverter.HELP : null;
     }
 
     private static int reportUsageError(ParameterException error, CliContext environment) {

@@ -73,7 +73,7 @@ final class Shell implements AutoCloseable {
         }
         String[] arguments = words.stream().filter(word -> !word.isEmpty()).toArray(String[]::new);
         boolean isBlank = arguments.length == 0 || arguments[0].startsWith("#");
-        return isBlank ? ExitCode.OK.code() : commands().execute(arguments);
+        return isBlank ? ExitCode.OK.code() : ListArguments.execute(this::commands, arguments);
     }
 
     /** Returns a completer for commands, options and option values at the cursor. */
@@ -122,6 +122,11 @@ final class Shell implements AutoCloseable {
             client = options.connect(environment.library());
         }
         return client;
+    }
+
+    /** Returns the cluster's maximum entry size, connecting if necessary. */
+    int maxEntryBytes() {
+        return client().maxEntryBytes();
     }
 
     private ReplicatedMap map() {
@@ -200,7 +205,7 @@ final class Shell implements AutoCloseable {
     private final class Help implements Runnable {
         @Override
         public void run() {
-            commands().usage(environment.out());
+            commands().usage(environment.unescapedOut());
             environment.out().flush();
         }
     }

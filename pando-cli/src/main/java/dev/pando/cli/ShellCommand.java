@@ -3,10 +3,7 @@ package dev.pando.cli;
 import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.ExitCode;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -80,10 +77,10 @@ final class ShellCommand implements Callable<Integer> {
     }
 
     private int runScript(Shell shell) throws IOException {
-        BufferedReader lines = new BufferedReader(new InputStreamReader(environment.in(), StandardCharsets.UTF_8));
-        for (String line = lines.readLine(); line != null && shell.isOpen(); line = lines.readLine()) {
+        ScriptReader lines = new ScriptReader(environment.in(), shell::maxEntryBytes);
+        for (String line = lines.next(); line != null; line = lines.next()) {
             int code = shell.runLine(line);
-            if (code != ExitCode.OK.code()) {
+            if (code != ExitCode.OK.code() || !shell.isOpen()) {
                 return code;
             }
         }

@@ -232,7 +232,7 @@ final class BadInputTest {
         assertThat(cli.in(("a\n" + justRight + "\n" + tooLong + "\nb\n").getBytes(UTF_8))
                         .run("append", "--via", seed.address()))
                 .isEqualTo(1);
-        assertSaid("line 3 was not acknowledged, the 2 before it were appended");
+        assertSaid("line 3 exceeds the maximum entry size of 1,048,576 bytes, the 2 before it were appended");
         assertThat(cli.run("tail", "--via", seed.address())).isZero();
         assertThat(cli.out()).startsWith("a\n" + justRight + "\n").doesNotContain(tooLong);
     }

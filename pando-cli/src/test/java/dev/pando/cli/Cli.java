@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.PandoFacade;
+import dev.pando.cli.support.TerminalStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -15,6 +16,7 @@ public final class Cli {
     private InputStream in = new ByteArrayInputStream(new byte[0]);
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+    private boolean outIsTerminal;
 
     public Cli(PandoFacade library) {
         this.library = library;
@@ -29,6 +31,12 @@ public final class Cli {
         return this;
     }
 
+    /** Treats standard output as a terminal. */
+    Cli onTerminal() {
+        outIsTerminal = true;
+        return this;
+    }
+
     /** Runs a command and gives its exit code back. */
     public int run(String... args) {
         out.reset();
@@ -38,8 +46,13 @@ public final class Cli {
 
     /** What its commands have around them. */
     public CliContext environment() {
+        PrintStream plain = new PrintStream(out, false, UTF_8);
         return new CliContext(
-                library, in, new PrintStream(out, false, UTF_8), new PrintStream(err, true, UTF_8), false);
+                library,
+                in,
+                outIsTerminal ? new TerminalStream(plain) : plain,
+                new PrintStream(err, true, UTF_8),
+                false);
     }
 
     byte[] outBytes() {

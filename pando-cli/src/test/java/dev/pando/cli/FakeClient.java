@@ -50,6 +50,11 @@ final class FakeClient implements PandoClient {
     }
 
     @Override
+    public int maxEntryBytes() {
+        return cluster.announcedMaxEntryBytes;
+    }
+
+    @Override
     public Appended append(byte[] payload) {
         return appendAsync(payload).join();
     }

@@ -42,6 +42,7 @@ public final class FakeCluster implements PandoFacade {
     private final List<Entry> log = new ArrayList<>();
     private long sessions;
     int largestPayload = 1 << 20;
+    int announcedMaxEntryBytes = 64 << 20;
     int left;
 
     /** Those who were told to leave by others, and those who were handed leadership. */

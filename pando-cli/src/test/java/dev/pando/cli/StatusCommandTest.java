@@ -142,4 +142,22 @@ final class StatusCommandTest {
                 .containsSubsequence(
                         "\nappends     250, 25.0 kB\n", "\nappends     500, 50.0 kB; 500 per second, 50.0 kB\n");
     }
+
+    @Test
+    void watchingOnATerminalMovesTheCursorButEscapesTheMembersText() {
+        cluster.otherState = "\u001b[2J\u009b\u001b[31m";
+        cluster.onStatus = () -> {
+            if (cluster.appends++ > 0) {
+                throw new ClosedException("The client is closed.");
+            }
+        };
+
+        assertThat(cli.onTerminal().run("status", "--via", "h:1", "--watch", "1ms"))
+                .isNotZero();
+
+        assertThat(cli.out()).startsWith("\u001b[H").endsWith("\u001b[K\n\u001b[J");
+        assertThat(cli.out().replaceAll("\u001b\\[[HKJ]", ""))
+                .contains("\\u001b[2J\\u009b\\u001b[31m")
+                .doesNotContain("\u001b");
+    }
 }

@@ -45,6 +45,19 @@ final class TailCommandTest {
     }
 
     @Test
+    void jsonOnATerminalKeepsItsValueWithoutControlCharacters() {
+        cluster.add(Proposal.data("\u009b\u202e".getBytes(UTF_8)));
+
+        assertThat(cli.run("tail", "--via", "h:1", "--json", "--from", "3")).isZero();
+        String piped = cli.out();
+        assertThat(cli.onTerminal().run("tail", "--via", "h:1", "--json", "--from", "3"))
+                .isZero();
+
+        assertThat(piped).endsWith("\"payload\":\"\u009b\u202e\"}\n");
+        assertThat(cli.out()).isEqualTo(piped.replace("\u009b\u202e", "\\u009b\\u202e"));
+    }
+
+    @Test
     void fromAheadOfTheLogPrintsNothing() {
         assertThat(cli.run("tail", "--via", "h:1", "--from", "99")).isZero();
 

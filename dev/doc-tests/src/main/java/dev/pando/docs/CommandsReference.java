@@ -24,9 +24,14 @@ final class CommandsReference {
 
         `./pando` runs the CLI, and first rebuilds it if the sources have changed. Set `PANDO_JVM` to pass JVM flags.
 
-        Write sizes as `512`, `64KiB` or `1MiB`, and durations as `100ms`, `30s` or `5m`. Results go to standard output
-        and everything else to standard error. Colours and progress bars appear only on a terminal. Set `NO_COLOR` to
-        disable colours.
+        | Value | Examples |
+        | --- | --- |
+        | Size | `512`, `64KiB`, `64MB`, `1.5g`. All units are powers of 1,024 |
+        | Duration | `100ms`, `1.5s`, `1h30m`, `2d` |
+        | Count | `10000`, `10,000`, `10k` |
+
+        Results go to standard output and everything else to standard error. Only a terminal gets colours (unless
+        `NO_COLOR` is set), progress bars, and escapes in place of control characters.
 
         ## Exit codes
 

@@ -103,7 +103,7 @@ public final class DumpCommand implements Callable<Integer> {
                 EntryPrinter.putPayload(node, entry.payload());
                 String encoding = node.has("payload") ? "" : "base64 ";
                 print(entry.index() + " " + entry.term() + " " + kind + " " + encoding
-                        + Json.line(node.elements().next()));
+                        + TerminalText.escapeControls(Json.line(node.elements().next())));
             }
         }
 

@@ -9,10 +9,11 @@ import dev.pando.http.HttpServer;
 import dev.pando.http.ServedMap;
 import dev.pando.micrometer.PandoMetrics;
 import dev.pando.transport.TlsOptions;
+import dev.pando.transport.tls.TextFiles;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -21,6 +22,9 @@ import picocli.CommandLine.Option;
 
 /** Options for serving a member over HTTP. */
 public final class HttpServerOptions {
+    /** The rest of a token file is not read. */
+    private static final int MAX_TOKEN_FILE_BYTES = 1 << 16;
+
     @Option(
             names = "--http",
             paramLabel = "[HOST]:PORT",
@@ -57,11 +61,7 @@ public final class HttpServerOptions {
 
     private static String token(Path file) {
         try {
-            String token = Files.readString(file, StandardCharsets.UTF_8)
-                    .lines()
-                    .findFirst()
-                    .orElse("")
-                    .strip();
+            String token = firstLine(file);
             HttpServer.options().token(token);
             return token;
         } catch (IOException e) {
@@ -69,6 +69,21 @@ public final class HttpServerOptions {
         } catch (IllegalArgumentException e) {
             throw new CommandException(
                     ExitCode.USAGE, "the first line of " + file + " is not a valid token: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the first line that is not blank, without the spaces around it; empty if there is none. */
+    private static String firstLine(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] start = in.readNBytes(MAX_TOKEN_FILE_BYTES);
+            String text = TextFiles.decode(start).replaceAll("\\h", " ").stripLeading();
+            String line = text.lines().findFirst().orElse("");
+            if (start.length == MAX_TOKEN_FILE_BYTES && line.equals(text)) {
+                throw new CommandException(
+                        ExitCode.USAGE,
+                        file + " has no complete line in its first 64 KiB; give a file whose first line is the token");
+            }
+            return line.strip();
         }
     }
 

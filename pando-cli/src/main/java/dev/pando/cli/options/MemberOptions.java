@@ -88,10 +88,10 @@ public final class MemberOptions {
     @Option(
             names = "--compact-after",
             paramLabel = "SIZE",
-            converter = SizeConverter.class,
+            converter = SizeConverter.Large.class,
             description = "Snapshot the map and compact the log once the log has grown by at least this size"
                     + " and at least the snapshot's size. Default: 64MiB.")
-    private @Nullable Integer compactAfter;
+    private @Nullable Long compactAfter;
 
     @Option(
             names = "--segment",
@@ -104,18 +104,18 @@ public final class MemberOptions {
     @Option(
             names = "--snapshot-rate",
             paramLabel = "SIZE",
-            converter = SizeConverter.class,
+            converter = SizeConverter.Rate.class,
             description = "Total bytes per second for sending snapshots to other members, at least 256KiB."
                     + " Default: no limit.")
-    private @Nullable Integer snapshotRate;
+    private @Nullable Long snapshotRate;
 
     @Option(
             names = "--scrub-rate",
             paramLabel = "SIZE",
-            converter = SizeConverter.class,
+            converter = SizeConverter.Rate.class,
             description = "Bytes per second for the background scan that finds and repairs corruption; 0"
                     + " disables it. Default: 1MiB.")
-    private @Nullable Integer scrubRate;
+    private @Nullable Long scrubRate;
 
     @Option(names = "--json", description = "Print the startup and shutdown lines as JSON objects.")
     private boolean json;

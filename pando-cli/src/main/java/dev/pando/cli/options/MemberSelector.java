@@ -36,7 +36,8 @@ public record MemberSelector(MemberId id, @Nullable String address) {
      *
      * @throws CommandException if no member matches, or more than one does
      */
-    public static MemberSelector find(String name, Members members) {
+    public static MemberSelector find(String typed, Members members) {
+        String name = typed.strip();
         List<MemberStatus> found =
                 members.status().members().stream().filter(matching(name)).toList();
         if (found.size() == 1) {

@@ -1,5 +1,8 @@
 package dev.pando.cli.output;
 
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.TerminalText;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Colours text on standard output, if that is a terminal and the user has not disabled colours. */
@@ -10,7 +13,7 @@ public enum Colours {
     /** Set by the {@code pando} script if standard output is a colour terminal and {@code NO_COLOR} is not set. */
     private static final String PROPERTY = "pando.colour";
 
-    private static final Pattern CODES = Pattern.compile("\u001b\\[[0-9;]*m");
+    private static final Pattern CODES = Pattern.compile("\u001b\\[(0|1|31|32|33)m");
 
     private static final String GREEN = "32";
     private static final String YELLOW = "33";
@@ -42,12 +45,28 @@ public enum Colours {
         return in(RED, text);
     }
 
+    /** Prints a report that may be coloured. On a terminal, its other control characters are escaped. */
+    public static void print(CliContext environment, String report) {
+        ofThisProcess().write(environment, report);
+    }
+
+    void write(CliContext environment, String report) {
+        Matcher code = CODES.matcher(report);
+        int printed = 0;
+        while (this == ON && code.find()) {
+            environment.out().print(report.substring(printed, code.start()));
+            environment.unescapedOut().print(code.group());
+            printed = code.end();
+        }
+        environment.out().print(report.substring(printed));
+    }
+
     /** Returns the width of a text in columns, ignoring colour codes. */
     static int width(String text) {
         return CODES.matcher(text).replaceAll("").length();
     }
 
     private String in(String code, String text) {
-        return this == ON ? "\u001b[" + code + "m" + text + "\u001b[0m" : text;
+        return this == ON ? "\u001b[" + code + "m" + TerminalText.escapeControls(text) + "\u001b[0m" : text;
     }
 }

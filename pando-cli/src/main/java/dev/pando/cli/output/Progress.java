@@ -1,6 +1,7 @@
 package dev.pando.cli.output;
 
 import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.TerminalText;
 import java.io.PrintStream;
 import me.tongfei.progressbar.DelegatingProgressBarConsumer;
 import me.tongfei.progressbar.ProgressBar;
@@ -62,19 +63,22 @@ public final class Progress implements AutoCloseable {
                 .setInitialMax(total)
                 .setStyle(ProgressBarStyle.ASCII)
                 .setUpdateIntervalMillis(UPDATE_MS)
-                .setConsumer(new DelegatingProgressBarConsumer(
-                        line -> environment.err().print("\r" + padded(line)), WIDTH));
+                .setConsumer(new DelegatingProgressBarConsumer(line -> overwrite(environment, line), WIDTH));
     }
 
     /** Prints a line over the progress bar, if one is shown. The bar is redrawn below it. */
     public static void println(CliContext environment, String line) {
-        environment.err().println(environment.terminal() ? "\r" + padded(line) : line);
+        if (environment.terminal()) {
+            environment.unescapedErr().println("\r" + padded(TerminalText.escapeControls(line)));
+        } else {
+            environment.err().println(line);
+        }
     }
 
     /** Erases the bar before writing to standard output, which may be the same terminal. The bar is redrawn below. */
     public static void clear(CliContext environment) {
         if (environment.terminal()) {
-            environment.err().print("\r" + padded("") + "\r");
+            environment.unescapedErr().print("\r" + padded("") + "\r");
         }
     }
 
@@ -116,6 +120,10 @@ public final class Progress implements AutoCloseable {
     @Override
     public void close() {
         end();
+    }
+
+    private static void overwrite(CliContext environment, String line) {
+        environment.unescapedErr().print("\r" + padded(TerminalText.escapeControls(line)));
     }
 
     private static String padded(String line) {

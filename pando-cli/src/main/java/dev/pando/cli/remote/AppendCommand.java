@@ -7,7 +7,6 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.LineReader;
-import dev.pando.core.entry.LogEntry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -56,7 +55,7 @@ public final class AppendCommand implements Callable<Integer> {
                 PandoClient connected = client.connect(environment.library());
                 Progress progress = Progress.of(environment, "append", total, " MB", 1_000_000)) {
             LineAppender appender = new LineAppender(connected, progress::stepTo);
-            appender.appendAll(new LineReader(in, LogEntry.MAX_PAYLOAD_BYTES));
+            appender.appendAll(new LineReader(in, connected.maxEntryBytes()));
             appender.last().ifPresent(last -> environment.out().println(last.index()));
         }
         environment.out().flush();

@@ -3,6 +3,7 @@ package dev.pando.cli.remote;
 import dev.pando.Members;
 import dev.pando.PandoClient;
 import dev.pando.cli.options.ClientOptions;
+import dev.pando.cli.output.Colours;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.MembersReport;
 import dev.pando.cli.support.CliContext;
@@ -40,7 +41,7 @@ public final class MembersCommand implements Callable<Integer> {
             if (json) {
                 environment.out().println(Json.line(MembersReport.json(members)));
             } else {
-                environment.out().print(MembersReport.text(members));
+                Colours.print(environment, MembersReport.text(members));
             }
         }
         environment.out().flush();

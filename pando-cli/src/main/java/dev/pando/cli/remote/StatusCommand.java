@@ -4,6 +4,7 @@ import dev.pando.PandoClient;
 import dev.pando.Status;
 import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.options.DurationConverter;
+import dev.pando.cli.output.Colours;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.StatusReport;
 import dev.pando.cli.support.CliContext;
@@ -64,8 +65,9 @@ public final class StatusCommand implements Callable<Integer> {
             Status status = connected.status();
             print(status, null);
             while (interval != null && !environment.out().checkError()) {
-                boolean unused = new CountDownLatch(1).await(interval.toNanos(), TimeUnit.NANOSECONDS);
-                if (!json && !environment.terminal()) {
+                boolean unused =
+                        new CountDownLatch(1).await(TimeUnit.NANOSECONDS.convert(interval), TimeUnit.NANOSECONDS);
+                if (!json && !environment.outIsTerminal()) {
                     environment.out().println();
                 }
                 Status next = connected.status();
@@ -79,12 +81,15 @@ public final class StatusCommand implements Callable<Integer> {
     private void print(Status status, @Nullable Status before) {
         if (json) {
             environment.out().println(Json.line(StatusReport.json(status)));
-        } else if (interval != null && environment.terminal()) {
-            String end = System.lineSeparator();
-            String text = StatusReport.text(status, before).replace(end, REST_OF_LINE + end);
-            environment.out().print(HOME + text + REST_OF_SCREEN);
+        } else if (interval != null && environment.outIsTerminal()) {
+            environment.unescapedOut().print(HOME);
+            StatusReport.text(status, before).lines().forEach(line -> {
+                Colours.print(environment, line);
+                environment.unescapedOut().println(REST_OF_LINE);
+            });
+            environment.unescapedOut().print(REST_OF_SCREEN);
         } else {
-            environment.out().print(StatusReport.text(status, before));
+            Colours.print(environment, StatusReport.text(status, before));
         }
         environment.out().flush();
     }

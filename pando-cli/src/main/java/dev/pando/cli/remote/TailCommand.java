@@ -24,7 +24,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Prints the committed entries of the log, in order.",
             "Without --json: each payload byte for byte, followed by a newline; internal entries are"
-                    + " skipped. This reproduces a file written with `append FILE`.",
+                    + " skipped. This reproduces a file written with `append FILE`. On a terminal, control"
+                    + " characters other than tabs and line endings are escaped.",
             "With --json: one object per entry, including internal entries, with index, term, kind"
                     + " (data, config, noop, session) and payload (payloadBase64 if not UTF-8)."
                     + " Timers, skips and rejected commands have a note."

@@ -24,12 +24,35 @@ public record CliContext(PandoFacade library, InputStream in, PrintStream out, P
 
     private static final int OUT_BUFFER_BYTES = 1 << 16;
 
-    /** Returns this process's context. Output is UTF-8 in every locale, because payloads are printed unchanged. */
+    /**
+     * Returns this process's context. Output is UTF-8 in every locale, because payloads are printed unchanged. Each
+     * output stream that is a terminal escapes control characters.
+     */
     public static CliContext ofThisProcess() {
         OutputStream buffered = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), OUT_BUFFER_BYTES);
         PrintStream out = new PrintStream(buffered, false, StandardCharsets.UTF_8);
         PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
         boolean terminal = Boolean.getBoolean(TERMINAL_PROPERTY);
-        return new CliContext(PandoFacade.PANDO, System.in, out, err, terminal);
+        return new CliContext(
+                PandoFacade.PANDO,
+                System.in,
+                StandardStream.OUT.isTerminal() ? new TerminalStream(out) : out,
+                StandardStream.ERR.isTerminal() ? new TerminalStream(err) : err,
+                terminal);
+    }
+
+    /** Returns whether standard output itself is a terminal, whatever the other streams are. */
+    public boolean outIsTerminal() {
+        return out instanceof TerminalStream;
+    }
+
+    /** Returns standard output without escaping, for the CLI's own colours and cursor movements only. */
+    public PrintStream unescapedOut() {
+        return TerminalStream.unescaped(out);
+    }
+
+    /** Returns standard error without escaping, for the CLI's own cursor movements only. */
+    public PrintStream unescapedErr() {
+        return TerminalStream.unescaped(err);
     }
 }

@@ -1,9 +1,11 @@
 package dev.pando.cli.support;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,21 +48,27 @@ public final class LineReader implements AutoCloseable {
         return line;
     }
 
-    /** Reads a line that extends past the buffer, or that has no final newline. */
+    /**
+     * Reads a line that extends past the buffer, or that has no final newline. Collects it in parts, so that refusing
+     * it takes no more memory than the maximum length.
+     */
     private byte[] longLine() throws IOException {
-        ByteArrayOutputStream line = new ByteArrayOutputStream(2 * (limit - position));
+        List<byte[]> parts = new ArrayList<>();
+        int length = 0;
+        boolean isComplete;
         do {
             int end = newline();
-            line.write(buffer, position, end - position);
-            if (line.size() > maxLineBytes) {
+            if (end - position > maxLineBytes - length) {
                 throw new LineTooLongException(number, maxLineBytes);
             }
-            if (end < limit) {
-                position = end + 1;
-                return line.toByteArray();
-            }
-        } while (fill());
-        return line.toByteArray();
+            parts.add(Arrays.copyOfRange(buffer, position, end));
+            length += end - position;
+            isComplete = end < limit;
+            position = isComplete ? end + 1 : end;
+        } while (!isComplete && fill());
+        ByteBuffer line = ByteBuffer.allocate(length);
+        parts.forEach(line::put);
+        return line.array();
     }
 
     /** Returns the 1-based number of the line that {@link #next} last returned, or 0 before the first. */

@@ -1,5 +1,6 @@
 package dev.pando.cli.support;
 
+import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -9,6 +10,37 @@ public final class TerminalText {
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
 
     private TerminalText() {}
+
+    /**
+     * Returns whether a character can control a terminal or reorder its text: C0, DEL, C1, the Unicode line separators
+     * and the bidirectional controls. Joiners are not included, because emoji and some scripts need them.
+     */
+    static boolean isControl(char c) {
+        return Character.isISOControl(c)
+                || c == 0x061c
+                || c == 0x200e
+                || c == 0x200f
+                || (c >= 0x2028 && c <= 0x202e)
+                || (c >= 0x2066 && c <= 0x2069);
+    }
+
+    static String escaped(char c) {
+        return "\\u" + HexFormat.of().toHexDigits(c);
+    }
+
+    /** Replaces each control character by its Unicode escape. This does not change the value of a JSON string. */
+    public static String escapeControls(String text) {
+        StringBuilder result = new StringBuilder(text.length());
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (isControl(c)) {
+                result.append(escaped(c));
+            } else {
+                result.append(c);
+            }
+        }
+        return result.toString();
+    }
 
     /** Replaces each unprintable character by its Unicode escape. */
     public static String escape(String text) {

@@ -4,45 +4,103 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.TypeConversionException;
 
 final class ConvertersTest {
-    @Test
-    void timesHaveAUnit() {
-        DurationConverter times = new DurationConverter();
-        assertThat(times.convert("250ms")).isEqualTo(Duration.ofMillis(250));
-        assertThat(times.convert("10s")).isEqualTo(Duration.ofSeconds(10));
-        assertThat(times.convert("5m")).isEqualTo(Duration.ofMinutes(5));
-        assertThat(times.convert("1h")).isEqualTo(Duration.ofHours(1));
+
+    @ParameterizedTest
+    @CsvSource({
+        "250ms, PT0.25S",
+        "10s, PT10S",
+        "5m, PT5M",
+        "1h, PT1H",
+        "999999999999h, PT999999999999H",
+        "1.5s, PT1.5S",
+        ".5S, PT0.5S",
+        "' 2 minutes ', PT2M",
+        "1d, PT24H",
+        "1h 30m15s, PT1H30M15S",
+        "1_500ms, PT1.5S",
+        "PT1M1.5S, PT1M1.5S",
+        "0, PT0S"
+    })
+    void timesHaveAUnit(String text, Duration expected) {
+        assertThat(new DurationConverter().convert(text)).isEqualTo(expected);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "5", "s", "-1s", "1.5s", "1 s", "1d", "99999999999999999s"})
+    @ValueSource(strings = {"", "5", "s", "pt", "-1s", "1,5s", "1m30", "1s1m", "1s1s", "1y", "99999999999999999s"})
     void anythingElseIsNoTime(String text) {
-        assertThatThrownBy(() -> new DurationConverter().convert(text))
-                .isInstanceOf(TypeConversionException.class)
-                .hasMessageContaining("'" + text + "' is not a duration");
-    }
-
-    @Test
-    void sizesMayHaveAUnit() {
-        SizeConverter sizes = new SizeConverter();
-        assertThat(sizes.convert("0")).isZero();
-        assertThat(sizes.convert("65536")).isEqualTo(65_536);
-        assertThat(sizes.convert("64k")).isEqualTo(65_536);
-        assertThat(sizes.convert("64KiB")).isEqualTo(65_536);
-        assertThat(sizes.convert("4M")).isEqualTo(4 << 20);
-        assertThat(sizes.convert("4mib")).isEqualTo(4 << 20);
+        assertRefused(() -> new DurationConverter().convert(text), "'" + text + "' is not a duration");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "k", "-1", "1.5m", "1GiB", "4096MiB", "9999999999"})
+    @CsvSource({
+        "0, 0",
+        "65536, 65536",
+        "'65,536', 65536",
+        "512 B, 512",
+        "64k, 65536",
+        "64KiB, 65536",
+        "64kB, 65536",
+        "4M, 4194304",
+        "4mib, 4194304",
+        "4Mi, 4194304",
+        "64 MB, 67108864",
+        "1.5m, 1572864",
+        "0.1k, 102",
+        "1g, 1073741824",
+        "1GiB, 1073741824",
+        "2147483647, 2147483647"
+    })
+    void sizesMayHaveAUnit(String text, int bytes) {
+        assertThat(new SizeConverter().convert(text)).isEqualTo(bytes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "k", "-1", "1.5", "1.000", "1,5m", "1ib", "1Mbit", "2GiB", "9999999999", "9999999999t"})
     void anythingElseIsNoSize(String text) {
-        assertThatThrownBy(() -> new SizeConverter().convert(text))
+        assertRefused(() -> new SizeConverter().convert(text), "'" + text + "' is ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "010, 10",
+        "+5, 5",
+        "' 7 ', 7",
+        "1 000, 1000",
+        "1.5k, 1500",
+        "2M, 2000000",
+        "-9223372036854775808, -9223372036854775808"
+    })
+    void countsMayHaveSeparatorsOrASuffix(String text, long expected) {
+        assertThat(Counts.toLong(text)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "x", "1.5", "1.000", "3,5", "1.0001k", "1KiB", "2147483648", "-2147483649"})
+    void anythingElseIsNoCount(String text) {
+        assertRefused(() -> Counts.toInt(text), "'" + text + "' is ");
+    }
+
+    @Test
+    void valuesAreRefusedRatherThanGuessedOrRounded() {
+        assertRefused(() -> new DurationConverter().convert("1,500s"), "'1,500s' is ambiguous");
+        assertRefused(() -> new SizeConverter().convert("1,500 MB"), "'1,500 MB' is ambiguous");
+        assertRefused(() -> new DurationConverter.Seconds().convert("1,500"), "'1,500' is not a number");
+        assertRefused(() -> new SizeConverter.Rate().convert("100Mb/s"), "'100Mb/s' is in bits");
+        assertRefused(() -> new SizeConverter.Mebibytes().convert("100k"), "'100k' is not a whole number of MiB");
+        assertRefused(() -> new DurationConverter.WholeSeconds().convert("1.5s"), "'1.5s' is not a whole number");
+    }
+
+    private static void assertRefused(ThrowingCallable conversion, String message) {
+        assertThatThrownBy(conversion)
                 .isInstanceOf(TypeConversionException.class)
-                .hasMessageStartingWith("'" + text + "' is ");
+                .hasMessageStartingWith(message);
     }
 }

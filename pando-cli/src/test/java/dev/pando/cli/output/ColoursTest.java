@@ -2,6 +2,13 @@ package dev.pando.cli.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.PandoFacade;
+import dev.pando.cli.support.TerminalStream;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -23,5 +30,17 @@ final class ColoursTest {
 
         assertThat(table.toString().lines())
                 .containsExactly("state    lag", "\u001b[32mok\u001b[0m       0", "probing  1");
+    }
+
+    @Test
+    void onlyTheReportsOwnColoursReachTheTerminal() {
+        ByteArrayOutputStream shown = new ByteArrayOutputStream();
+        PrintStream out = new TerminalStream(new PrintStream(shown, false, StandardCharsets.UTF_8));
+        CliContext environment = new CliContext(PandoFacade.PANDO, InputStream.nullInputStream(), out, out, true);
+
+        Colours.ON.write(environment, "\u001b[8m" + Colours.ON.error("\u001b[32mok") + "\u0007\n");
+
+        assertThat(shown.toString(StandardCharsets.UTF_8))
+                .isEqualTo("\\u001b[8m\u001b[31m\\u001b[32mok\u001b[0m\\u0007\n");
     }
 }

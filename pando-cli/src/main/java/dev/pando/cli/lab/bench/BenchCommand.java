@@ -8,6 +8,8 @@ import dev.pando.cli.lab.process.ProgressLog;
 import dev.pando.cli.lab.process.Workspace;
 import dev.pando.cli.options.ClusterOptions;
 import dev.pando.cli.options.ConsistencyConverter;
+import dev.pando.cli.options.DurationConverter;
+import dev.pando.cli.options.SizeConverter;
 import dev.pando.cli.options.TlsFileOptions;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.TextTable;
@@ -126,6 +128,7 @@ public final class BenchCommand implements Callable<Integer> {
             names = "--payload",
             paramLabel = "BYTES",
             defaultValue = "256",
+            converter = SizeConverter.class,
             description = "Size of each entry or value. Default: 256.")
     private int payload;
 
@@ -140,6 +143,7 @@ public final class BenchCommand implements Callable<Integer> {
             names = "--warm-up",
             paramLabel = "SECONDS",
             defaultValue = "5",
+            converter = DurationConverter.WholeSeconds.class,
             description = "Warm-up time before the first run, with " + WARM_UP_IN_FLIGHT + " in flight. Default: 5.")
     private int warmUpSeconds;
 
@@ -147,6 +151,7 @@ public final class BenchCommand implements Callable<Integer> {
             names = "--seconds",
             paramLabel = "N",
             defaultValue = "10",
+            converter = DurationConverter.WholeSeconds.class,
             description = "Duration of each run. Default: 10.")
     private int seconds;
 

@@ -10,6 +10,7 @@ import dev.pando.cli.lab.process.ProgramCommand;
 import dev.pando.cli.lab.process.ProgressLog;
 import dev.pando.cli.lab.process.Workspace;
 import dev.pando.cli.options.ClusterOptions;
+import dev.pando.cli.options.DurationConverter;
 import dev.pando.cli.options.SizeConverter;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
@@ -71,6 +72,7 @@ public final class JoinBenchCommand implements Callable<Integer> {
             names = "--snapshot",
             paramLabel = "MIB",
             defaultValue = "1024",
+            converter = SizeConverter.Mebibytes.class,
             description = "Snapshot size in MiB of incompressible data. Default: 1024.")
     private int snapshotMib;
 
@@ -78,9 +80,9 @@ public final class JoinBenchCommand implements Callable<Integer> {
             names = "--heap",
             paramLabel = "SIZE",
             defaultValue = "512MiB",
-            converter = SizeConverter.class,
+            converter = SizeConverter.Large.class,
             description = "Heap size of the new member. Default: 512MiB.")
-    private int heapBytes = 512 << 20;
+    private long heapBytes = 512 << 20;
 
     @Option(
             names = "--rate",
@@ -100,15 +102,16 @@ public final class JoinBenchCommand implements Callable<Integer> {
             names = "--seconds",
             paramLabel = "N",
             defaultValue = "10",
+            converter = DurationConverter.WholeSeconds.class,
             description = "Duration of the baseline measurement before the join. Default: 10.")
     private int seconds;
 
     @Option(
             names = "--snapshot-rate",
             paramLabel = "SIZE",
-            converter = SizeConverter.class,
+            converter = SizeConverter.Rate.class,
             description = "Snapshot bytes that a member serves per second, such as 64MiB. Default: unlimited.")
-    private @Nullable Integer snapshotRate;
+    private @Nullable Long snapshotRate;
 
     public JoinBenchCommand(CliContext environment) {
         this.environment = environment;

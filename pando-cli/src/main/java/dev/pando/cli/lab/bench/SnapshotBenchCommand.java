@@ -6,6 +6,7 @@ import dev.pando.Member;
 import dev.pando.cli.lab.process.ProgressLog;
 import dev.pando.cli.lab.process.Workspace;
 import dev.pando.cli.options.ClusterOptions;
+import dev.pando.cli.options.SizeConverter;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.TextTable;
 import dev.pando.cli.support.CliContext;
@@ -63,6 +64,7 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
             names = "--payload",
             paramLabel = "BYTES",
             defaultValue = "100",
+            converter = SizeConverter.class,
             description = "Size of each value. Default: 100.")
     private int payload;
 

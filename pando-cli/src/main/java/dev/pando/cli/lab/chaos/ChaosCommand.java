@@ -7,7 +7,7 @@ import dev.pando.cli.lab.process.Supervision;
 import dev.pando.cli.lab.process.Workspace;
 import dev.pando.cli.options.ClusterOptions;
 import dev.pando.cli.options.ConsistencyConverter;
-import dev.pando.cli.options.DecimalConverter;
+import dev.pando.cli.options.DurationConverter;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
@@ -83,7 +83,7 @@ public final class ChaosCommand implements Callable<Integer> {
             names = "--minutes",
             paramLabel = "M",
             defaultValue = "1",
-            converter = DecimalConverter.class,
+            converter = DurationConverter.Minutes.class,
             description = "Minutes of fault injection, such as 10 or 0.5. Default: 1.")
     private BigDecimal minutes = BigDecimal.ONE;
 

@@ -62,7 +62,8 @@ final class NamespaceSandbox {
         Process process = new ProcessBuilder(sandboxed(program.with(arguments))).start();
         ShutdownHook hook = ShutdownHook.add("chaos-enclosure", () -> end(process));
         try {
-            Thread errors = new Thread(() -> forward(process.getErrorStream(), environment.err()), "enclosed-stderr");
+            Thread errors =
+                    new Thread(() -> forward(process.getErrorStream(), environment.unescapedErr()), "enclosed-stderr");
             errors.start();
             forward(process.getInputStream(), environment.out());
             errors.join();

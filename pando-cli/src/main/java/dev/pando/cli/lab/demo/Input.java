@@ -2,8 +2,10 @@ package dev.pando.cli.lab.demo;
 
 import dev.pando.cli.support.LineReader;
 import dev.pando.cli.support.LineTooLongException;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -36,9 +38,19 @@ public record Input(Path file, long lines, long bytes, int maxLineBytes) {
         return new Input(file, count, bytes, maxLineBytes);
     }
 
-    /** Copies a stream to a file, so that it can be read again for verification. */
+    /**
+     * Copies a stream to a file, so that it can be read again for verification.
+     *
+     * @throws LineTooLongException as soon as a line exceeds the maximum entry size
+     */
     public static Input spool(InputStream in, Path file, int maxLineBytes) throws IOException {
-        Files.copy(in, file);
+        LineReader lines = new LineReader(in, maxLineBytes);
+        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
+            for (byte[] line = lines.next(); line != null; line = lines.next()) {
+                out.write(line);
+                out.write('\n');
+            }
+        }
         return of(file, maxLineBytes);
     }
 

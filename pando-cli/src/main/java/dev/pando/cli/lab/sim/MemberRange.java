@@ -10,7 +10,7 @@ record MemberRange(int min, int max) {
 
     /** Parses values such as {@code 3} and {@code 1-5}. */
     static final class Converter implements ITypeConverter<MemberRange> {
-        private static final Pattern PATTERN = Pattern.compile("([1-9])(?:-([1-9]))?");
+        private static final Pattern PATTERN = Pattern.compile("\\h*([1-9])(?:\\h*[-–]\\h*([1-9]))?\\h*");
 
         @Override
         public MemberRange convert(String text) {

@@ -1,6 +1,6 @@
 package dev.pando.cli.lab.sim;
 
-import dev.pando.cli.options.DecimalConverter;
+import dev.pando.cli.options.DurationConverter;
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.LogUse;
 import dev.pando.testkit.PlanLimits;
@@ -51,7 +51,7 @@ final class RunOptions {
             names = "--seconds",
             paramLabel = "S",
             defaultValue = "30",
-            converter = DecimalConverter.class,
+            converter = DurationConverter.Seconds.class,
             description = "Virtual seconds of fault injection, such as 30 or 2.5. Default: 30.")
     private BigDecimal seconds = BigDecimal.valueOf(30);
 

@@ -1,6 +1,6 @@
 package dev.pando.cli.lab.sim;
 
-import dev.pando.cli.options.DecimalConverter;
+import dev.pando.cli.options.DurationConverter;
 import java.math.BigDecimal;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,7 @@ final class SeedOptions {
     @Option(
             names = "--minutes",
             paramLabel = "M",
-            converter = DecimalConverter.class,
+            converter = DurationConverter.Minutes.class,
             description =
                     "Keep running seeds for this many minutes of real time, such as 10 or 0.5. Overrides" + " --seeds.")
     private @Nullable BigDecimal minutes;

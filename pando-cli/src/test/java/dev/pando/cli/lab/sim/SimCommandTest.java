@@ -293,7 +293,7 @@ final class SimCommandTest {
     void wrongOptionsAreRefusedBeforeAnythingIsRun() {
         assertRefused("--seeds 0", "--seeds must be 1 or more, not 0");
         assertRefused("--seeds -5", "--seeds must be 1 or more, not -5");
-        assertRefused("--seed abc", "'abc' is not a long");
+        assertRefused("--seed abc", "'abc' is not a whole number");
         assertRefused("--minutes 0", "--minutes must be more than 0");
         assertRefused("--minutes x", "'x' is not a number such as 30 or 2.5");
         assertRefused("--minutes 999999999", "--minutes must be more than 0 and at most one year");

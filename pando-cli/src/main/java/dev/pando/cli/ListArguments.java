@@ -1,0 +1,84 @@
+package dev.pando.cli;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+
+/** Removes the spaces that people type in the values of comma-separated options, before picocli parses them. */
+final class ListArguments {
+    private static final Pattern OUTER_SPACES = Pattern.compile("^[\\h\\v]+|[\\h\\v]+$");
+    private static final String END_OF_OPTIONS = "--";
+
+    private ListArguments() {}
+
+    /**
+     * Runs a command line and returns its exit code.
+     *
+     * <p>Without quotes, {@code --via a:1, b:2} arrives as separate words. They are joined only if the command line is
+     * invalid otherwise, because in {@code append --via a:1, FILE} the next word is a parameter.
+     *
+     * @param commands builds a new command tree
+     */
+    static int execute(Supplier<CommandLine> commands, String... arguments) {
+        CommandLine tree = commands.get();
+        Set<String> listOptions = listOptions(tree).collect(Collectors.toSet());
+        String[] separate = tidied(arguments, listOptions, false);
+        String[] joined = tidied(arguments, listOptions, true);
+        return tree.execute(Arrays.equals(separate, joined) || parses(commands.get(), separate) ? separate : joined);
+    }
+
+    private static Stream<String> listOptions(CommandLine command) {
+        return Stream.concat(
+                command.getCommandSpec().options().stream()
+                        .filter(option -> !option.splitRegex().isEmpty())
+                        .flatMap(option -> Stream.of(option.names())),
+                command.getSubcommands().values().stream().flatMap(ListArguments::listOptions));
+    }
+
+    private static String[] tidied(String[] arguments, Set<String> listOptions, boolean joinsWords) {
+        List<String> tidied = new ArrayList<>();
+        int next = 0;
+        while (next < arguments.length && !arguments[next].equals(END_OF_OPTIONS)) {
+            String word = arguments[next++];
+            String name = word.split("=", 2)[0];
+            boolean isAttached = name.length() < word.length();
+            if (!listOptions.contains(name) || (!isAttached && !isValue(arguments, next))) {
+                tidied.add(word);
+                continue;
+            }
+            String list = isAttached ? word.substring(name.length() + 1) : arguments[next++];
+            while (joinsWords && isValue(arguments, next) && (list.endsWith(",") || arguments[next].startsWith(","))) {
+                list += arguments[next++];
+            }
+            tidied.addAll(isAttached ? List.of(name + "=" + withoutSpaces(list)) : List.of(name, withoutSpaces(list)));
+        }
+        tidied.addAll(Arrays.asList(arguments).subList(next, arguments.length));
+        return tidied.toArray(String[]::new);
+    }
+
+    private static boolean isValue(String[] arguments, int index) {
+        return index < arguments.length && !arguments[index].startsWith("-");
+    }
+
+    private static String withoutSpaces(String list) {
+        return Stream.of(list.split(",", -1))
+                .map(item -> OUTER_SPACES.matcher(item).replaceAll(""))
+                .collect(Collectors.joining(","));
+    }
+
+    private static boolean parses(CommandLine commands, String[] arguments) {
+        try {
+            commands.parseArgs(arguments);
+            return true;
+        } catch (ParameterException e) {
+            return false;
+        }
+    }
+}
