@@ -255,7 +255,7 @@ public final class RaftOptions {
         return tls(TlsOptions.of(certificate, key, authorities));
     }
 
-    /** Like {@link #tls(Path, Path, Path)}, with additional TLS settings. */
+    /** Like {@link #tls(Path, Path, Path)}, also for key stores, an {@code SSLContext} and SPIFFE. */
     public RaftOptions tls(TlsOptions options) {
         Objects.requireNonNull(options, "options");
         require(!insecure, CONTRADICTION);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
+import dev.pando.transport.KeyStoreFile;
 import dev.pando.transport.TlsOptions;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -24,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Flow;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,9 +50,14 @@ final class NullArgumentsTest {
         walk(MachineType.class, WordCount.TYPE);
         walk(RegisteredMachine.class, new RegisteredMachine<>(WordCount.TYPE, WordCount::new));
         walk(TlsOptions.class, TlsOptions.of(dir, dir, dir));
+        walk(KeyStoreFile.class, KeyStoreFile.of(dir, new char[0]));
 
-        // The record's constructor takes a null expectedName, which means the host that is connected to.
-        assertThat(accepted).containsExactly("dev.pando.transport.TlsOptions #3");
+        // The records' constructors take a null expectedName, alias and keyPassword, which select the defaults.
+        assertThat(accepted)
+                .containsExactly(
+                        "dev.pando.transport.TlsOptions #3",
+                        "dev.pando.transport.KeyStoreFile #2",
+                        "dev.pando.transport.KeyStoreFile #3");
         assertThat(dir).isEmptyDirectory();
     }
 
@@ -146,6 +153,9 @@ final class NullArgumentsTest {
     /** Records each parameter for which null does not cause a NullPointerException. */
     private void walk(Class<?> api, Object target) throws ReflectiveOperationException {
         List<Executable> calls = new ArrayList<>(List.of(api.getConstructors()));
+        // The full constructor of TlsOptions takes null for each source of certificates that is not used.
+        calls.removeIf(call ->
+                api == TlsOptions.class && List.of(call.getParameterTypes()).contains(SSLContext.class));
         Arrays.stream(api.getDeclaredMethods())
                 .filter(method -> Modifier.isPublic(method.getModifiers()))
                 .filter(method -> !List.of("equals", "isDue").contains(method.getName()))
@@ -195,6 +205,8 @@ final class NullArgumentsTest {
                 entry(Path.class, dir.resolve("file")),
                 entry(List.class, List.of("127.0.0.1:0")),
                 entry(TlsOptions.class, TlsOptions.of(dir, dir, dir)),
+                entry(char[].class, new char[0]),
+                entry(KeyStoreFile.class, KeyStoreFile.of(dir, new char[0])),
                 entry(Consistency.class, Consistency.LOCAL),
                 entry(MachineType.class, WordCount.TYPE),
                 entry(Codec.class, Codec.strings()),

@@ -19,9 +19,8 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.Scheduler;
 
 /**
- * The HTTP server's TLS context. Uses the same kind of certificate, key and CA files as the member's own port, and
- * reloads them when they change. A client without a certificate may connect, but then needs the bearer token.
- * Thread-safe.
+ * The HTTP server's TLS context. Uses the same kind of credentials as the member's own port, and reloads their files
+ * when they change. A client without an admitted certificate may connect, but then needs the bearer token. Thread-safe.
  */
 final class ReloadingTlsContext extends SslContextFactory.Server {
     /** TLS session attribute that caches the credentials against which the client's certificate was verified. */
@@ -33,10 +32,15 @@ final class ReloadingTlsContext extends SslContextFactory.Server {
     /** @throws StartException if the TLS files are unusable */
     ReloadingTlsContext(TlsOptions options) {
         try {
-            this.files = new CredentialFiles(options, null);
+            this.files = CredentialFiles.ofServer(options);
         } catch (UnusableFileException e) {
             throw new StartException("Cannot start the HTTP server with TLS. " + e.getMessage(), e);
         }
+    }
+
+    /** Returns whether callers verify the server's SPIFFE id, so that its certificate need not name a host. */
+    boolean isIdentifiedBySpiffeId() {
+        return !files.options().spiffeMembers().isEmpty() && files.options().expectedName() == null;
     }
 
     /** Checks the files for changes periodically. Each check runs on its own thread, because the disk may be slow. */
@@ -84,7 +88,7 @@ final class ReloadingTlsContext extends SslContextFactory.Server {
         Credentials now = files.current();
         SSLSession session = tls.sslSession();
         if (!now.equals(session.getValue(TRUSTED_BY))) {
-            if (!now.trusts(new TlsPeer(chain, false))) {
+            if (!now.trusts(new TlsPeer(chain, false)) || !now.roles().admits(chain[0])) {
                 return false;
             }
             session.putValue(TRUSTED_BY, now);

@@ -43,6 +43,21 @@ final class ConnectionMutants {
                             TRANSPORT.edit("tcp/TlsLayer", "!now.equals(used) && !now.trusts(peer)", "false"))
                     .ruleTestsAlone(TLS),
             Mutant.of(
+                            "context-skips-host-and-role",
+                            "With an SSLContext, any trusted certificate may act as the dialled member.",
+                            TRANSPORT.edit("tcp/TlsLayer", "credentials.checkDialled(streams.peer(), host);", ""))
+                    .ruleTestsAlone(TLS),
+            Mutant.of(
+                            "every-spiffe-workload-is-a-client",
+                            "A member admits every SPIFFE id that its CA signed.",
+                            TRANSPORT.edit("tcp/TlsLayer", "roles.admits(peer.certificate())", "true"))
+                    .ruleTestsAlone(TLS),
+            Mutant.of(
+                            "spiffe-id-among-several-uris",
+                            "A certificate with several URI names counts as a SPIFFE certificate.",
+                            TRANSPORT.edit("tls/SpiffeIds", "uris.size() != 1", "uris.isEmpty()"))
+                    .ruleTestsAlone(TLS),
+            Mutant.of(
                     "handshake-ignores-expected-member",
                     "A member accepts a connection that is meant for another member.",
                     RAFT.edit(

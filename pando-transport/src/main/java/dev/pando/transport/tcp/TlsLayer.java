@@ -8,6 +8,7 @@ import dev.pando.transport.Verdict;
 import dev.pando.transport.tls.CredentialFiles;
 import dev.pando.transport.tls.Credentials;
 import dev.pando.transport.tls.PeerNames;
+import dev.pando.transport.tls.PeerRoles;
 import dev.pando.transport.tls.TlsPeer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,7 +50,9 @@ final class TlsLayer {
         check();
         Credentials credentials = files.current();
         String host = target.host().isEmpty() ? "127.0.0.1" : target.host();
-        return tlsHandshake(connection, credentials, credentials.dial(host, target.port()), in, out);
+        TlsStreams streams = tlsHandshake(connection, credentials, credentials.dial(host), in, out);
+        credentials.checkDialled(streams.peer(), host);
+        return streams;
     }
 
     /** Performs the TLS handshake as the server. Fails like {@link #dial}. */
@@ -76,17 +79,21 @@ final class TlsLayer {
 
     /** Returns a rejection if the peer's certificate does not permit the identity in its hello, otherwise null. */
     Verdict.@Nullable Refusal checkIdentity(TcpConnection connection, Hello hello) {
-        PeerNames names = names(connection);
+        TlsPeer peer = peer(connection);
+        PeerNames names = peer.names();
+        PeerRoles roles = files.current().roles();
         if (!hello.isOfMember()) {
-            return null;
+            return roles.admits(peer.certificate())
+                    ? null
+                    : new Verdict.Refusal(
+                            Verdict.Code.CERTIFICATE,
+                            "Your certificate, for " + names + ", has no SPIFFE id that this member admits: list the"
+                                    + " id on the members as a client's (--tls-spiffe-client).");
         }
-        String memberMark = files.options().memberMark();
-        if (!names.isMember(memberMark)) {
+        if (!roles.isMember(peer.certificate())) {
             return new Verdict.Refusal(
                     Verdict.Code.CERTIFICATE,
-                    "Your certificate, for " + names
-                            + ", is a client certificate: a member certificate must have the subject alternative "
-                            + "name " + memberMark + ".");
+                    "Your certificate, for " + names + ", is a client certificate: " + roles.memberRequirement() + ".");
         }
         MemberId sender = hello.sender();
         return sender == null || names.mayBe(sender)
@@ -98,16 +105,16 @@ final class TlsLayer {
 
     /** Returns whether the server's certificate permits the member id that it claims. */
     boolean isMember(TcpConnection connection, MemberId member) {
-        return names(connection).mayBe(member);
+        return peer(connection).names().mayBe(member);
     }
 
-    private PeerNames names(TcpConnection connection) {
+    private TlsPeer peer(TcpConnection connection) {
         TlsPeer peer = peers.get(connection);
         if (peer == null) {
             throw new IllegalStateException(
                     "The connection to " + connection.remoteAddress() + " has not completed the TLS handshake.");
         }
-        return peer.names();
+        return peer;
     }
 
     void unregister(TcpConnection connection) {

@@ -3,13 +3,14 @@ package dev.pando.transport.tls;
 import dev.pando.transport.TlsOptions;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the certificate, key and CA files that {@link TlsOptions} names, and holds the last usable credentials loaded
- * from them. Thread-safe.
+ * Watches the files that {@link TlsOptions} names, and holds the last usable credentials loaded from them. With an
+ * {@code SSLContext} there are no files, and the credentials never change. Thread-safe.
  */
 public final class CredentialFiles {
     private static final Logger LOG = LoggerFactory.getLogger(CredentialFiles.class);
@@ -24,9 +25,9 @@ public final class CredentialFiles {
     private volatile Credentials current;
 
     // The fields below are guarded by the lock.
-    private PemFiles used;
+    private TlsFiles used;
     /** The file contents last found unusable, or null. */
-    private @Nullable PemFiles rejected;
+    private @Nullable TlsFiles rejected;
 
     private String lastError = "";
 
@@ -39,12 +40,32 @@ public final class CredentialFiles {
      * @param ownHost the host that peers connect to, which the certificate must be valid for; null for a client
      */
     public CredentialFiles(TlsOptions options, @Nullable String ownHost) throws UnusableFileException {
-        this.options = options;
-        this.ownHost = ownHost;
-        this.used = PemFiles.read(options);
-        this.current = Credentials.of(options, used, ownHost);
+        this(options, ownHost, ownHost != null);
     }
 
+    private CredentialFiles(TlsOptions given, @Nullable String ownHost, boolean isServer) throws UnusableFileException {
+        this.ownHost = ownHost;
+        this.used = TlsFiles.read(given);
+        SSLContext context = given.context();
+        Credentials first = context == null
+                ? FileCredentials.of(given, used, isServer)
+                : ContextCredentials.of(given, context, isServer);
+        if (ownHost != null) {
+            first.verifyOwnCertificate(ownHost, context == null ? used.certificateFile() : "the SSLContext");
+        }
+        this.options = first.options();
+        this.current = first;
+    }
+
+    /** Loads the files for a server that has a member's defaults, but no host to check its certificate against. */
+    public static CredentialFiles ofServer(TlsOptions options) throws UnusableFileException {
+        return new CredentialFiles(options, null, true);
+    }
+
+    /**
+     * Returns the options, with the default SPIFFE id of members taken from the first certificate. New files do not
+     * change it.
+     */
     public TlsOptions options() {
         return options;
     }
@@ -61,7 +82,7 @@ public final class CredentialFiles {
     public boolean refresh() {
         lock.lock();
         try {
-            PemFiles found = PemFiles.read(options);
+            TlsFiles found = TlsFiles.read(options);
             if (found.equals(used)) {
                 lastError = "";
                 rejected = null;
@@ -101,9 +122,13 @@ public final class CredentialFiles {
         }
     }
 
-    private boolean load(PemFiles found) throws UnusableFileException {
+    private boolean load(TlsFiles found) throws UnusableFileException {
         rejected = found;
-        current = Credentials.of(options, found, ownHost);
+        Credentials next = FileCredentials.of(options, found, false);
+        if (ownHost != null) {
+            next.verifyOwnCertificate(ownHost, found.certificateFile());
+        }
+        current = next;
         rejected = null;
         used = found;
         lastError = "";

@@ -3,7 +3,6 @@ package dev.pando.transport.tls;
 import dev.pando.transport.internal.Failures;
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
@@ -24,14 +23,14 @@ final class PeerTrust extends X509ExtendedTrustManager {
     /** The JDK's name for the TLS 1.3 key exchange, which does not depend on the certificate. */
     private static final String ANY_EXCHANGE = "UNKNOWN";
 
-    private final Path file;
-    private final String memberMark;
+    private final String file;
+    private final PeerRoles roles;
     private final X509ExtendedTrustManager pkix;
 
     /** @param file the file that the CA certificates came from, for messages */
-    PeerTrust(Path file, List<X509Certificate> authorities, String memberMark) throws GeneralSecurityException {
+    PeerTrust(String file, List<X509Certificate> authorities, PeerRoles roles) throws GeneralSecurityException {
         this.file = file;
-        this.memberMark = memberMark;
+        this.roles = roles;
         this.pkix = pkix(authorities);
     }
 
@@ -71,14 +70,10 @@ final class PeerTrust extends X509ExtendedTrustManager {
         try {
             pkix.checkServerTrusted(chain, exchange, engine);
         } catch (CertificateException e) {
-            throw isTrusted(chain) ? nameMismatch(chain, engine) : describe(chain, e);
+            String expected = engine.getPeerHost(); // null if the SPIFFE id suffices
+            throw expected != null && isTrusted(chain) ? roles.nameMismatch(chain[0], expected) : describe(chain, e);
         }
-        if (!PeerNames.of(chain[0]).isMember(memberMark)) {
-            throw new CertificateException(
-                    "the peer presented a client certificate, but a member certificate must have the "
-                            + "subject alternative name " + memberMark + "; this one is for "
-                            + PeerNames.of(chain[0]));
-        }
+        roles.checkMember(chain[0]);
     }
 
     private boolean isTrusted(X509Certificate[] chain) {
@@ -88,11 +83,6 @@ final class PeerTrust extends X509ExtendedTrustManager {
         } catch (CertificateException e) {
             return false;
         }
-    }
-
-    private static CertificateException nameMismatch(X509Certificate[] chain, SSLEngine engine) {
-        return new CertificateException("the peer's certificate is not for " + engine.getPeerHost() + " but for "
-                + PeerNames.of(chain[0]) + "; connect using one of those names, or set the expected name (--tls-name)");
     }
 
     private CertificateException describe(X509Certificate[] chain, CertificateException e) {

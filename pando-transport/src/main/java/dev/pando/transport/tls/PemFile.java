@@ -2,13 +2,9 @@ package dev.pando.transport.tls;
 
 import dev.pando.transport.internal.Failures;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -27,10 +23,8 @@ import java.util.regex.Pattern;
  * @param content the file's bytes, from a single read
  */
 record PemFile(Path path, ByteBuffer content) {
-    private static final int MAX_BYTES = 1 << 20;
-
     private static final Pattern BLOCK =
-            Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
+            Pattern.compile("-----BEGIN ([A-Z0-9 ]+|RSA-PSS PRIVATE KEY)-----(.*?)-----END \\1-----", Pattern.DOTALL);
 
     private static final Set<String> CERTIFICATE = Set.of("CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE");
 
@@ -53,19 +47,13 @@ record PemFile(Path path, ByteBuffer content) {
     }
 
     static PemFile read(Path path) throws UnusableFileException {
-        try (InputStream in = Files.newInputStream(path)) {
-            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-            if (bytes.length > MAX_BYTES) {
-                throw new UnusableFileException(path + " is larger than 1 MiB, which is too large for a TLS PEM file.");
-            }
-            return new PemFile(path, ByteBuffer.wrap(bytes).asReadOnlyBuffer());
-        } catch (NoSuchFileException e) {
-            throw new UnusableFileException(path + " does not exist: give the path of a PEM file.", e);
-        } catch (AccessDeniedException e) {
-            throw new UnusableFileException(path + " is not readable by this process: check its permissions.", e);
-        } catch (IOException e) {
-            throw new UnusableFileException(path + " can't be read: " + Failures.messageOf(e) + ".", e);
+        byte[] bytes = FileBytes.read(path, "PEM file");
+        String store = StoreContent.typeOf(bytes);
+        if (store != null) {
+            throw new UnusableFileException(path + " is a " + store + " store, not a PEM file: give it as the key store"
+                    + " or the trust store (--tls-keystore, --tls-truststore).");
         }
+        return new PemFile(path, ByteBuffer.wrap(bytes).asReadOnlyBuffer());
     }
 
     List<Block> blocks() {

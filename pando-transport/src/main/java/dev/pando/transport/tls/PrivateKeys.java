@@ -1,6 +1,5 @@
 package dev.pando.transport.tls;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -9,8 +8,12 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.Signature;
+import java.security.interfaces.RSAKey;
+import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.spec.PSSParameterSpec;
 import java.util.Arrays;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class PrivateKeys {
     private static final byte[] VERSION_0 = {2, 1, 0};
 
-    private static final int SEQUENCE = 0x30;
-    private static final int OCTETS = 0x04;
+    private static final String PSS = "RSASSA-PSS";
+
+    /** The digests that TLS 1.3 uses with RSA-PSS. The salt is as long as the digest (RFC 8446, section 4.2.3). */
+    private static final Map<String, Integer> PSS_SALT_BYTES = Map.of("SHA-256", 32, "SHA-384", 48, "SHA-512", 64);
 
     private PrivateKeys() {}
 
@@ -35,10 +40,15 @@ final class PrivateKeys {
                 .orElseThrow(() -> new UnusableFileException(path
                         + " contains no private key: expected a block that begins with -----BEGIN PRIVATE KEY-----."));
         PrivateKey key = decode(path, block, publicKey);
-        if (!isKeyPair(key, publicKey)) {
+        checkPair(path, key, publicKey);
+        return key;
+    }
+
+    /** @throws UnusableFileException if the keys do not match, or TLS 1.3 cannot use them */
+    static void checkPair(Path path, PrivateKey key, PublicKey publicKey) throws UnusableFileException {
+        if (!isKeyPair(path, key, publicKey)) {
             throw keyMismatch(path, null);
         }
-        return key;
     }
 
     private static PrivateKey decode(Path path, PemFile.Block block, PublicKey publicKey) throws UnusableFileException {
@@ -53,8 +63,12 @@ final class PrivateKeys {
             byte[] pkcs8 =
                     switch (block.label()) {
                         case "PRIVATE KEY" -> content;
-                        case "RSA PRIVATE KEY", "EC PRIVATE KEY" ->
-                            der(SEQUENCE, VERSION_0, algorithmIdentifier(publicKey), der(OCTETS, content));
+                        case "RSA PRIVATE KEY", "RSA-PSS PRIVATE KEY", "EC PRIVATE KEY" ->
+                            Der.of(
+                                    Der.SEQUENCE,
+                                    VERSION_0,
+                                    algorithmIdentifier(publicKey),
+                                    Der.of(Der.OCTETS, content));
                         default ->
                             throw new UnusableFileException(path + " contains a key of the unsupported type "
                                     + block.label() + ": convert it with `openssl pkey`.");
@@ -73,20 +87,24 @@ final class PrivateKeys {
     }
 
     /** Returns whether the public key verifies a signature made with the private key. */
-    private static boolean isKeyPair(PrivateKey key, PublicKey publicKey) throws UnusableFileException {
+    private static boolean isKeyPair(Path path, PrivateKey key, PublicKey publicKey) throws UnusableFileException {
         String algorithm =
                 switch (publicKey.getAlgorithm()) {
                     case "RSA" -> "SHA256withRSA";
+                    case PSS -> PSS;
                     case "EC" -> "SHA256withECDSA";
                     case "EdDSA" -> "EdDSA";
                     default ->
-                        throw new UnusableFileException("The certificate has a key of the unsupported type "
-                                + publicKey.getAlgorithm() + ": use RSA, EC or EdDSA.");
+                        throw new UnusableFileException(path + " has a key of the unsupported type "
+                                + publicKey.getAlgorithm() + ": use RSA, RSA-PSS, EC or EdDSA.");
                 };
         try {
             byte[] text = new byte[32];
             new SecureRandom().nextBytes(text);
             Signature signature = Signature.getInstance(algorithm);
+            if (algorithm.equals(PSS)) {
+                signature.setParameter(pssParameters(path, (RSAKey) publicKey));
+            }
             signature.initSign(key);
             signature.update(text);
             byte[] signed = signature.sign();
@@ -96,6 +114,24 @@ final class PrivateKeys {
         } catch (GeneralSecurityException e) {
             return false;
         }
+    }
+
+    /** Returns the parameters with which TLS 1.3 signs. An RSA-PSS key may be restricted to certain ones. */
+    private static PSSParameterSpec pssParameters(Path path, RSAKey key) throws UnusableFileException {
+        if (!(key.getParams() instanceof PSSParameterSpec restriction)) {
+            return new PSSParameterSpec("SHA-256", "MGF1", MGF1ParameterSpec.SHA256, 32, 1);
+        }
+        String digest = restriction.getDigestAlgorithm();
+        String maskDigest =
+                restriction.getMGFParameters() instanceof MGF1ParameterSpec mask ? mask.getDigestAlgorithm() : "none";
+        Integer saltBytes = PSS_SALT_BYTES.get(digest);
+        if (saltBytes == null || !maskDigest.equals(digest) || restriction.getSaltLength() > saltBytes) {
+            throw new UnusableFileException("The RSA-PSS key in " + path + " is restricted to " + digest
+                    + ", MGF1 with "
+                    + maskDigest + " and a salt of " + restriction.getSaltLength() + " bytes, which TLS 1.3 can't use:"
+                    + " generate a key without restrictions, or with one of SHA-256, SHA-384 and SHA-512 for both.");
+        }
+        return new PSSParameterSpec(digest, "MGF1", new MGF1ParameterSpec(digest), saltBytes, 1);
     }
 
     /** Returns the AlgorithmIdentifier (key type and curve) from the start of a public key. PKCS #8 uses the same. */
@@ -120,24 +156,5 @@ final class PrivateKeys {
             length = (length << 8) | (in.get() & 0xff);
         }
         return length;
-    }
-
-    private static byte[] der(int tag, byte[]... elements) {
-        ByteArrayOutputStream content = new ByteArrayOutputStream();
-        for (byte[] element : elements) {
-            content.writeBytes(element);
-        }
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.write(tag);
-        int length = content.size();
-        if (length >= 0x100) {
-            out.write(0x82); // two bytes of length: no key has more than 64 KiB
-            out.write(length >> 8);
-        } else if (length >= 0x80) {
-            out.write(0x81);
-        }
-        out.write(length);
-        out.writeBytes(content.toByteArray());
-        return out.toByteArray();
     }
 }

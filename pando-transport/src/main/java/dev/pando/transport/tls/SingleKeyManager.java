@@ -26,6 +26,10 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
         this.key = key;
     }
 
+    X509Certificate certificate() {
+        return chain.get(0);
+    }
+
     private @Nullable String alias(String... keyTypes) {
         return Arrays.asList(keyTypes).contains(chain.get(0).getPublicKey().getAlgorithm()) ? ALIAS : null;
     }

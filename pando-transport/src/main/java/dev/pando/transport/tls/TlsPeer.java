@@ -11,6 +11,10 @@ import java.security.cert.X509Certificate;
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record TlsPeer(X509Certificate[] chain, boolean wasDialled) {
 
+    public X509Certificate certificate() {
+        return chain[0];
+    }
+
     public PeerNames names() {
         return PeerNames.of(chain[0]);
     }

@@ -32,7 +32,7 @@ final class TlsStreamsTest {
                 Socket there = new Socket(listener.getInetAddress(), listener.getLocalPort());
                 Socket here = listener.accept()) {
             TlsStreams client =
-                    new TlsStreams(credentials.dial("127.0.0.1", 1), there.getInputStream(), there.getOutputStream());
+                    new TlsStreams(credentials.dial("127.0.0.1"), there.getInputStream(), there.getOutputStream());
             TlsStreams server = new TlsStreams(credentials.accept(), here.getInputStream(), here.getOutputStream());
             CompletableFuture<Void> greeted = CompletableFuture.runAsync(() -> shakeHands(client));
             server.handshake();

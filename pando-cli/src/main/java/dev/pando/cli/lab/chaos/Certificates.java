@@ -1,5 +1,7 @@
 package dev.pando.cli.lab.chaos;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.pando.cli.lab.process.KeytoolAuthority;
 import dev.pando.transport.TlsOptions;
 import java.io.IOException;
@@ -96,9 +98,9 @@ final class Certificates {
         TlsOptions options = TlsOptions.of(own.resolve("own.crt"), own.resolve("own.key"), own.resolve("ca.crt"))
                 .expectedName(KeytoolAuthority.MEMBER_NAME);
         files.put(user, options);
-        replace(options.key(), current.of(user).key());
-        replace(options.certificate(), current.of(user).certificate());
-        replace(options.authorities(), current.authority());
+        replace(requireNonNull(options.key()), current.of(user).key());
+        replace(requireNonNull(options.certificate()), current.of(user).certificate());
+        replace(requireNonNull(options.authorities()), current.authority());
         return options;
     }
 
@@ -110,8 +112,12 @@ final class Certificates {
         Generation next = nextGeneration();
         trust(current.authority() + next.authority(), reloader);
         for (Map.Entry<String, TlsOptions> user : files.entrySet()) {
-            replace(user.getValue().key(), next.of(user.getKey()).key());
-            replace(user.getValue().certificate(), next.of(user.getKey()).certificate());
+            replace(
+                    requireNonNull(user.getValue().key()),
+                    next.of(user.getKey()).key());
+            replace(
+                    requireNonNull(user.getValue().certificate()),
+                    next.of(user.getKey()).certificate());
             reloader.awaitReload();
         }
         trust(next.authority(), reloader);
@@ -120,7 +126,7 @@ final class Certificates {
 
     private void trust(String certificates, Reloader reloader) throws IOException, InterruptedException {
         for (TlsOptions each : files.values()) {
-            replace(each.authorities(), certificates);
+            replace(requireNonNull(each.authorities()), certificates);
             reloader.awaitReload();
         }
     }

@@ -1,0 +1,90 @@
+package dev.pando.transport.tls;
+
+import dev.pando.transport.TlsOptions;
+import dev.pando.transport.internal.Failures;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+
+/**
+ * Credentials from PEM files or key stores. Each connection gets its own SSL context, so that TLS sessions are never
+ * resumed: a resumed session could outlive the CA or certificate that it began with.
+ */
+final class FileCredentials extends Credentials {
+    private final SingleKeyManager key;
+    private final PeerTrust trust;
+    private final int authorities;
+
+    private FileCredentials(TlsOptions options, SingleKeyManager key, String trustFile, List<X509Certificate> trusted)
+            throws GeneralSecurityException {
+        super(options);
+        this.key = key;
+        this.trust = new PeerTrust(trustFile, trusted, roles());
+        this.authorities = trusted.size();
+    }
+
+    /**
+     * Creates credentials from the files' contents, if they are valid together.
+     *
+     * @param adoptsOwnId whether to apply {@link PeerRoles#withOwnId}
+     */
+    static Credentials of(TlsOptions options, TlsFiles files, boolean adoptsOwnId) throws UnusableFileException {
+        SingleKeyManager key = files.ownKey();
+        List<X509Certificate> trusted = files.trusted();
+        X509Certificate own = key.certificate();
+        try {
+            own.checkValidity();
+            return new FileCredentials(
+                    adoptsOwnId ? PeerRoles.withOwnId(options, own) : options, key, files.authoritiesFile(), trusted);
+        } catch (GeneralSecurityException e) {
+            throw new UnusableFileException(
+                    "The certificate in " + files.certificateFile() + " can't be used: " + Failures.messageOf(e)
+                            + ". It is valid from " + own.getNotBefore().toInstant() + " to "
+                            + own.getNotAfter().toInstant() + ".",
+                    e);
+        }
+    }
+
+    @Override
+    SSLContext context() {
+        return context(key, trust);
+    }
+
+    static SSLContext context(KeyManager key, TrustManager trust) {
+        try {
+            SSLContext context = SSLContext.getInstance(PROTOCOL);
+            context.init(new KeyManager[] {key}, new TrustManager[] {trust}, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("This Java runtime does not support TLS 1.3: " + Failures.messageOf(e), e);
+        }
+    }
+
+    @Override
+    public boolean trusts(TlsPeer peer) {
+        return trust.trusts(peer.chain(), peer.wasDialled());
+    }
+
+    @Override
+    public void checkDialled(TlsPeer peer, String host) {
+        // PeerTrust checked the host name and the role during the handshake.
+    }
+
+    @Override
+    boolean expiresWithin(Duration time) {
+        return Instant.now().plus(time).isAfter(key.certificate().getNotAfter().toInstant());
+    }
+
+    /** Describes the credentials for log messages. */
+    @Override
+    public String toString() {
+        return "the certificate for " + PeerNames.of(key.certificate()) + ", valid until "
+                + key.certificate().getNotAfter().toInstant() + ", and " + authorities + " trusted "
+                + (authorities == 1 ? "certificate authority" : "certificate authorities");
+    }
+}
