@@ -18,6 +18,7 @@ import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.handler.GracefulHandler;
@@ -197,6 +198,9 @@ public final class HttpServer implements AutoCloseable {
         http.setRequestHeaderSize(MAX_HEADER_BYTES);
         // Routing uses the raw path, because encoded characters in it are part of a map key.
         http.setUriCompliance(UriCompliance.UNSAFE);
+        if (certificates != null && certificates.isIdentifiedBySpiffeId()) {
+            http.addCustomizer(new SecureRequestCustomizer(false)); // no check of the host against the certificate
+        }
         ServerConnector connector = new ClientConnector(server, connections, protocols(http));
         connector.setHost(wanted.host().isEmpty() ? "127.0.0.1" : wanted.host());
         connector.setPort(wanted.port());

@@ -8,6 +8,7 @@ import dev.pando.Raft;
 import dev.pando.StartException;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.testing.TestAuthority;
+import dev.pando.transport.testing.TestCertificates;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +25,8 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -93,6 +96,47 @@ class HttpsTest {
             assertThatThrownBy(() -> new Client(server, trusting(AUTHORITY, NEXT.client())).get("/status"))
                     .hasRootCauseInstanceOf(IOException.class);
         }
+    }
+
+    @Test
+    void aKeyStoreOrAContextServesHttps() throws Exception {
+        TlsOptions stores = new TestCertificates(dir).stores("member.p12");
+        for (TlsOptions tls : List.of(stores, TlsOptions.of(TestCertificates.context("member.p12")))) {
+            try (HttpServer server = HttpServer.options().tls(tls).start(member, ":0")) {
+                assertThat(status(server, TestCertificates.context("client.p12")))
+                        .isEqualTo(200);
+                assertThat(status(server, TestCertificates.context("TLS", null, TestCertificates.trustManagers())))
+                        .isEqualTo(401);
+            }
+        }
+    }
+
+    /** The CA signs every workload, so its signature alone must not grant access. */
+    @Test
+    void withSpiffeOnlyTheServersOwnIdAndListedClientsAreAdmitted() throws Exception {
+        TestCertificates files = new TestCertificates(dir);
+        TlsOptions other = files.svid("pando-admin");
+        List<Integer> statuses = new ArrayList<>();
+        for (TlsOptions tls :
+                List.of(other, files.svid("pando"), other.spiffeClients(List.of("spiffe://example.org/pando")))) {
+            try (HttpServer server = HttpServer.options().tls(tls).start(member, ":0");
+                    Socket socket = TestCertificates.context("svid-pando.p12")
+                            .getSocketFactory()
+                            .createSocket(
+                                    InetAddress.getLoopbackAddress(),
+                                    server.uri().getPort())) {
+                askForStatus(socket);
+                statuses.add(Integer.valueOf(
+                        new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII).substring(9)));
+            }
+        }
+        assertThat(statuses).containsExactly(401, 200, 200);
+    }
+
+    private static int status(HttpServer server, SSLContext context) throws Exception {
+        return new Client(server, HttpClient.newBuilder().sslContext(context).build())
+                .get("/status")
+                .status();
     }
 
     @Test
