@@ -3,8 +3,10 @@ package dev.pando.spring.boot;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.ssl.SslBundles;
 
 /**
  * Builds {@link RaftOptions} from {@link PandoProperties}. A value that the library rejects is reported with the
@@ -12,10 +14,12 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
  */
 final class ConfiguredOptions {
     private final PandoProperties properties;
+    private final Supplier<@Nullable SslBundles> bundles;
     private RaftOptions options = Raft.options();
 
-    ConfiguredOptions(PandoProperties properties) {
+    ConfiguredOptions(PandoProperties properties, Supplier<@Nullable SslBundles> bundles) {
         this.properties = properties;
+        this.bundles = bundles;
     }
 
     RaftOptions options() {
@@ -29,7 +33,7 @@ final class ConfiguredOptions {
         if (properties.insecure()) {
             options = options.insecure();
         }
-        set("tls", properties.tls(), ConfiguredOptions::withTls);
+        set("tls", properties.tls(), (o, tls) -> o.tls(ConfiguredTls.options(tls, bundles.get())));
         if (properties.readReplica()) {
             options = options.readReplica();
         }
@@ -37,13 +41,6 @@ final class ConfiguredOptions {
             options = options.acceptMixedLog();
         }
         return options;
-    }
-
-    private static RaftOptions withTls(RaftOptions options, PandoProperties.Tls tls) {
-        if (tls.certificate() == null || tls.key() == null || tls.authorities() == null) {
-            throw new IllegalArgumentException("TLS needs three files. Set certificate, key and authorities.");
-        }
-        return options.tls(tls.certificate(), tls.key(), tls.authorities());
     }
 
     private <T> void set(String name, @Nullable T value, BiFunction<RaftOptions, T, RaftOptions> change) {

@@ -7,6 +7,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
@@ -28,8 +29,11 @@ public class PandoAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    RaftOptions pandoRaftOptions(PandoProperties properties, ObjectProvider<RaftOptionsCustomizer> customizers) {
-        RaftOptions options = new ConfiguredOptions(properties).options();
+    RaftOptions pandoRaftOptions(
+            PandoProperties properties,
+            ObjectProvider<RaftOptionsCustomizer> customizers,
+            ObjectProvider<SslBundles> bundles) {
+        RaftOptions options = new ConfiguredOptions(properties, bundles::getIfUnique).options();
         for (RaftOptionsCustomizer customizer : customizers.orderedStream().toList()) {
             options = customizer.customize(options);
         }

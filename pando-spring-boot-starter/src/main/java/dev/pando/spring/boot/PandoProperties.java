@@ -119,11 +119,60 @@ public record PandoProperties(
     }
 
     /**
-     * TLS files in PEM format. They are reloaded when they change.
+     * The member's certificate and trusted CAs, from PEM files, key stores or an SSL bundle. Files are reloaded when
+     * they change.
      *
-     * @param certificate The member's certificate, followed by any intermediate certificates.
-     * @param key The certificate's private key.
-     * @param authorities Certificates of the CAs that sign member and client certificates.
+     * @param certificate PEM file with the member's certificate, followed by any intermediate certificates.
+     * @param key PEM file with the certificate's private key.
+     * @param authorities PEM file with the certificates of the CAs that sign member and client certificates.
+     * @param keyStore Key store to use instead of certificate and key.
+     * @param trustStore Trust store to use instead of authorities.
+     * @param bundle Name of an SSL bundle with a key store and a trust store, to use instead of all files.
+     * @param expectedName Name that members' certificates must be valid for. Default: the host being connected to.
+     * @param memberMark Subject alternative name that only members' certificates have. Default: URI:pando:member.
+     * @param spiffeMembers SPIFFE ids of members. Default for a member with a SPIFFE certificate: its own id.
+     * @param spiffeClients SPIFFE ids that are admitted as clients.
      */
-    public record Tls(Path certificate, Path key, Path authorities) {}
+    public record Tls(
+            @Nullable Path certificate,
+            @Nullable Path key,
+            @Nullable Path authorities,
+            @Nullable Store keyStore,
+            @Nullable Store trustStore,
+            @Nullable String bundle,
+            @Nullable String expectedName,
+            @Nullable String memberMark,
+            @DefaultValue List<String> spiffeMembers,
+            @DefaultValue List<String> spiffeClients) {
+
+        /** The constructor that Spring binds the properties with. */
+        @ConstructorBinding
+        public Tls {}
+
+        /** Creates properties for three PEM files. */
+        public Tls(Path certificate, Path key, Path authorities) {
+            this(certificate, key, authorities, null, null, null, null, null, List.of(), List.of());
+        }
+    }
+
+    /**
+     * A PKCS #12 or JKS file.
+     *
+     * @param path The file.
+     * @param password The store's password.
+     * @param alias Alias of the private key, if the key store has several.
+     * @param keyPassword The private key's password. Default: the store's.
+     */
+    public record Store(
+            @Nullable Path path,
+            @Nullable String password,
+            @Nullable String alias,
+            @Nullable String keyPassword) {
+
+        /** Returns the path, never a password. */
+        @Override
+        public String toString() {
+            return String.valueOf(path);
+        }
+    }
 }
