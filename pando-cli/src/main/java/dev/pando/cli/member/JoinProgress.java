@@ -6,6 +6,7 @@ import dev.pando.RaftException;
 import dev.pando.RaftOptions;
 import dev.pando.Status;
 import dev.pando.Status.MemberStatus;
+import dev.pando.cli.options.TlsFileOptions;
 import dev.pando.cli.output.Progress;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.Poller;
@@ -32,7 +33,7 @@ final class JoinProgress {
     private JoinProgress(CliContext environment, List<String> via, RaftOptions options, String listen) {
         this.environment = environment;
         this.via = via;
-        this.tls = options.tls();
+        this.tls = TlsFileOptions.asClient(options.tls());
         String advertised = options.advertise();
         String address = advertised == null ? listen : advertised;
         this.port = address.substring(address.lastIndexOf(':'));

@@ -6,6 +6,7 @@ import dev.pando.RaftException;
 import dev.pando.RaftOptions;
 import dev.pando.cli.options.MemberOptions;
 import dev.pando.cli.options.MemberSelector;
+import dev.pando.cli.options.TlsFileOptions;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
@@ -180,8 +181,8 @@ public abstract class MemberCommand implements Callable<Integer> {
          * member may be removed by now, and the data directory records its id.
          */
         private @Nullable MemberId lost(PandoFacade library) {
-            try (PandoClient client =
-                    library.connect(join.via, LOOKUP_TIMEOUT, options().tls())) {
+            try (PandoClient client = library.connect(
+                    join.via, LOOKUP_TIMEOUT, TlsFileOptions.asClient(options().tls()))) {
                 return MemberSelector.find(name, client.members()).id();
             } catch (CommandException | RaftException e) {
                 if (hasStartedJoining()) {

@@ -1,0 +1,52 @@
+package dev.pando.cli.options;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Supplies a key store's password from a file or an environment variable; an argument would be visible to other users.
+ * No message contains the password.
+ */
+final class PasswordSource {
+    private static final int MAX_BYTES = 4096;
+
+    private PasswordSource() {}
+
+    /**
+     * Returns the file's password, or else the variable's, or null if neither is set. A regular file is read again
+     * whenever the store is loaded, so that both can be replaced together.
+     *
+     * @throws IllegalArgumentException if the file is unusable
+     */
+    static @Nullable Supplier<char[]> of(@Nullable Path file, String variable) {
+        if (file == null) {
+            String value = System.getenv(variable);
+            return value == null ? null : value::toCharArray;
+        }
+        char[] first = read(file);
+        return Files.isRegularFile(file) ? () -> read(file) : first::clone; // a pipe can be read only once
+    }
+
+    /** Returns the file's only line that is not blank. Spaces are part of the password. */
+    private static char[] read(Path file) {
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(file)) {
+            bytes = in.readNBytes(MAX_BYTES + 1);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("cannot read the password from " + file + ": " + e, e);
+        }
+        String text = new String(bytes, StandardCharsets.UTF_8).replaceFirst("^\ufeff", "");
+        List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
+        if (bytes.length > MAX_BYTES || lines.size() > 1 || text.indexOf('\0') >= 0) {
+            throw new IllegalArgumentException(file
+                    + " is not a password file: it must have one line of UTF-8, up to 4 KiB, with only the password");
+        }
+        return lines.isEmpty() ? new char[0] : lines.get(0).toCharArray();
+    }
+}
