@@ -116,6 +116,14 @@ public final class MemberOptions {
     private @Nullable Long snapshotRate;
 
     @Option(
+            names = "--catch-up-log",
+            paramLabel = "SIZE",
+            converter = SizeConverter.Large.class,
+            description = "Log size up to which a leader postpones compaction for a member that is fetching a"
+                    + " snapshot, at least 64KiB. Default: 1GiB.")
+    private @Nullable Long catchUpLog;
+
+    @Option(
             names = "--scrub-rate",
             paramLabel = "SIZE",
             converter = SizeConverter.Rate.class,
@@ -216,6 +224,9 @@ public final class MemberOptions {
         }
         if (snapshotRate != null) {
             options = options.snapshotBytesPerSecond(snapshotRate);
+        }
+        if (catchUpLog != null) {
+            options = options.catchUpLogBytes(catchUpLog);
         }
         if (scrubRate != null) {
             options = options.scrubBytesPerSecond(scrubRate);

@@ -1,8 +1,8 @@
 package dev.pando.cli.options;
 
+import dev.pando.transport.tls.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,11 +41,11 @@ final class PasswordSource {
         } catch (IOException e) {
             throw new IllegalArgumentException("cannot read the password from " + file + ": " + e, e);
         }
-        String text = new String(bytes, StandardCharsets.UTF_8).replaceFirst("^\ufeff", "");
+        String text = TextFiles.decode(bytes);
         List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
         if (bytes.length > MAX_BYTES || lines.size() > 1 || text.indexOf('\0') >= 0) {
             throw new IllegalArgumentException(file
-                    + " is not a password file: it must have one line of UTF-8, up to 4 KiB, with only the password");
+                    + " is not a password file: it must have one line of text, up to 4 KiB, with only the password");
         }
         return lines.isEmpty() ? new char[0] : lines.get(0).toCharArray();
     }

@@ -50,8 +50,9 @@ final class TlsLayer {
         check();
         Credentials credentials = files.current();
         String host = target.host().isEmpty() ? "127.0.0.1" : target.host();
-        TlsStreams streams = tlsHandshake(connection, credentials, credentials.dial(host), in, out);
-        credentials.checkDialled(streams.peer(), host);
+        SSLEngine engine = credentials.dial(host);
+        TlsStreams streams = tlsHandshake(connection, credentials, engine, in, out);
+        credentials.checkDialled(TlsStreams.peer(engine), host);
         return streams;
     }
 
