@@ -266,7 +266,7 @@ final class ClientSelectorsTest {
         int port = listen(options(true), acceptor).port();
         SSLEngine engine = new CredentialFiles(AUTHORITY.client().in(directory, "client", AUTHORITY), null)
                 .current()
-                .dial("127.0.0.1", port);
+                .dial("127.0.0.1");
         Socket socket = closing(new Socket(InetAddress.getLoopbackAddress(), port));
         socket.setSoTimeout(20_000);
         TlsStreams tls = new TlsStreams(engine, socket.getInputStream(), socket.getOutputStream());
