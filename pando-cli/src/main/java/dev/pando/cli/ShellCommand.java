@@ -4,8 +4,6 @@ import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.ExitCode;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.HashMap;

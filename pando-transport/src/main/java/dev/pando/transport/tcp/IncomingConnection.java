@@ -1,6 +1,5 @@
 package dev.pando.transport.tcp;
 
-import dev.pando.internal.Failures;
 import dev.pando.transport.Address;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.ConnectionHandler.CloseReason;
@@ -11,6 +10,7 @@ import dev.pando.transport.codec.FrameBound;
 import dev.pando.transport.codec.FrameInput;
 import dev.pando.transport.codec.Handshake;
 import dev.pando.transport.codec.WireFormatException;
+import dev.pando.transport.internal.Failures;
 import dev.pando.transport.tcp.RateLimitedLog.Topic;
 import dev.pando.transport.tls.TlsErrors;
 import java.io.IOException;
