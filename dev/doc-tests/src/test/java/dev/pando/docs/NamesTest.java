@@ -62,7 +62,8 @@ final class NamesTest {
 
     @Test
     void namedOptionsExist() throws IOException {
-        Set<String> options = new HashSet<>(Set.of("--replicas", "--pando")); // flags of kubectl and Spring
+        // Flags of kubectl, Spring and java.
+        Set<String> options = new HashSet<>(Set.of("--replicas", "--pando", "--add-modules"));
         for (Path file : Documentation.sources()) {
             Matcher declared = DECLARED_OPTION.matcher(Files.readString(file));
             while (declared.find()) {
