@@ -44,8 +44,7 @@ final class ScriptReader {
      * @throws CommandException if the line is malformed, or too long to be a command; a long line is not read to its
      *     end
      */
-    @Nullable
-    String next() throws IOException {
+    @Nullable String next() throws IOException {
         number++;
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         byte[] unit = new byte[charset.equals(StandardCharsets.UTF_8) ? 1 : 2];

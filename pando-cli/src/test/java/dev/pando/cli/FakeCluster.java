@@ -55,19 +55,15 @@ public final class FakeCluster implements PandoFacade {
     public @Nullable RuntimeException refusal;
 
     /** Where a backup breaks off; null if it is made. */
-    @Nullable
-    IOException brokenBackup;
+    @Nullable IOException brokenBackup;
 
     /** Why neither membership nor leadership changes. */
-    @Nullable
-    RuntimeException failure;
+    @Nullable RuntimeException failure;
 
     /** A third member, where one is needed. */
-    @Nullable
-    MemberId third;
+    @Nullable MemberId third;
 
-    @Nullable
-    MachinesStatus machines;
+    @Nullable MachinesStatus machines;
 
     /** What its status says of appends. */
     long appends;

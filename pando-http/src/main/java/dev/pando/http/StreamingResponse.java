@@ -33,8 +33,7 @@ final class StreamingResponse extends IteratingCallback {
          *
          * @throws ProblemException to end the stream with an error
          */
-        @Nullable
-        Chunk next();
+        @Nullable Chunk next();
 
         /** Called when the stream has ended. No more chunks are requested. */
         void ended();

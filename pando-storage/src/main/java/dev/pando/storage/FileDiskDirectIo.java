@@ -39,8 +39,7 @@ final class FileDiskDirectIo {
     }
 
     /** Opens a file for direct I/O. Returns null if that is not possible; the caller then opens the file normally. */
-    @Nullable
-    FileChannel open(Path path, StandardOpenOption mode) throws IOException {
+    @Nullable FileChannel open(Path path, StandardOpenOption mode) throws IOException {
         if (!IS_ENABLED) {
             return null;
         }

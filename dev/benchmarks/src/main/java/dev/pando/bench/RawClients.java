@@ -52,7 +52,7 @@ final class RawClients implements AutoCloseable {
     /** @param tls the member's files, next to which {@code client.p12} holds the clients' key; null without TLS */
     RawClients(String address, @Nullable TlsOptions tls) throws IOException, GeneralSecurityException {
         this.address = Address.parse(address);
-        this.factory = tls == null ? SocketFactory.getDefault() : tlsFactory(tls.authorities());
+        this.factory = tls == null ? SocketFactory.getDefault() : tlsFactory(Objects.requireNonNull(tls.authorities()));
     }
 
     private static SocketFactory tlsFactory(Path authority) throws IOException, GeneralSecurityException {

@@ -31,8 +31,7 @@ final class HeartbeatBypass {
      *
      * @param waitingNanos how long an earlier request has been waiting for its response
      */
-    @Nullable
-    AppendRequest along(AppendRequest request, long waitingNanos) {
+    @Nullable AppendRequest along(AppendRequest request, long waitingNanos) {
         if (waitingNanos < intervalNanos / 2 || request.term() != node.term()) {
             return null;
         }

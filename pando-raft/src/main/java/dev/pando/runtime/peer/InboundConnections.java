@@ -14,8 +14,7 @@ final class InboundConnections {
     /** @param level the highest protocol level that the peer supports */
     record Inbound(Connection connection, long incarnation, int level) {}
 
-    @Nullable
-    Inbound from(MemberId member) {
+    @Nullable Inbound from(MemberId member) {
         return byMember.get(member);
     }
 

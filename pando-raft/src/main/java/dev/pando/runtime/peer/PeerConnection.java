@@ -87,8 +87,7 @@ final class PeerConnection implements ConnectionHandler {
     }
 
     /** Returns the connection if it is open. */
-    @Nullable
-    Connection openConnection() {
+    @Nullable Connection openConnection() {
         return open ? connection : null;
     }
 

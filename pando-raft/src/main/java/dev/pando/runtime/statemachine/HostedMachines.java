@@ -328,8 +328,7 @@ final class HostedMachines {
     }
 
     /** Returns the instance with this id, or null if there is none. */
-    @Nullable
-    HostedMachine<?, ?> get(int id) {
+    @Nullable HostedMachine<?, ?> get(int id) {
         return byId.get(id);
     }
 
@@ -376,8 +375,7 @@ final class HostedMachines {
     }
 
     /** The state at the last applied entry; null while loading, and after {@link #invalidate}. */
-    @Nullable
-    AppliedState state() {
+    @Nullable AppliedState state() {
         return state;
     }
 
@@ -397,8 +395,7 @@ final class HostedMachines {
     }
 
     /** Why the member stopped; null while it runs. Called by any thread. */
-    @Nullable
-    RaftException stopReason() {
+    @Nullable RaftException stopReason() {
         return stopReason;
     }
 

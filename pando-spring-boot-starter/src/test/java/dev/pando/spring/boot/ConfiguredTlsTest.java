@@ -20,10 +20,10 @@ import org.springframework.context.ApplicationContext;
 
 /** Starts members with key stores, SSL bundles and SPIFFE certificates, and connects to them. */
 final class ConfiguredTlsTest {
-    private static final Path CERTIFICATES =
-            Path.of("../pando-transport/src/test/resources/dev/pando/transport/testing/certificates")
-                    .toAbsolutePath()
-                    .normalize();
+    private static final Path CERTIFICATES = Path.of(
+                    "../pando-transport/src/test/resources/dev/pando/transport/testing/certificates")
+            .toAbsolutePath()
+            .normalize();
 
     private static final TlsOptions CLIENT =
             TlsOptions.of(KeyStoreFile.of(file("client.p12"), "store-secret".toCharArray()), file("ca.crt"));
@@ -60,7 +60,9 @@ final class ConfiguredTlsTest {
                         "pando.tls.trust-store.password=trust-secret")
                 .run(context -> {
                     assertConnects(context, CLIENT);
-                    assertThat(context.getBean(PandoProperties.class)).asString().doesNotContain("-secret");
+                    assertThat(context.getBean(PandoProperties.class))
+                            .asString()
+                            .doesNotContain("-secret");
                 });
     }
 
@@ -83,13 +85,17 @@ final class ConfiguredTlsTest {
     void aBundleIsUsedAndItsUpdatesAreFollowed() {
         application(
                         "pando.tls.bundle=raft",
-                        "spring.ssl.bundle.jks.raft.keystore.location=" + file("member.p12").toUri(),
+                        "spring.ssl.bundle.jks.raft.keystore.location="
+                                + file("member.p12").toUri(),
                         "spring.ssl.bundle.jks.raft.keystore.password=store-secret",
-                        "spring.ssl.bundle.jks.raft.truststore.location=" + file("trust.p12").toUri(),
+                        "spring.ssl.bundle.jks.raft.truststore.location="
+                                + file("trust.p12").toUri(),
                         "spring.ssl.bundle.jks.raft.truststore.password=trust-secret",
-                        "spring.ssl.bundle.jks.next.keystore.location=" + file("pss.p12").toUri(),
+                        "spring.ssl.bundle.jks.next.keystore.location="
+                                + file("pss.p12").toUri(),
                         "spring.ssl.bundle.jks.next.keystore.password=store-secret",
-                        "spring.ssl.bundle.jks.next.truststore.location=" + file("trust.p12").toUri(),
+                        "spring.ssl.bundle.jks.next.truststore.location="
+                                + file("trust.p12").toUri(),
                         "spring.ssl.bundle.jks.next.truststore.password=trust-secret")
                 .run(context -> {
                     TlsOptions next = TlsOptions.of(CLIENT.keyStore(), file("pss-ca.crt"));
@@ -104,13 +110,13 @@ final class ConfiguredTlsTest {
 
     @Test
     void aBundleMustExistAndHaveATrustStore() {
-        application("pando.tls.bundle=raft")
-                .run(context -> assertThat(context.getStartupFailure())
-                        .rootCause()
-                        .hasMessageContaining("There is no SSL bundle named 'raft'."));
+        application("pando.tls.bundle=raft").run(context -> assertThat(context.getStartupFailure())
+                .rootCause()
+                .hasMessageContaining("There is no SSL bundle named 'raft'."));
         application(
                         "pando.tls.bundle=raft",
-                        "spring.ssl.bundle.jks.raft.keystore.location=" + file("member.p12").toUri(),
+                        "spring.ssl.bundle.jks.raft.keystore.location="
+                                + file("member.p12").toUri(),
                         "spring.ssl.bundle.jks.raft.keystore.password=store-secret")
                 .run(context -> assertThat(context.getStartupFailure())
                         .rootCause()

@@ -25,8 +25,7 @@ final class DialFailures {
      *
      * @param relevant the addresses that the host has now; failures at other addresses say nothing about the host
      */
-    @Nullable
-    CloseReason summary(List<InetAddress> relevant) {
+    @Nullable CloseReason summary(List<InetAddress> relevant) {
         List<Map.Entry<InetAddress, CloseReason>> ranked = failures.entrySet().stream()
                 .filter(failure -> relevant.contains(failure.getKey()))
                 .sorted(Map.Entry.comparingByValue(Comparator.comparingInt(DialFailures::rank)))

@@ -116,8 +116,7 @@ final class HandshakeSlots {
     }
 
     /** Removes and returns the queued connection whose turn it is, or null if none is queued. */
-    @Nullable
-    Pending nextQueued() {
+    @Nullable Pending nextQueued() {
         int queued =
                 hosts.values().stream().mapToInt(host -> host.queued.size()).sum();
         boolean isOverloaded = queued > max / 4;

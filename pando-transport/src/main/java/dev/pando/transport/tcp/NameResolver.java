@@ -138,8 +138,7 @@ final class NameResolver {
         }
 
         /** Returns the spelling to look up, at first the name as written, or null if it is too early for a lookup. */
-        @Nullable
-        String nextSpelling(long nowNanos) {
+        @Nullable String nextSpelling(long nowNanos) {
             int variants = Math.max(1, spellings - 1); // ordinary lookups keep the name as written in the cache
             if (lookups > 1 && nowNanos - lastLookupNanos <= Math.max(MIN_INTERVAL_NANOS, CACHE_NANOS / variants)) {
                 return null;

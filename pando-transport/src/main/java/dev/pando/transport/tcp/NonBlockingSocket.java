@@ -45,8 +45,7 @@ final class NonBlockingSocket {
     }
 
     /** Returns the TLS engine, or null without TLS. */
-    @Nullable
-    SSLEngine engine() {
+    @Nullable SSLEngine engine() {
         return engine;
     }
 

@@ -172,8 +172,7 @@ final class OutgoingConnection {
          * @param turnMs how long to wait before giving way to other addresses; 0 for the full timeouts
          * @return the failure, or null if the connection opened and has since ended
          */
-        @Nullable
-        CloseReason run(long turnMs) throws IOException {
+        @Nullable CloseReason run(long turnMs) throws IOException {
             connection.attach(socket);
             order.tried(remote);
             TransportTimer.Task turnTimer =

@@ -137,8 +137,7 @@ final class SendQueue {
      *
      * @return null if the queue is finished and drained; empty if only unwritten bytes of an earlier batch remain
      */
-    @Nullable
-    Queue<Item> take() {
+    @Nullable Queue<Item> take() {
         lock.lock();
         try {
             while (taken || (items.isEmpty() && !hasUnwrittenBytes && !finished)) {
@@ -153,8 +152,7 @@ final class SendQueue {
     }
 
     /** Like {@link #take}, but returns null instead of blocking. */
-    @Nullable
-    Queue<Item> poll() {
+    @Nullable Queue<Item> poll() {
         lock.lock();
         try {
             isWriterWaiting = true;
@@ -180,8 +178,7 @@ final class SendQueue {
      *
      * @return null if the caller has nothing to write
      */
-    @Nullable
-    Queue<Item> takeIfSmall(long limitBytes) {
+    @Nullable Queue<Item> takeIfSmall(long limitBytes) {
         lock.lock();
         try {
             if (taken || items.isEmpty()) {

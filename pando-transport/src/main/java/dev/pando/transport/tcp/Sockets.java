@@ -24,8 +24,7 @@ class Sockets {
     }
 
     /** Returns the next connection, or null if none is waiting. */
-    @Nullable
-    SocketChannel accept(ServerSocketChannel server) throws IOException {
+    @Nullable SocketChannel accept(ServerSocketChannel server) throws IOException {
         return server.accept();
     }
 

@@ -30,8 +30,7 @@ public final class PeerRoles {
     }
 
     /** Returns the name that the member at this host must have a certificate for, or null if its SPIFFE id suffices. */
-    @Nullable
-    String expectedName(String host) {
+    @Nullable String expectedName(String host) {
         if (options.expectedName() != null || usesSpiffe()) {
             return options.expectedName();
         }
