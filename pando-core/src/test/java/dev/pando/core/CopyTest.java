@@ -32,6 +32,7 @@ class CopyTest {
             new Event.Reconfigure(5, new Reconfiguration(0, List.of(new Change.Demote(B), new Change.Remove(A)), true)),
             new Event.Transfer(4, B),
             new Event.Unreachable(B),
+            new Event.InTransit(B),
             new Event.Persisted(new HardState(2, A), 3, 2),
             new Event.Voted(new HardState(2, A)),
             new Event.Received(vote(C, A, 9, 9, 9)),

@@ -17,6 +17,7 @@ final class Catalogue {
                     SnapshotMutants.ALL,
                     MachineMutants.ALL,
                     ContainmentMutants.ALL,
+                    SlowLinkMutants.ALL,
                     RuntimeMutants.ALL,
                     FsyncMutants.ALL,
                     JointQuorumMutants.ALL,

@@ -132,6 +132,19 @@ final class DamageInUseTest {
     }
 
     @Test
+    void aRepairFinishesOverALinkOnWhichOneResponseOutlastsTheTimeout() {
+        SimulatedCluster cluster = cluster(3, SCRUBBED);
+        cluster.await(SimulatedCluster.append(cluster.leader(), "large " + "x".repeat(200_000)));
+        append(cluster, "later", COUNT);
+        Machine follower = cluster.othersThan(cluster.leader()).get(0);
+        cluster.limitBandwidth(follower, 50 << 10);
+
+        lose(follower, "large ");
+
+        isMended(cluster, follower);
+    }
+
+    @Test
     void whoReadsWhatIsDamagedWaitsAndGetsIt() {
         SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
         Machine machine = cluster.othersThan(cluster.leader()).get(0);
