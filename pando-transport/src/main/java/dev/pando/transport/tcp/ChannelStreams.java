@@ -24,6 +24,8 @@ final class ChannelStreams implements AutoCloseable {
     private final InputStream input = new Input();
     private final NonBlockingOutput output = new Output();
 
+    private volatile long lastDrainedNanos = System.nanoTime();
+
     /**
      * @param channel a connected channel, which is switched to non-blocking mode
      * @param onDrained run by the writing thread whenever the socket's buffer was full and accepts data again
@@ -54,6 +56,16 @@ final class ChannelStreams implements AutoCloseable {
 
     NonBlockingOutput output() {
         return output;
+    }
+
+    /** Returns the time since the socket's full buffer last accepted data, or else since the streams were created. */
+    long nanosSinceDrained() {
+        return System.nanoTime() - lastDrainedNanos;
+    }
+
+    /** Makes a blocked writer try again, although the socket is not reported as writable. */
+    void retryWrite() {
+        writable.wakeup();
     }
 
     /** Wakes blocked readers and writers. The channel's owner closes the channel itself. */
@@ -149,6 +161,7 @@ final class ChannelStreams implements AutoCloseable {
                 if (isFull) {
                     await(writable);
                 } else if (wasFull) {
+                    lastDrainedNanos = System.nanoTime();
                     onDrained.run();
                 }
                 wasFull = isFull;

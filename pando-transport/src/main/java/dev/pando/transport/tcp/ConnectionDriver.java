@@ -16,6 +16,12 @@ interface ConnectionDriver extends AutoCloseable {
     /** Returns how long a write has been blocked because the peer is not reading. */
     long blockedNanos();
 
+    /**
+     * Retries a blocked write. The system reports a full socket as writable only once about a third of its buffer is
+     * free, which takes long on a slow link, but it accepts data much earlier.
+     */
+    void retryWrite();
+
     /** Returns how long nothing has been sent. */
     long idleNanos();
 

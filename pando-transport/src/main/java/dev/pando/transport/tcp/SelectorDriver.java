@@ -275,6 +275,11 @@ final class SelectorDriver implements ConnectionDriver {
     }
 
     @Override
+    public void retryWrite() {
+        loop.execute(write);
+    }
+
+    @Override
     public long idleNanos() {
         return isWriteBlocked ? 0 : System.nanoTime() - writer.lastWriteNanos();
     }

@@ -199,15 +199,18 @@ final class TcpConnection implements Connection {
             return;
         }
         Duration timeout = context.options().peerTimeout();
+        long blockedNanos = opened.driver.blockedNanos();
         if (opened.driver.silentNanos() > timeout.toNanos()) {
             end(
                     CloseReason.Kind.LOST,
                     "No data was received from " + remoteAddress + " for " + timeout.toMillis() + " ms.");
-        } else if (opened.driver.blockedNanos() > timeout.toNanos()) {
+        } else if (Math.min(blockedNanos, progress.nanosSinceReport(System.nanoTime())) > timeout.toNanos()) {
             end(
                     CloseReason.Kind.LOST,
                     remoteAddress + " read nothing for " + timeout.toMillis() + " ms, with " + queue.queuedBytes()
                             + " bytes waiting.");
+        } else if (blockedNanos > 0) {
+            opened.driver.retryWrite();
         } else if (opened.driver.idleNanos()
                 > context.options().keepaliveInterval().dividedBy(2).toNanos()) {
             try {

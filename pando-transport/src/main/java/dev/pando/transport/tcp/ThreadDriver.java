@@ -102,7 +102,15 @@ final class ThreadDriver implements ConnectionDriver {
 
     @Override
     public long blockedNanos() {
-        return writer.blockedNanos();
+        long nanos = writer.blockedNanos();
+        return streams == null ? nanos : Math.min(nanos, streams.nanosSinceDrained());
+    }
+
+    @Override
+    public void retryWrite() {
+        if (streams != null) {
+            streams.retryWrite();
+        }
     }
 
     @Override

@@ -14,10 +14,12 @@ final class TransferProgress {
     private final AtomicLong count = new AtomicLong();
     private final long maxReportGapNanos;
     private long lastKeepaliveNanos;
+    private volatile long lastReportNanos;
 
     TransferProgress(Duration keepaliveInterval, long nowNanos) {
         this.maxReportGapNanos = keepaliveInterval.toNanos() / 4;
         this.lastKeepaliveNanos = nowNanos;
+        this.lastReportNanos = nowNanos;
     }
 
     long count() {
@@ -28,9 +30,15 @@ final class TransferProgress {
         count.incrementAndGet();
     }
 
+    /** Returns the time since the peer last reported progress, or else since the connection was created. */
+    long nanosSinceReport(long nowNanos) {
+        return nowNanos - lastReportNanos;
+    }
+
     /** Called only by the reader thread. */
     void onKeepalive(long nowNanos) {
         if (nowNanos - lastKeepaliveNanos < maxReportGapNanos) {
+            lastReportNanos = nowNanos;
             advance();
         }
         lastKeepaliveNanos = nowNanos;

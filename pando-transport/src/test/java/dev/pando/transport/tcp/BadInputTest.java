@@ -237,7 +237,8 @@ final class BadInputTest {
                 } catch (IOException closed) {
                     // the handler hears in a moment
                 }
-                Event event = accepted.handler().events().poll(20, TimeUnit.MILLISECONDS);
+                // At an idle peer's pace: keepalives in quick succession would report progress.
+                Event event = accepted.handler().events().poll(100, TimeUnit.MILLISECONDS);
                 reason = event == null ? null : ((Event.Closed) event).reason();
             }
             assertThat(reason.kind()).isEqualTo(CloseReason.Kind.LOST);
