@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.cli.lab.process.ProgramCommand;
+import dev.pando.cli.options.TlsFileOptions;
 import dev.pando.cli.support.PandoFacade;
+import dev.pando.transport.TlsOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,6 +38,18 @@ final class TlsFileOptionsTest {
                 .map(word ->
                         word.startsWith("%") ? folder.resolve(word.substring(1)).toString() : word)
                 .toArray(String[]::new);
+    }
+
+    @Test
+    void argumentsForAnotherProcessKeepTheNamesAndRoles() {
+        TlsOptions files = TlsOptions.of(Path.of("cert"), Path.of("key"), Path.of("ca"));
+        assertThat(TlsFileOptions.asArguments(files.expectedName("db").memberMark("DNS:member")))
+                .containsExactly(
+                        words("--tls-cert cert --tls-key key --tls-ca ca --tls-name db --tls-member DNS:member"));
+        assertThat(TlsFileOptions.asArguments(
+                        files.spiffeMembers(List.of("spiffe://a/m")).spiffeClients(List.of("spiffe://a/c"))))
+                .containsExactly(words("--tls-cert cert --tls-key key --tls-ca ca --tls-spiffe-member spiffe://a/m"
+                        + " --tls-spiffe-client spiffe://a/c"));
     }
 
     @Test

@@ -215,6 +215,11 @@ public final class TlsFileOptions {
         if (options.expectedName() != null) {
             arguments.addAll(List.of("--tls-name", options.expectedName()));
         }
+        if (!options.memberMark().equals(TlsOptions.MEMBER)) {
+            arguments.addAll(List.of("--tls-member", options.memberMark()));
+        }
+        options.spiffeMembers().forEach(id -> arguments.addAll(List.of("--tls-spiffe-member", id)));
+        options.spiffeClients().forEach(id -> arguments.addAll(List.of("--tls-spiffe-client", id)));
         return arguments;
     }
 }
