@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Looks a host name up again while one of its IP addresses is unresponsive, and reports if the name has moved away from
@@ -17,6 +19,7 @@ import java.util.stream.Collectors;
  * <p>The checks run on the timer thread, and each lookup on a thread of its own.
  */
 final class NameWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(NameWatch.class);
     private static final int CHECKS_PER_ELECTION_TIMEOUT = 4;
     private static final long MIN_CHECK_MS = 25;
 
@@ -58,7 +61,7 @@ final class NameWatch {
         });
     }
 
-    private static Duration checkInterval(Duration electionTimeout) {
+    static Duration checkInterval(Duration electionTimeout) {
         return Duration.ofMillis(Math.max(MIN_CHECK_MS, electionTimeout.toMillis() / CHECKS_PER_ELECTION_TIMEOUT));
     }
 
@@ -70,16 +73,23 @@ final class NameWatch {
         if (isLookingUp.getAndSet(true)) {
             return;
         }
-        context.threads().start("pando-lookup " + target.host(), () -> {
-            try {
-                NameResolver.Answer now = context.sockets().resolver().resolve(target.host());
-                if (hasMoved(now)) {
-                    onMoved.accept(describe(now));
-                }
-            } finally {
-                isLookingUp.set(false);
+        try {
+            context.threads().start("pando-lookup " + target.host(), () -> reportMove(onMoved));
+        } catch (RuntimeException | Error e) { // no thread could be started; the next check retries
+            isLookingUp.set(false);
+            LOG.debug("Could not start a lookup of '{}'.", target.host(), e);
+        }
+    }
+
+    private void reportMove(Consumer<String> onMoved) {
+        try {
+            NameResolver.Answer now = context.sockets().resolver().resolve(target.host());
+            if (hasMoved(now)) {
+                onMoved.accept(describe(now));
             }
-        });
+        } finally {
+            isLookingUp.set(false);
+        }
     }
 
     /** A move needs a new address: a name that merely stops resolving leaves nothing better to dial. */

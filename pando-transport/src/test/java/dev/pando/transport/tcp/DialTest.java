@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -170,6 +171,25 @@ final class DialTest {
         assertOpened(welcome(CLUSTER, 2));
         connection.send(0, new Packet.ReadIndex(1, false, false));
         assertMoveIsFollowed(dialler, CloseReason.Kind.LOST);
+    }
+
+    @Test
+    void aMoveIsFollowedAfterALookupThreadFailedToStart() throws Exception {
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        ServerSocket old = silent();
+        inDns = List.of(at(2, old.getLocalPort()));
+        Transport dialler = dialler(options().threadFactory(task -> new Thread(task) {
+            @Override
+            public synchronized void start() {
+                if (getName().startsWith("pando-lookup") && !hasFailed.getAndSet(true)) {
+                    throw new OutOfMemoryError("unable to create native thread");
+                }
+                super.start();
+            }
+        }));
+        dialler.connect(NAME, MEMBER, handler);
+        resources.add(old.accept());
+        assertMoveIsFollowed(dialler, CloseReason.Kind.UNREACHABLE);
     }
 
     private void assertMoveIsFollowed(Transport dialler, CloseReason.Kind kind) throws Exception {

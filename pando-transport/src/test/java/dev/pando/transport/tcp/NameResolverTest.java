@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -50,6 +51,22 @@ final class NameResolverTest {
             assertThat(resolver.resolve(host).fresh()).as("at %d ms", nowMs).isEqualTo(inDns);
         }
         assertThat(queries).allMatch(host::equalsIgnoreCase);
+    }
+
+    /** The other election timeout is for the longest back-off before the next dial. */
+    @ParameterizedTest
+    @CsvSource({"pando-0.pando", "member-1", "pando-0"})
+    void aWatchSeesAMoveWithinTheDefaultElectionTimeoutIfTheNameHasFiveLetters(String host) {
+        Duration electionTimeout = Duration.ofSeconds(1);
+        long checkMs = NameWatch.checkInterval(electionTimeout).toMillis();
+        for (int move = 0; nowMs < 120_000; move++) {
+            inDns = move % 2 == 0 ? NEW : OLD; // just after a lookup, which is the worst case
+            long movedMs = nowMs;
+            do {
+                nowMs += checkMs;
+                assertThat(nowMs - movedMs).isLessThanOrEqualTo(electionTimeout.toMillis());
+            } while (!resolver.resolve(host).current().equals(inDns));
+        }
     }
 
     @Test
