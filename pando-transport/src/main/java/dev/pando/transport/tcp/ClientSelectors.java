@@ -18,12 +18,16 @@ final class ClientSelectors {
     private final TcpOptions options;
     private final List<SelectorLoop> loops = new ArrayList<>();
     private final FrameMemory memory;
+    private final SendMemory sendMemory;
     private final WriteBuffer.Pool buffers = new WriteBuffer.Pool();
     private int next;
 
     ClientSelectors(TransportContext context, int port) throws IOException {
         this.options = context.options();
         this.memory = new FrameMemory(FrameMemory.limitFor(FrameBound.open(options.maxEntryBytes())));
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        this.sendMemory =
+                new SendMemory(SendMemory.limitFor(options.sendQueueBytes(), heapBytes), context.rateLimitedLog());
         try {
             while (loops.size() < THREADS) {
                 loops.add(SelectorLoop.start(context.threads(), "pando-clients " + port + "-" + loops.size()));
@@ -36,6 +40,10 @@ final class ClientSelectors {
 
     FrameMemory memory() {
         return memory;
+    }
+
+    SendMemory sendMemory() {
+        return sendMemory;
     }
 
     /**
@@ -53,9 +61,11 @@ final class ClientSelectors {
         SelectorLoop loop = loops.get(next);
         next = (next + 1) % loops.size();
         SelectorDriver driver = new SelectorDriver(connection, socket, loop, memory, buffers, options, () -> {
+            sendMemory.unregister(connection);
             onEnded.run();
             loop.release();
         });
+        sendMemory.register(connection);
         loop.retain();
         loop.execute(() -> driver.start(accept, early));
     }

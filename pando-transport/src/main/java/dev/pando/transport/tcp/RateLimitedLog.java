@@ -43,6 +43,8 @@ final class RateLimitedLog {
         REJECTED,
         /** An open connection broke the protocol. */
         PROTOCOL,
+        /** A client was disconnected because too much data was queued for all clients. */
+        SLOW_CLIENT,
         /** A connection could not be accepted. */
         ACCEPT
     }

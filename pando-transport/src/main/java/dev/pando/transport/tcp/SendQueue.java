@@ -40,6 +40,9 @@ final class SendQueue {
 
     private static final Item KEEPALIVE = new Item(0, null, 0);
 
+    /** The estimated heap that an item and its packet take besides the frame's bytes. */
+    private static final int ITEM_OVERHEAD_BYTES = 64;
+
     private final long maxBytes;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition hasWork = lock.newCondition();
@@ -64,12 +67,44 @@ final class SendQueue {
     /** The size of {@link #items} plus the taken items not yet reported as sent. */
     private long queuedBytes;
 
+    /** How many items the current consumer took. */
+    private int takenItems;
+
+    /** The limit that this queue shares with other clients' queues; null unless it sends to a client. */
+    private volatile @Nullable SendMemory memory;
+
+    /** Changed only under the lock. */
+    private volatile long countedBytes;
+
     SendQueue(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 
+    /** Makes the queue, which must still be empty, count toward a shared limit. */
+    void countIn(SendMemory shared) {
+        memory = shared;
+    }
+
+    /** Returns the bytes that the shared limit counts for this queue. */
+    long countedBytes() {
+        return countedBytes;
+    }
+
+    private void recount() {
+        SendMemory shared = memory;
+        if (shared == null) {
+            return;
+        }
+        long held = aborted ? 0 : queuedBytes + (long) ITEM_OVERHEAD_BYTES * (items.size() + takenItems);
+        long counted = held > SendMemory.FREE_BYTES ? held : 0;
+        if (counted != countedBytes) {
+            shared.add(counted - countedBytes);
+            countedBytes = counted;
+        }
+    }
+
     /**
-     * Adds a packet without waking the writer.
+     * Adds a packet without waking the writer. Exceeding the shared limit closes clients, possibly this queue's own.
      *
      * @return false if the queue is finished or full; an empty queue accepts one packet of any size
      */
@@ -81,10 +116,15 @@ final class SendQueue {
             }
             queuedBytes += bytes;
             items.add(new Item(group, packet, bytes));
-            return true;
+            recount();
         } finally {
             lock.unlock();
         }
+        SendMemory shared = memory;
+        if (shared != null && countedBytes > 0) {
+            shared.enforce();
+        }
+        return true;
     }
 
     /** Adds a keepalive and wakes the writer, unless something is queued anyway. */
@@ -200,6 +240,7 @@ final class SendQueue {
     private Queue<Item> takeAll() {
         taken = true;
         hasUnwrittenBytes = false;
+        takenItems = items.size();
         Queue<Item> all = items;
         items = spare;
         spare = all;
@@ -211,6 +252,7 @@ final class SendQueue {
         lock.lock();
         try {
             queuedBytes -= aborted ? 0 : bytes;
+            recount();
         } finally {
             lock.unlock();
         }
@@ -225,6 +267,8 @@ final class SendQueue {
         lock.lock();
         try {
             taken = false;
+            takenItems = 0;
+            recount();
             hasUnwrittenBytes = hasLeftover && !aborted;
             if (hasUnwrittenBytes || !items.isEmpty() || finished) {
                 wake();
@@ -254,6 +298,7 @@ final class SendQueue {
             hasUnwrittenBytes = false;
             items.clear();
             queuedBytes = 0;
+            recount();
             wake();
         } finally {
             lock.unlock();

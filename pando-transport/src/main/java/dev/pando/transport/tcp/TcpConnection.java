@@ -192,6 +192,12 @@ final class TcpConnection implements Connection {
         }
     }
 
+    /** Returns how long a write has been blocked because the peer is not reading. */
+    long blockedNanos() {
+        Open opened = open;
+        return opened == null ? 0 : Math.max(0, opened.driver.blockedNanos());
+    }
+
     /** Sends a keepalive on an idle connection and closes an unresponsive one. Runs on the timer thread. */
     private void checkLiveness() {
         Open opened = open;

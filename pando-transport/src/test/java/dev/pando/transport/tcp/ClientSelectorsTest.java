@@ -163,6 +163,41 @@ final class ClientSelectorsTest {
     }
 
     @Test
+    void theClientFurthestBehindIsClosedWhenAllQueuesTogetherExceedTheLimit() throws Exception {
+        TcpListener listener = listen(options(false), acceptor);
+        SendMemory memory = listener.clients().sendMemory();
+        long others = memory.limitBytes() - (40 << 20);
+        memory.add(others); // as if other clients held it
+        RawPeer worst = closing(RawPeer.greeted(listener.port()));
+        RecordingAcceptor.Accepted toWorst = Await.next(acceptor.accepted());
+        RawPeer next = closing(RawPeer.greeted(listener.port()));
+        RecordingAcceptor.Accepted toNext = Await.next(acceptor.accepted());
+        Packet large = new Packet.Append(1, 1, 1, false, 0, List.of(new byte[1 << 20]));
+        for (int i = 0; i < 36; i++) {
+            assertThat(toWorst.connection().gather(i, large)).isTrue();
+        }
+        assertThat(toWorst.connection().queuedBytes()).isEqualTo(36 * FrameCodec.length(large));
+        for (int i = 0; i < 5; i++) {
+            assertThat(toNext.connection().gather(i, large)).isTrue();
+        }
+
+        assertThat(memory.usedBytes()).isLessThanOrEqualTo(memory.limitBytes());
+        assertThat(Await.closed(toWorst.handler()).detail())
+                .contains("the data queued for all clients exceeded " + memory.limitBytes() + " bytes");
+        worst.close();
+        toNext.connection().flush();
+        for (int i = 0; i < 5; ) {
+            FrameCodec.Frame frame = next.hear();
+            if (frame.packet() != null) {
+                assertThat(frame.group()).isEqualTo(i++);
+            }
+        }
+        next.close();
+        Await.closed(toNext.handler());
+        assertThat(memory.usedBytes()).isEqualTo(others);
+    }
+
+    @Test
     void aHandlerWithoutCapacityPausesOnlyItsOwnConnection() throws Exception {
         BlockingQueue<Runnable> resumes = new LinkedBlockingQueue<>();
         AtomicBoolean hasCapacity = new AtomicBoolean();
