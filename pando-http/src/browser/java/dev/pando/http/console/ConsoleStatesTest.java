@@ -97,6 +97,8 @@ final class ConsoleStatesTest {
 
         assertThat(verdict()).hasText("No leader: appends are blocked");
         assertThat(page.locator("#grove [data-role=leader]")).hasCount(0);
+        assertThat(page.locator("#grove svg"))
+                .hasAttribute("aria-label", ":10001 unknown; :10002 no leader; :10003 unknown");
     }
 
     @Test

@@ -46,7 +46,7 @@ export class Grove {
     set(this.#picture, "class", busy ? "busy" : null);
     this.#showRoots(status, members, places);
     keep(this.#members, members, (member) => member.id, createMember, (node, member) =>
-      updateMember(node, member, called.get(member.id), places.get(member.id), Math.floor(width / members.length / LETTER)),
+      updateMember(node, member, status, called.get(member.id), places.get(member.id), Math.floor(width / members.length / LETTER)),
     );
   }
 
@@ -86,7 +86,7 @@ function createMember() {
 }
 
 /** @param {number} room the maximum length of the name, in characters */
-function updateMember(node, member, name, x, room) {
+function updateMember(node, member, status, name, x, room) {
   const height = 0.12 + 0.88 * share(member);
   const [stem, crown] = node.children;
   const [circle, label, text] = crown.children;
@@ -97,11 +97,11 @@ function updateMember(node, member, name, x, room) {
   crown.style.transform = `translateY(${GROUND - (GROUND - TOP) * height}px)`;
   set(circle, "r", member.role === "leader" ? 17 : votes(member) ? 12 : 8);
   say(label, name.length > room ? `${name.slice(0, room - 1)}…` : name);
-  say(text, condition(member));
+  say(text, condition(member, status));
 }
 
 function inWords(status, called) {
   return inOrder(status.members)
-    .map((member) => `${called.get(member.id)} ${condition(member)}`)
+    .map((member) => `${called.get(member.id)} ${condition(member, status)}`)
     .join("; ");
 }

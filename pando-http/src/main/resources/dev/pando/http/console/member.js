@@ -32,7 +32,7 @@ export function share({ matchIndex, lag }) {
 }
 
 /** Returns a short label for the member's state. */
-export function condition(member) {
+export function condition(member, { leader }) {
   if (!answers(member)) {
     return member.lastContactMs === null ? "unresponsive" : `no reply for ${span(member.lastContactMs)}`;
   }
@@ -47,6 +47,9 @@ export function condition(member) {
   }
   if (member.state === "unknown") {
     return "unknown";
+  }
+  if (leader === null) {
+    return "no leader";
   }
   if (member.role === "learner") {
     return `joining, ${Math.floor(share(member) * 100)} %`;

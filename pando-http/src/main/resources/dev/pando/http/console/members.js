@@ -59,7 +59,7 @@ export class Members {
     say(address, member.address);
     set(here, "hidden", member.id !== this.#own);
     say(role, ROLES[member.role] ?? member.role);
-    say(state, condition(member));
+    say(state, condition(member, this.#status));
     set(state, "class", acknowledges(member) && member.state !== "halted" ? null : "trouble");
     say(match, count(member.matchIndex));
     say(lag, count(member.lag));
