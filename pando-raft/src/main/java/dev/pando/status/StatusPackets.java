@@ -24,10 +24,18 @@ public final class StatusPackets {
     /** The name under which {@link Status#spareVoters} is sent among the metrics. Older versions do not send it. */
     private static final String SPARE_VOTERS = "spareVoters";
 
+    /** The name of the metric behind {@link #isForwarding}. It is left out when false. */
+    private static final String FORWARDING = "forwarding";
+
     private StatusPackets() {}
 
     /** @param requestId 0 for a ping or an unsolicited status; the packet then omits vitals, events and details */
     public static Packet.StatusReply packet(long requestId, Status status) {
+        return packet(requestId, status, false);
+    }
+
+    /** @param isForwarding see {@link #isForwarding} */
+    public static Packet.StatusReply packet(long requestId, Status status, boolean isForwarding) {
         return new Packet.StatusReply(
                 requestId,
                 status.cluster(),
@@ -53,12 +61,15 @@ public final class StatusPackets {
                                                 .toList()))
                         .orElse(null),
                 status.obstacle(),
-                vitals(status, requestId != 0));
+                vitals(status, requestId != 0, isForwarding));
     }
 
-    private static Packet.Vitals vitals(Status status, boolean isComplete) {
+    private static Packet.Vitals vitals(Status status, boolean isComplete, boolean isForwarding) {
         Map<String, Long> metrics = new LinkedHashMap<>(isComplete ? StatusMetrics.of(status.vitals()) : Map.of());
         metrics.put(SPARE_VOTERS, (long) status.spareVoters());
+        if (isForwarding) {
+            metrics.put(FORWARDING, 1L);
+        }
         return new Packet.Vitals(
                 metrics,
                 isComplete ? status.events().stream().map(StatusPackets::packet).toList() : List.of());
@@ -100,6 +111,11 @@ public final class StatusPackets {
         return stated == null
                 ? estimated(reply).spareVoters()
                 : (int) Math.max(0, Math.min(stated, reply.members().size()));
+    }
+
+    /** Returns whether the sender's requests to its leader are queued behind data that is crossing a slow link. */
+    public static boolean isForwarding(Packet.StatusReply reply) {
+        return reply.vitals().figures().containsKey(FORWARDING);
     }
 
     public static Status status(Packet.StatusReply reply) {

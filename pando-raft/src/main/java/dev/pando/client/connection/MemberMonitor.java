@@ -1,6 +1,7 @@
 package dev.pando.client.connection;
 
 import dev.pando.internal.EventLoop;
+import dev.pando.status.StatusPackets;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;
@@ -182,6 +183,9 @@ final class MemberMonitor {
             roundTripNanos = Math.min(roundTripNanos, loop.nanoTime() - pingSentNanos);
         }
         isFollower = status.leader() != null && !status.self().equals(status.leader());
+        if (StatusPackets.isForwarding(status)) {
+            leaderCheckTicks = -1; // the check is queued behind data that is reaching the leader
+        }
         boolean canForward = !isFollower || leaderCheckTicks < TICKS_PER_ELECTION_TIMEOUT;
         // A member that is being removed may still owe the response to that very request.
         boolean isRemoved = listener.isIdle() && !listsItself(status);

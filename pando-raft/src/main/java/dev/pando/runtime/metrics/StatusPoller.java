@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ public final class StatusPoller {
 
     private final NodeContext node;
     private final BiConsumer<MemberId, Packet> send;
+    private final Predicate<MemberId> isOutboundBusy;
     private final Map<MemberId, Report> reports = new TreeMap<>();
 
     /** The leader and the configuration at the last poll. A change of either causes a poll at once. */
@@ -32,15 +34,19 @@ public final class StatusPoller {
     private long configurationIndex;
     private int ticksUntilPoll;
 
-    /** Ticks since the leader last answered a poll, or since it became known. */
+    /** Ticks since the leader last answered a poll, became known, or was receiving data ahead of the polls. */
     private long unansweredTicks;
 
     private record Report(Packet.StatusReply status, long atNanos) {}
 
-    /** @param send sends over the connection that this member opened to another */
-    public StatusPoller(NodeContext node, BiConsumer<MemberId, Packet> send) {
+    /**
+     * @param send sends over the connection that this member opened to another
+     * @param isOutboundBusy whether data is crossing a slow link on that connection
+     */
+    public StatusPoller(NodeContext node, BiConsumer<MemberId, Packet> send, Predicate<MemberId> isOutboundBusy) {
         this.node = node;
         this.send = send;
+        this.isOutboundBusy = isOutboundBusy;
     }
 
     /** Polls twice per election timeout. */
@@ -49,7 +55,8 @@ public final class StatusPoller {
         long now = node.loop().nanoTime();
         reports.values().removeIf(report -> now - report.atNanos > expiryNanos);
         boolean isNewLeader = !Objects.equals(leader, node.core().leader());
-        unansweredTicks = isNewLeader ? 0 : unansweredTicks + 1;
+        boolean isQueued = leader != null && isOutboundBusy.test(leader);
+        unansweredTicks = isNewLeader || isQueued ? 0 : unansweredTicks + 1;
         if (--ticksUntilPoll <= 0
                 || isNewLeader
                 || configurationIndex != node.core().configuration().index()) {

@@ -44,7 +44,7 @@ final class ClusterSurvey {
     private final NodeContext node;
     private final NodeComponents components;
 
-    /** For each follower that lacks committed entries, its match index and since when it has had that index. */
+    /** For each follower that lacks committed entries, its match index and when it last stored or received data. */
     private final Map<MemberId, Lagging> lagging = new TreeMap<>();
 
     private record Lagging(long matchIndex, long sinceNanos) {}
@@ -82,7 +82,9 @@ final class ClusterSurvey {
             Lagging before = lagging.get(id);
             if (follower.state() != FollowerStatus.State.PIPELINE || follower.matchIndex() >= node.commitIndex()) {
                 lagging.remove(id);
-            } else if (before == null || before.matchIndex != follower.matchIndex()) {
+            } else if (before == null
+                    || before.matchIndex != follower.matchIndex()
+                    || components.peers.isOutboundBusy(id)) {
                 lagging.put(id, new Lagging(follower.matchIndex(), node.loop().nanoTime()));
             }
         });

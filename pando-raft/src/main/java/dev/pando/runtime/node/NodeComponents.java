@@ -163,7 +163,7 @@ public final class NodeComponents {
         appends = new AppendRouter(node, sessions, memberSession, validator, peers, machines);
         timers = machines == null ? null : new TimerScheduler(node, machines, validator);
         skips = new SkipHandler(node, machines, requests, memberSession);
-        poller = new StatusPoller(node, peers::send);
+        poller = new StatusPoller(node, peers::send, peers::isOutboundBusy);
         readiness = new ReadinessCheck(node, this);
         statusPublisher = new StatusPublisher(node, this, loops.notifier);
         snapshots = new SnapshotRouter(node, resources, repairCoordinator, pipeline, peers::isInTransit);

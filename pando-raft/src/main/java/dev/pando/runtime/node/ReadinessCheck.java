@@ -26,7 +26,10 @@ final class ReadinessCheck {
     private final long toleratedNanos;
     private final CatchUpTracker catchUp;
 
-    /** The commit index that the leader last sent. The Raft core's own is limited to the entries that it has. */
+    /**
+     * The highest commit index that a leader has sent; heartbeats overtake older requests on a slow link. The Raft
+     * core's own is limited to the entries that it has.
+     */
     private long leaderCommitIndex;
 
     private volatile LoopState loopState = new LoopState(Readiness.READY, Long.MAX_VALUE);
@@ -48,7 +51,7 @@ final class ReadinessCheck {
     /** Called on the node's event loop for each Raft message, before the Raft core handles it. */
     void received(Message message) {
         if (message instanceof Message.AppendRequest request && request.term() >= node.term()) {
-            leaderCommitIndex = request.commitIndex();
+            leaderCommitIndex = Math.max(leaderCommitIndex, request.commitIndex());
         } else if (message instanceof Message.InstallRequest install
                 && install.term() >= node.term()
                 && install.index() > node.commitIndex()) {

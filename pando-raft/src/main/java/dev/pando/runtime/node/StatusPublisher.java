@@ -214,7 +214,8 @@ public final class StatusPublisher {
     /** Called on the node's event loop. */
     Packet.StatusReply statusReply(long requestId) {
         refresh();
-        return StatusPackets.packet(requestId, status());
+        MemberId leader = node.core().leader();
+        return StatusPackets.packet(requestId, status(), leader != null && components.peers.isOutboundBusy(leader));
     }
 
     private LoopState capture() {

@@ -167,7 +167,8 @@ public final class PeerConnections {
         return transit != null && transit.isBusy();
     }
 
-    private boolean isOutboundBusy(MemberId member) {
+    /** Whether this member's requests to another may be queued behind data that is crossing a slow link. */
+    public boolean isOutboundBusy(MemberId member) {
         TransitMonitor transit = transits.get(member);
         return transit != null && transit.isOutboundBusy();
     }
