@@ -19,7 +19,11 @@ final class PayloadJson {
         Json.checkEncoding(bytes);
         try (JsonParser json = Json.FACTORY.createParser(bytes)) {
             byte[] payload = json.nextToken() == JsonToken.START_OBJECT ? onlyField(json) : null;
-            if (payload != null && json.nextToken() == JsonToken.END_OBJECT && json.nextToken() == null) {
+            if (payload != null && json.nextToken() == JsonToken.END_OBJECT) {
+                if (json.nextToken() != null) {
+                    throw notOne(", one per line in NDJSON, but more follows the object (curl's -d removes line"
+                            + " breaks; use --data-binary)");
+                }
                 return payload;
             }
         } catch (JsonProcessingException e) {

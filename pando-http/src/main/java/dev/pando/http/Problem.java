@@ -49,8 +49,8 @@ enum Problem {
     OUTCOME_UNKNOWN(
             504,
             "Outcome unknown",
-            "If the request had an Idempotency-Key, retry with the same key. Otherwise check whether it"
-                    + " took effect before retrying.");
+            "If the request had an Idempotency-Key and its session is still open, retry with the same key."
+                    + " Otherwise check whether it took effect before retrying.");
 
     private static final String PATH = "/problems/";
 

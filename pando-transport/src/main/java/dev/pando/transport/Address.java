@@ -68,7 +68,10 @@ public record Address(String host, int port) {
                 throw invalid(text, "has something other than an IPv6 address in brackets");
             }
         } else if (host.indexOf(':') >= 0) {
-            throw invalid(text, "has more than one colon; an IPv6 address goes in brackets, as in [::1]:10240");
+            throw invalid(
+                    text,
+                    "has more than one colon; separate several addresses with commas, and put an IPv6 address in"
+                            + " brackets, as in [::1]:10240");
         } else if (!host.isEmpty() && !NAME.matcher(host).matches()) {
             throw invalid(text, "has a host that is neither a name nor an IP address");
         }

@@ -25,7 +25,7 @@ public final class MemberOptions {
             required = true,
             paramLabel = "[HOST]:PORT",
             description = "The address to listen on. HOST defaults to loopback, or to all interfaces with"
-                    + " --tls-cert or --insecure. Port 0 picks a free port.")
+                    + " TLS or --insecure. Port 0 picks a free port.")
     private String listen = "";
 
     @Option(

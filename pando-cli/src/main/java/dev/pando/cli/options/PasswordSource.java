@@ -1,5 +1,6 @@
 package dev.pando.cli.options;
 
+import java.nio.file.NoSuchFileException;
 import dev.pando.transport.tls.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,6 +39,9 @@ final class PasswordSource {
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
             bytes = in.readNBytes(MAX_BYTES + 1);
+        } catch (NoSuchFileException e) { // the argument may be the password itself
+            throw new IllegalArgumentException(
+                    "cannot read the password from the file: it does not exist. Pass a file that contains the password");
         } catch (IOException e) {
             throw new IllegalArgumentException("cannot read the password from " + file + ": " + e, e);
         }

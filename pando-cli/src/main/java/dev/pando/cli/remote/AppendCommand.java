@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Appends each line of a file as one entry, in order and exactly once. Prints the last index"
                     + " once all lines are committed.",
-            "Lines are appended unchanged, without the newline. An empty line becomes an empty entry,"
-                    + " and the last line needs no newline. An empty file appends and prints nothing."
+            "Lines are appended unchanged, without the newline; the CR of a CRLF stays. An empty line becomes an"
+                    + " empty entry, and the last line needs no newline. An empty file appends and prints nothing."
         })
 public final class AppendCommand implements Callable<Integer> {
     private static final String STANDARD_INPUT = "-";

@@ -214,7 +214,14 @@ final class ClusterSurvey {
     private String whyNoQuorum(List<Status.MemberStatus> members) {
         MemberId leader = node.core().leader();
         if (leader == null) {
-            return "This member knows of no leader.";
+            List<Status.MemberStatus> unconnected = members.stream()
+                    .filter(member -> node.configuration().isVoter(member.id())
+                            && !member.id().equals(node.self())
+                            && !components.peers.isOpen(member.id()))
+                    .toList();
+            boolean isExplained = unconnected.isEmpty() || !components.peers.describeRejection().isEmpty();
+            return "This member knows of no leader."
+                    + (isExplained ? "" : " It has no connection to these voters: " + describe(unconnected) + ".");
         }
         if (!node.isLeader()) {
             return "No message was received from the leader, " + leader.brief() + ", within the election timeout.";

@@ -1,5 +1,9 @@
 package dev.pando.runtime.peer;
 
+import dev.pando.runtime.context.NodeConfig;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.CoreOptions;
+import dev.pando.Raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
@@ -86,6 +90,7 @@ final class PeerConnectionsTest {
             case "self" -> SELF;
             case "group" -> 0L;
             case "log" -> new MemberLogger(0);
+            case "config" -> new NodeConfig(Raft.options(), CoreOptions.DEFAULT, ProtocolLevel.HIGHEST);
             case "configuration" -> Configuration.of(OTHER).atLevel(clusterLevel);
             default -> throw new AssertionError("Unexpected call: " + method);
         };

@@ -91,7 +91,9 @@ final class ObservationTest {
         cluster.runFor(900);
         assertThat(status(leader).obstacle()).isEmpty();
         cluster.runUntil(() -> !status(leader).canCommit(), 10_000, "the leader has noticed");
-        assertThat(status(leader).obstacle()).isEqualTo("This member knows of no leader.");
+        assertThat(status(leader).obstacle())
+                .startsWith("This member knows of no leader. It has no connection to these voters: ")
+                .contains(others.stream().map(Machine::address).toList());
         assertThat(last(leader).kind()).isEqualTo(Kind.NO_LEADER);
     }
 

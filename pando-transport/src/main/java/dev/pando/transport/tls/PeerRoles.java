@@ -70,8 +70,8 @@ public final class PeerRoles {
 
     CertificateException nameMismatch(X509Certificate certificate, String expected) {
         return new CertificateException("the peer's certificate is not for " + expected + " but for "
-                + PeerNames.of(certificate) + "; connect using one of those names, or set the expected name"
-                + " (--tls-name)" + spiffeHint(certificate));
+                + PeerNames.of(certificate) + "; add the name to the certificate, connect using a name that it has,"
+                + " or set the expected name (--tls-name)" + spiffeHint(certificate));
     }
 
     private String spiffeHint(X509Certificate certificate) {
