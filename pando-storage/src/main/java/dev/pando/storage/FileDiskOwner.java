@@ -37,10 +37,15 @@ final class FileDiskOwner {
             ByteBuffer text = ByteBuffer.allocate(MAX_BYTES);
             channel.read(text, 0);
             long pid = Long.parseLong(US_ASCII.decode(text.flip()).toString().strip());
-            return pid != ProcessHandle.current().pid() && hasOpen(pid, file);
+            return !isThisProcess(pid) && hasOpen(pid, file);
         } catch (IOException | NumberFormatException | DirectoryIteratorException e) {
             return false;
         }
+    }
+
+    /** A killed owner's id may now be that of a thread, under which {@code /proc} shows this process's open files. */
+    private static boolean isThisProcess(long pid) {
+        return pid == ProcessHandle.current().pid() || Files.exists(Path.of("/proc/self/task", Long.toString(pid)));
     }
 
     private static boolean hasOpen(long pid, Path file) throws IOException {

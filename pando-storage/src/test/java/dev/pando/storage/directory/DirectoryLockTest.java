@@ -117,6 +117,17 @@ final class DirectoryLockTest {
         }
     }
 
+    /** Threads and processes share one range of ids, and a restarted container hands out the same few again. */
+    @Test
+    void aKilledOwnersIdMayNowBelongToAThreadOfTheNewProcess() throws IOException {
+        Path threadId = Files.readSymbolicLink(Path.of("/proc/thread-self")).getFileName();
+        Files.writeString(data.resolve(LockFiles.OWNER), threadId + "\n");
+
+        try (DataDirectory restarted = open(data)) {
+            assertThat(restarted.identity()).isPresent();
+        }
+    }
+
     @Test
     void aDeletedOrDroppedLockIsRestoredForOlderVersions() throws IOException {
         try (DataDirectory running = open(data)) {
