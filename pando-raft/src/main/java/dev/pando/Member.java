@@ -104,6 +104,17 @@ public interface Member extends AutoCloseable {
     Status status();
 
     /**
+     * Returns the highest protocol level that this member knows to be committed. Unlike {@link Status#protocolLevel},
+     * which falls again if an older leader truncates an uncommitted level change, it proves that no older member can
+     * take part any more. This call is cheap and sends no request.
+     *
+     * <p>The default implementation cannot tell, and returns the lowest level, 1.
+     */
+    default int committedProtocolLevel() {
+        return 1;
+    }
+
+    /**
      * Returns whether this member can serve commands and reads now, or else why not. It is ready when it reaches a
      * leader that has a quorum, its disk accepts writes, its state machines are restored and not halted, and it has
      * caught up. It then stays caught up until it trails the cluster by five election timeouts, and at least 5 s. This

@@ -134,7 +134,7 @@ class ReusedKeyTest {
             assertOnlyTheFirstWriteMatches(server.client, key, first);
         }
         try (DurableServer server = new DurableServer(dir.resolve("a"), true, 2)) {
-            while (server.member.clusterStatus().join().protocolLevel() < 2) {
+            while (server.member.committedProtocolLevel() < 2) {
                 server.member.sync().barrier();
             }
             assertOnlyTheFirstWriteMatches(server.client, key, first);

@@ -120,8 +120,9 @@ public final class MapWrite {
         });
     }
 
+    /** The level must be committed, because the member retries a command with whichever member leads next. */
     private static boolean supportsGuarded(Member member) {
-        return member.status().protocolLevel() >= GUARDED_LEVEL;
+        return member.committedProtocolLevel() >= GUARDED_LEVEL;
     }
 
     private static NotDoneException needsUpgrade() {

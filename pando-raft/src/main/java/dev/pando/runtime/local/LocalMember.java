@@ -179,6 +179,11 @@ public final class LocalMember implements Member {
     }
 
     @Override
+    public int committedProtocolLevel() {
+        return components.level.committed();
+    }
+
+    @Override
     public Readiness readiness() {
         return components.statusPublisher.readiness();
     }
