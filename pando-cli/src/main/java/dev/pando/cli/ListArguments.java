@@ -1,5 +1,7 @@
 package dev.pando.cli;
 
+import dev.pando.cli.support.ExitCode;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -19,15 +21,22 @@ final class ListArguments {
     private ListArguments() {}
 
     /**
-     * Runs a command line and returns its exit code.
+     * Expands the {@linkplain ArgumentFiles argument files} of a command line, runs it and returns its exit code.
      *
      * <p>Without quotes, {@code --via a:1, b:2} arrives as separate words. They are joined only if the command line is
      * invalid otherwise, because in {@code append --via a:1, FILE} the next word is a parameter.
      *
      * @param commands builds a new command tree
      */
-    static int execute(Supplier<CommandLine> commands, String... arguments) {
+    static int execute(Supplier<CommandLine> commands, String... typed) {
         CommandLine tree = commands.get();
+        String[] arguments;
+        try {
+            arguments = ArgumentFiles.expand(typed);
+        } catch (IOException e) {
+            tree.getErr().println("pando: " + e.getMessage());
+            return ExitCode.USAGE.code();
+        }
         Set<String> listOptions = listOptions(tree).collect(Collectors.toSet());
         String[] separate = tidied(arguments, listOptions, false);
         String[] joined = tidied(arguments, listOptions, true);

@@ -141,6 +141,7 @@ public final class Main implements Runnable {
         commands.registerConverter(Path.class, new PathConverter())
                 .setOut(writer(environment.unescapedOut()))
                 .setErr(writer(environment.err()))
+                .setExpandAtFiles(false) // ArgumentFiles does that
                 .setUsageHelpWidth(HELP_COLUMNS)
                 .setParameterExceptionHandler((error, args) -> reportUsageError(error, environment))
                 .setExecutionExceptionHandler((error, command, parsed) -> reportFailure(error, command, environment));

@@ -1,0 +1,100 @@
+package dev.pando.cli;
+
+import dev.pando.transport.tls.TextFiles;
+import java.io.File;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StreamTokenizer;
+import java.io.StringReader;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces each {@code @FILE} argument by the words in that file. The syntax is picocli's, whose own expansion has no
+ * size limit and does not recognize a byte order mark.
+ */
+final class ArgumentFiles {
+    private static final int MAX_MIB = 4;
+
+    private final List<String> expanded = new ArrayList<>();
+
+    /** The files that the current argument has included. Each is read once, which ends a cycle. */
+    private final Set<File> included = new HashSet<>();
+
+    private int remainingBytes = MAX_MIB << 20;
+
+    private ArgumentFiles() {}
+
+    /**
+     * Returns the expanded arguments. A leading {@code @@} stands for {@code @}, and an argument that names no readable
+     * file stays as it is.
+     *
+     * @throws IOException if reading fails or the files are too large; the message is for the user
+     */
+    static String[] expand(String... arguments) throws IOException {
+        ArgumentFiles files = new ArgumentFiles();
+        for (String argument : arguments) {
+            files.included.clear();
+            files.add(argument);
+        }
+        return files.expanded.toArray(String[]::new);
+    }
+
+    private void add(String word) throws IOException {
+        boolean isEscaped = word.startsWith("@@");
+        File file = word.length() > 1 && word.startsWith("@") && !isEscaped ? new File(word.substring(1)) : null;
+        if (file == null || !file.canRead()) {
+            expanded.add(isEscaped ? word.substring(1) : word);
+        } else if (included.add(file.getAbsoluteFile())) {
+            StreamTokenizer words = wordsOf(decode(read(file)));
+            while (words.nextToken() != StreamTokenizer.TT_EOF) {
+                add(words.sval);
+            }
+        }
+    }
+
+    private byte[] read(File file) throws IOException {
+        byte[] bytes;
+        try (InputStream in = new FileInputStream(file)) {
+            bytes = in.readNBytes(remainingBytes + 1);
+        } catch (IOException e) {
+            throw unusable(file, "cannot be read: " + e.getMessage(), e);
+        }
+        remainingBytes -= bytes.length;
+        if (remainingBytes < 0) {
+            throw unusable(file, "exceeds the limit of " + MAX_MIB + " MiB for all argument files", null);
+        }
+        return bytes;
+    }
+
+    private static IOException unusable(File file, String why, @Nullable IOException cause) {
+        return new IOException(
+                "the argument file " + file + " " + why
+                        + ". Check the name, or write @@ for an argument that starts with @.",
+                cause);
+    }
+
+    /** Uses the default character set unless the file is marked as Unicode, so that a path keeps its bytes. */
+    private static String decode(byte[] bytes) {
+        boolean isUnicode = !TextFiles.charsetOf(bytes).equals(StandardCharsets.UTF_8)
+                || new String(bytes, StandardCharsets.UTF_8).startsWith("\ufeff");
+        return isUnicode ? TextFiles.decode(bytes) : new String(bytes, Charset.defaultCharset());
+    }
+
+    /** White space separates words unless it is quoted, and {@code #} starts a comment. */
+    private static StreamTokenizer wordsOf(String text) {
+        StreamTokenizer words = new StreamTokenizer(new StringReader(text));
+        words.resetSyntax();
+        words.whitespaceChars(0, ' ');
+        words.wordChars('!', 0xff);
+        words.commentChar('#');
+        "\"'".chars().forEach(words::quoteChar);
+        return words;
+    }
+}
