@@ -94,9 +94,12 @@
                   </manifestEntries>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                <!-- Different projects ship their licences in files of the same name. -->
+                <!-- Different projects ship their licences and notices in files of the same name. -->
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>META-INF/LICENSE.txt</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/NOTICE</resource>
                 </transformer>
               </transformers>
               <!-- A licence or notice that several jars of one project share is included once. -->
@@ -118,6 +121,24 @@
                   <artifact>com.fasterxml.jackson.core:jackson-databind</artifact>
                   <excludes>
                     <exclude>META-INF/LICENSE</exclude>
+                    <exclude>META-INF/NOTICE</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>io.micrometer:micrometer-commons</artifact>
+                  <excludes>
+                    <exclude>META-INF/NOTICE</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>io.micrometer:micrometer-observation</artifact>
+                  <excludes>
+                    <exclude>META-INF/NOTICE</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>io.micrometer:micrometer-registry-prometheus</artifact>
+                  <excludes>
                     <exclude>META-INF/NOTICE</exclude>
                   </excludes>
                 </filter>
