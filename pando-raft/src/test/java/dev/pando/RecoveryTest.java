@@ -4,12 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +76,43 @@ final class RecoveryTest {
         old.close();
         grown.close();
         alone.close();
+    }
+
+    @Test
+    void crashCleanUpWaitsUntilTheRecoveryRunsAndHasCopiedTheData() throws IOException {
+        try (Member member = options("1").segmentBytes(64 << 10).start(":0")) {
+            member.log().append("a line".getBytes(UTF_8));
+        }
+        Path data = dir.resolve("1");
+        Path segment = checksums(data).keySet().stream()
+                .filter(file -> file.toString().endsWith(".log"))
+                .findFirst()
+                .orElseThrow();
+        Files.writeString(data.resolve(segment), "a torn write", StandardOpenOption.APPEND);
+        Map<Path, Integer> before = checksums(data);
+
+        try (Recovery recovery = options("1").recovery()) {
+            assertThat(recovery.lastIndex()).isPositive();
+        }
+        assertThat(checksums(data)).isEqualTo(before);
+
+        try (Recovery recovery = options("1").recovery()) {
+            assertThat(checksums(recovery.run().aside())).isEqualTo(before);
+        }
+        try (Member member = options("1").resume(":0")) {
+            assertThat(GrowingTest.read(member, 1)).containsExactly("a line");
+        }
+    }
+
+    private static Map<Path, Integer> checksums(Path data) throws IOException {
+        Map<Path, Integer> checksums = new TreeMap<>();
+        try (Stream<Path> paths = Files.walk(data)) {
+            for (Path path : paths.filter(Files::isRegularFile).toList()) {
+                checksums.put(data.relativize(path), Arrays.hashCode(Files.readAllBytes(path)));
+            }
+        }
+        checksums.remove(Path.of("lock"));
+        return checksums;
     }
 
     @Test

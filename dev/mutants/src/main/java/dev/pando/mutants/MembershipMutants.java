@@ -225,9 +225,9 @@ final class MembershipMutants {
                     "A member that is recovered goes by a configuration of itself alone while it has the old cluster's id.",
                     RAFT.edit("runtime/bootstrap/LocalRecovery", """
                             directory.save(identity.withCluster(cluster).withAdmission(Admission.NONE));
-                            store.write(List.of(singleMemberWrite()));
+                            store.write(List.of(singleMemberWrite(store)));
                             """, """
-                            store.write(List.of(singleMemberWrite()));
+                            store.write(List.of(singleMemberWrite(store)));
                             directory.save(identity.withCluster(cluster).withAdmission(Admission.NONE));
                             """)),
             Mutant.of(

@@ -26,11 +26,13 @@ import dev.pando.storage.LogStore;
 import dev.pando.storage.directory.Admission;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
+import dev.pando.storage.offline.TrialStart;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns a stopped member's data into a new single-member cluster, for when the old cluster has lost its quorum
@@ -45,19 +47,26 @@ public final class LocalRecovery implements Recovery {
     private final RandomGenerator random;
     private final DataDirectory directory;
     private final Identity identity;
-    private final LogStore store;
-
-    /** The last index before the recovery, which appends an entry. */
     private final long lastIndex;
+    private final long lastTerm;
+    private final long commitIndex;
+
+    /** Null until {@link #run} has copied the data, because opening a store cleans up after a crash. */
+    private @Nullable LogStore store;
 
     private boolean isClosed;
 
-    private LocalRecovery(RandomGenerator random, DataDirectory directory, Identity identity, LogStore store) {
+    /** @param preview the log as it will be after crash recovery; not used after this call */
+    private LocalRecovery(RandomGenerator random, DataDirectory directory, Identity identity, LogStore preview) {
         this.random = random;
         this.directory = directory;
         this.identity = identity;
-        this.store = store;
-        this.lastIndex = store.lastIndex();
+        StoredLog log = preview.recoveredLog();
+        List<TermRun> runs = log.runs();
+        this.lastIndex = preview.lastIndex();
+        this.lastTerm =
+                runs.isEmpty() ? log.baseTerm() : runs.get(runs.size() - 1).term();
+        this.commitIndex = log.commitIndex();
     }
 
     /** Opens a member's data directory on this host and reads its whole log. */
@@ -78,7 +87,7 @@ public final class LocalRecovery implements Recovery {
             LogOptions options = LogOptions.defaults().withHighestLevel(highestLevel);
             DataDirectory directory = DataDirectory.openExisting(disk, path, options);
             try {
-                return open(random, directory);
+                return open(disk, random, directory, options);
             } catch (IOException | RuntimeException e) {
                 directory.close();
                 throw e;
@@ -88,7 +97,8 @@ public final class LocalRecovery implements Recovery {
         }
     }
 
-    private static Recovery open(RandomGenerator random, DataDirectory directory) throws IOException {
+    private static Recovery open(Disk disk, RandomGenerator random, DataDirectory directory, LogOptions options)
+            throws IOException {
         Identity identity = directory.identity().orElseThrow();
         if (identity.state() != Identity.State.ESTABLISHED) {
             String why =
@@ -100,15 +110,16 @@ public final class LocalRecovery implements Recovery {
             throw new InvalidDataException("Member " + identity.member() + " in " + directory.path() + why
                     + " Run the recovery on another member's data directory instead.");
         }
-        LogStore store = directory.openGroup(NodeConfig.GROUP);
-        LocalRecovery recovery = new LocalRecovery(random, directory, identity, store);
         directory.checkInPlace();
-        recovery.readAll();
-        return recovery;
+        try (DataDirectory overlay = TrialStart.openOverlay(disk, directory.path(), options)) {
+            LogStore preview = overlay.openGroup(NodeConfig.GROUP);
+            readAll(preview);
+            return new LocalRecovery(random, directory, identity, preview);
+        }
     }
 
     /** Reads the whole log, so that corruption is found now and not after the other copies are gone. */
-    private void readAll() throws IOException {
+    private static void readAll(LogStore store) throws IOException {
         long next = store.baseIndex() + 1;
         while (next <= store.lastIndex()) {
             next += store.read(next, Long.MAX_VALUE, READ_BYTES).size();
@@ -132,15 +143,12 @@ public final class LocalRecovery implements Recovery {
 
     @Override
     public long lastTerm() {
-        List<TermRun> runs = store.recoveredLog().runs();
-        return runs.isEmpty()
-                ? store.recoveredLog().baseTerm()
-                : runs.get(runs.size() - 1).term();
+        return lastTerm;
     }
 
     @Override
     public long commitIndex() {
-        return store.recoveredLog().commitIndex();
+        return commitIndex;
     }
 
     @Override
@@ -150,11 +158,14 @@ public final class LocalRecovery implements Recovery {
         }
         Interrupts.check("the recovery began");
         try {
-            Path aside = directory.copyAside(".before-recovery");
+            Path aside = directory.copyAside(".before-recovery", /* copiesUnfinished= */ false);
             directory.checkInPlace();
+            if (store == null) {
+                store = directory.openGroup(NodeConfig.GROUP);
+            }
             ClusterId cluster = new ClusterId(random.nextLong(), random.nextLong());
             directory.save(identity.withCluster(cluster).withAdmission(Admission.NONE));
-            store.write(List.of(singleMemberWrite()));
+            store.write(List.of(singleMemberWrite(store)));
             return new Recovered(cluster, aside);
         } catch (IOException e) {
             throw new StorageFailedException(
@@ -165,7 +176,7 @@ public final class LocalRecovery implements Recovery {
     }
 
     /** Builds the write of a configuration with only this member, in a new term. */
-    private Ready.Persist singleMemberWrite() {
+    private Ready.Persist singleMemberWrite(LogStore store) {
         StoredLog log = store.recoveredLog();
         HardState before = store.recoveredHardState();
         HardState after = new HardState(before.term() + 1, identity.member());

@@ -369,6 +369,15 @@ public final class DataDirectory implements AutoCloseable {
      * @throws StorageException if the copy fails or the disk is full; the member's data is unchanged
      */
     public Path copyAside(String suffix) throws IOException {
+        return copyAside(suffix, true);
+    }
+
+    /**
+     * Like {@link #copyAside(String)}.
+     *
+     * @param copiesUnfinished whether to include the unfinished files that every start deletes
+     */
+    public Path copyAside(String suffix, boolean copiesUnfinished) throws IOException {
         Path copy = null;
         try {
             copy = unusedPathForCopy(suffix);
@@ -376,7 +385,7 @@ public final class DataDirectory implements AutoCloseable {
             List<String> names = Stream.of(GROUPS, IDENTITY)
                     .filter(disk.list(directory)::contains)
                     .toList();
-            new FolderCopy(disk).copy(directory, names, copy);
+            new FolderCopy(disk, copiesUnfinished).copy(directory, names, copy);
             return copy;
         } catch (StorageException e) {
             throw e;

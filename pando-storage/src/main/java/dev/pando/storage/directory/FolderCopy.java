@@ -12,13 +12,18 @@ final class FolderCopy {
     /** The directory that a file system keeps in its root, usually readable only by root. */
     static final String LOST_AND_FOUND = "lost+found";
 
+    /** Ends the names of files that every start deletes, such as a preallocated segment. */
+    private static final String UNFINISHED = ".new";
+
     private static final int BUFFER_BYTES = 1 << 20;
 
     private final Disk disk;
+    private final boolean copiesUnfinished;
     private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
 
-    FolderCopy(Disk disk) {
+    FolderCopy(Disk disk, boolean copiesUnfinished) {
         this.disk = disk;
+        this.copiesUnfinished = copiesUnfinished;
     }
 
     /**
@@ -42,7 +47,7 @@ final class FolderCopy {
     private void copyFolder(Path from, List<String> names, Path to) throws IOException {
         disk.createDirectories(to);
         for (String name : names) {
-            if (!name.equals(LOST_AND_FOUND)) {
+            if (!name.equals(LOST_AND_FOUND) && (copiesUnfinished || !name.endsWith(UNFINISHED))) {
                 copyOne(from.resolve(name), to.resolve(name));
             }
         }

@@ -38,6 +38,14 @@ public record TrialStart(
     record Outcome(TrialStart start, boolean isVoteLost) {}
 
     /**
+     * Opens a member's data on an overlay that keeps all changes in memory, including those of crash recovery. The
+     * caller must hold the directory's lock until it has closed the result.
+     */
+    public static DataDirectory openOverlay(Disk disk, Path path, LogOptions options) throws IOException {
+        return DataDirectory.openExisting(new ScratchDisk(disk), path, options.withSegmentBytes(SEGMENT_BYTES));
+    }
+
+    /**
      * Opens the storage and all its groups with the normal start-up code, on an overlay that keeps changes off the
      * disk.
      */

@@ -277,6 +277,15 @@ final class SimulatedCluster implements Machine.Owner {
         return cluster;
     }
 
+    /** As {@link #of}, on disks that follow the rules of Windows. */
+    static SimulatedCluster onWindows(int members, long seed) {
+        World world = new World(seed);
+        world.useWindowsDisks();
+        SimulatedCluster cluster = new SimulatedCluster(world);
+        cluster.grow(members);
+        return cluster;
+    }
+
     /** As {@link #of}, and its members support only this protocol level until a test changes that. */
     static SimulatedCluster atLevel(int level, int members, long seed) {
         SimulatedCluster cluster = new SimulatedCluster(seed);
