@@ -1,10 +1,10 @@
 package dev.pando.cli.options;
 
-import java.nio.file.NoSuchFileException;
 import dev.pando.transport.tls.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;

@@ -219,7 +219,8 @@ final class ClusterSurvey {
                             && !member.id().equals(node.self())
                             && !components.peers.isOpen(member.id()))
                     .toList();
-            boolean isExplained = unconnected.isEmpty() || !components.peers.describeRejection().isEmpty();
+            boolean isExplained = unconnected.isEmpty()
+                    || !components.peers.describeRejection().isEmpty();
             return "This member knows of no leader."
                     + (isExplained ? "" : " It has no connection to these voters: " + describe(unconnected) + ".");
         }

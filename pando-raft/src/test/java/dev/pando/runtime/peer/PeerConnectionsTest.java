@@ -1,16 +1,16 @@
 package dev.pando.runtime.peer;
 
-import dev.pando.runtime.context.NodeConfig;
-import dev.pando.core.membership.ProtocolLevel;
-import dev.pando.core.CoreOptions;
-import dev.pando.Raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.Raft;
+import dev.pando.core.CoreOptions;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.ManualLoop;
+import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.transport.Backoff;
