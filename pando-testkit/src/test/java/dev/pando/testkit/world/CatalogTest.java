@@ -214,7 +214,8 @@ final class CatalogTest {
     @Test
     void aStateMachineBecomesUsableWhenEveryMemberHasIt() {
         List<Machine> all = cluster.grow(3, 2, ONLY_A);
-        upgrade(all.subList(0, 2), BOTH);
+        // Only a leader that has the state machine can name the member that lacks it.
+        upgrade(all.subList(0, 2), options -> BOTH.apply(options).priority(1));
 
         CompletableFuture<String> early = submit(all.get(1), B, "early");
         assertThat(cluster.await(submit(all.get(1), A, "1"))).isEqualTo("1");
