@@ -45,7 +45,8 @@ final class ConnectionMutants {
             Mutant.of(
                             "context-skips-host-and-role",
                             "With an SSLContext, any trusted certificate may act as the dialled member.",
-                            TRANSPORT.edit("tcp/TlsLayer", "credentials.checkDialled(streams.peer(), host);", ""))
+                            TRANSPORT.edit(
+                                    "tcp/TlsLayer", "credentials.checkDialled(TlsStreams.peer(engine), host);", ""))
                     .ruleTestsAlone(TLS),
             Mutant.of(
                             "every-spiffe-workload-is-a-client",

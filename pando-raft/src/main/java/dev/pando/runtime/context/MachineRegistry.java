@@ -37,8 +37,12 @@ public final class MachineRegistry {
 
     /** Returns whether a member that has registered these state machines can run one of the catalog. */
     public static boolean includes(List<Packet.MachineRef> registered, CatalogEntry entry) {
-        return registered.stream()
-                .anyMatch(own -> own.name().equals(entry.name()) && areCompatible(own.kind(), entry.kind()));
+        for (Packet.MachineRef own : registered) { // runs for every append packet
+            if (own.name().equals(entry.name()) && areCompatible(own.kind(), entry.kind())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns whether no state machine is registered, so that the application uses the log directly. */

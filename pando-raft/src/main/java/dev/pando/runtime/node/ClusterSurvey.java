@@ -158,13 +158,14 @@ final class ClusterSurvey {
 
     private String reportedState(MemberId id) {
         Packet.StatusReply report = components.poller.of(id);
-        return report == null
-                ? OK
-                : report.members().stream()
-                        .filter(member -> member.id().equals(id))
-                        .map(Packet.MemberStatus::state)
-                        .findAny()
-                        .orElse(OK);
+        if (report != null) {
+            for (Packet.MemberStatus member : report.members()) {
+                if (member.id().equals(id)) {
+                    return member.state();
+                }
+            }
+        }
+        return OK;
     }
 
     private long stallNanos() {
@@ -191,10 +192,11 @@ final class ClusterSurvey {
     }
 
     private static int beyondMajority(List<Server> voters, Set<MemberId> acknowledging) {
-        long count = voters.stream()
-                .filter(voter -> acknowledging.contains(voter.id()))
-                .count();
-        return (int) count - (voters.size() / 2 + 1);
+        int count = 0;
+        for (Server voter : voters) {
+            count += acknowledging.contains(voter.id()) ? 1 : 0;
+        }
+        return count - (voters.size() / 2 + 1);
     }
 
     private String obstacle(List<Status.MemberStatus> members) {

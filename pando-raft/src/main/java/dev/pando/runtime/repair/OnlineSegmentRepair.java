@@ -96,7 +96,7 @@ final class OnlineSegmentRepair {
     }
 
     boolean isRepairing() {
-        return repairs.values().stream().anyMatch(repair -> !repair.isSuspended);
+        return !repairs.isEmpty() && repairs.values().stream().anyMatch(repair -> !repair.isSuspended);
     }
 
     private void runNext() {

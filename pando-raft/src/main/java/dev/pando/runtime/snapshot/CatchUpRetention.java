@@ -39,6 +39,9 @@ final class CatchUpRetention {
     void tick(long snapshotIndex, boolean isFull) {
         isDiskFull = isFull;
         List<FollowerStatus> followers = node.core().followers();
+        if (catchingUp.isEmpty() && followers.isEmpty()) {
+            return;
+        }
         catchingUp.keySet().removeIf(member -> followers.stream()
                 .noneMatch(follower -> follower.member().equals(member) && isStillBehind(follower, snapshotIndex)));
         for (FollowerStatus follower : followers) {
@@ -46,8 +49,8 @@ final class CatchUpRetention {
                     && follower.hasAnswered()
                     && follower.silentTicks() < node.config().electionTicks()) {
                 catchingUp.putIfAbsent(follower.member(), snapshotIndex);
-            } else {
-                catchingUp.computeIfPresent(follower.member(), (id, index) -> Math.max(index, follower.matchIndex()));
+            } else if (catchingUp.containsKey(follower.member())) {
+                catchingUp.merge(follower.member(), follower.matchIndex(), Math::max);
             }
         }
     }

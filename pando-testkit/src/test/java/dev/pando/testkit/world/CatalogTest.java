@@ -216,6 +216,8 @@ final class CatalogTest {
         List<Machine> all = cluster.grow(3, 2, ONLY_A);
         // Only a leader that has the state machine can name the member that lacks it.
         upgrade(all.subList(0, 2), options -> BOTH.apply(options).priority(1));
+        cluster.runUntil(() -> !SimulatedCluster.leads(all.get(2)), 60_000, "an upgraded member leads");
+        cluster.runFor(1_000);
 
         CompletableFuture<String> early = submit(all.get(1), B, "early");
         assertThat(cluster.await(submit(all.get(1), A, "1"))).isEqualTo("1");
