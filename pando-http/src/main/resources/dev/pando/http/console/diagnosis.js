@@ -71,7 +71,7 @@ function noQuorum(status, called) {
       {
         level: "bad",
         title: "No leader: appends are blocked",
-        detail: `${status.obstacle ?? ""} An election takes a second or two if a majority of the voters is running.`.trim(),
+        detail: status.obstacle || "The members are electing a leader. This takes a second or two if a majority is running.",
         remedy: `If this persists, check that ${majority(voters.length)} of the ${voters.length} voters are running and can reach each other: ${list(voters, called)}.`,
       },
     ];
