@@ -42,7 +42,7 @@ public final class World {
         this(seed, Raft.options().segmentBytes(64 << 10), CoreOptions.DEFAULT, MemoryOptions.defaults());
     }
 
-    /** Makes the disks of machines that are added from now on follow the rules of Windows. */
+    /** Makes the disks of machines that are added from now on use Windows file semantics. */
     public void useWindowsDisks() {
         platform = Platform.WINDOWS;
     }
