@@ -39,6 +39,15 @@ public interface Codec<T> {
     }
 
     /**
+     * Returns the {@linkplain Status#protocolLevel protocol level} from which all members can decode a command; 1 by
+     * default. While the cluster is below that level, submitting the command fails with {@link NotDoneException}. Only
+     * state machines that are released with Pando need this.
+     */
+    default int requiredProtocolLevel(T command) {
+        return 1;
+    }
+
+    /**
      * Returns a codec that exposes the bytes in the log without copying them, for state machines that read only the
      * parts of a command that they need. A state machine may keep the buffer, but that retains the memory of all
      * entries that arrived with it; a copy does not. A submitted buffer that spans a whole array is not copied either,

@@ -1,5 +1,6 @@
 package dev.pando;
 
+import java.util.Optional;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -65,4 +66,24 @@ public interface Machine<C, R> {
      * {@link #read(Object)}. Only a null argument makes this method throw.
      */
     CompletableFuture<R> readAsync(C query, Consistency consistency);
+
+    /**
+     * Waits until a query returns a result other than null, without writing to the log. The query runs once as a
+     * linearizable read, and again whenever the state has changed, so it must be cheap. It may not see every
+     * intermediate state. Waiting continues through elections and client failover. Throws like {@link #read(Object)},
+     * except that having no leader is a reason to keep waiting.
+     *
+     * @return the result, or empty if there was none within the timeout
+     */
+    default Optional<R> await(C query, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement await().");
+    }
+
+    /**
+     * Asynchronous form of {@link #await}. The future completes on one of the member's threads, so dependent actions
+     * must not block. Cancelling the future ends the wait.
+     */
+    default CompletableFuture<Optional<R>> awaitAsync(C query, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement awaitAsync().");
+    }
 }
