@@ -1,6 +1,5 @@
 package dev.pando;
 
-import java.util.Optional;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -11,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>Commands that one thread submits take effect in call order. This also holds for {@code submitAsync} calls that do
  * not wait for each other.
  */
-public interface Machine<C, R> {
+public interface Machine<C, R> extends Queries<C, R> {
 
     MachineType<C, R> type();
 
@@ -44,46 +43,21 @@ public interface Machine<C, R> {
      */
     CompletableFuture<R> submitAsync(C command);
 
-    /**
-     * Performs a linearizable read and waits for the result, which is null if {@link StateMachine#query} returned null.
-     * An unchecked exception from the query, such as {@link CommandRejectedException}, is rethrown.
-     *
-     * @throws QueryFailedException if the query threw an {@link Error} or a checked exception
-     * @throws NullPointerException if an argument is null
-     * @throws NoLeaderException if, within {@link RaftOptions#appendTimeout}, no leader confirmed the latest commit
-     *     index or this member did not apply the log up to it
-     * @throws MachineHaltedException if the state machine halted on this member before the index that the read must see
-     * @throws InterruptedOperationException if the thread is interrupted
-     * @throws ClosedException if the member is closed
-     */
+    @Override
     R read(C query);
 
-    /** Reads at the given consistency level and waits for the result. Throws like {@link #read(Object)}. */
+    @Override
     R read(C query, Consistency consistency);
 
-    /**
-     * Reads asynchronously, with no timeout. The future completes on one of this member's threads, and fails like
-     * {@link #read(Object)}. Only a null argument makes this method throw.
-     */
+    @Override
     CompletableFuture<R> readAsync(C query, Consistency consistency);
 
     /**
-     * Waits until a query returns a result other than null, without writing to the log. The query runs once as a
-     * linearizable read, and again whenever the state has changed, so it must be cheap. It may not see every
-     * intermediate state. Waiting continues through elections and client failover. Throws like {@link #read(Object)},
-     * except that having no leader is a reason to keep waiting.
-     *
-     * @return the result, or empty if there was none within the timeout
+     * Returns a handle for the queries of a {@link Queryable} state machine. Its reads fail with
+     * {@link NotDoneException} if the state machine is not queryable, or if a client is connected to a member at
+     * protocol level 1.
      */
-    default Optional<R> await(C query, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement await().");
-    }
-
-    /**
-     * Asynchronous form of {@link #await}. The future completes on one of the member's threads, so dependent actions
-     * must not block. Cancelling the future ends the wait.
-     */
-    default CompletableFuture<Optional<R>> awaitAsync(C query, Duration timeout) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement awaitAsync().");
+    default <Q, A> Queries<Q, A> queries(QueryType<Q, A> type) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement queries().");
     }
 }

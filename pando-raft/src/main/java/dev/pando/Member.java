@@ -22,6 +22,14 @@ public interface Member extends AutoCloseable {
     /** Returns the current term and its leader, as known to this member. A stopped member knows no leader. */
     Term term();
 
+    /**
+     * Returns whether this member considers itself the leader. A partitioned leader does so for up to an election
+     * timeout after it was replaced, so use a lock or election recipe for work that must run only once.
+     */
+    default boolean isLeader() {
+        return term().leader().filter(leader -> leader.id().equals(self().id())).isPresent();
+    }
+
     /** Returns the latest cluster membership known to this member, which may not be committed yet. */
     Roster roster();
 

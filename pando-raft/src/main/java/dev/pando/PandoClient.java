@@ -8,6 +8,7 @@ import dev.pando.transport.TlsOptions;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,11 @@ public interface PandoClient extends AutoCloseable {
      */
     static PandoClient connect(List<String> via) {
         return connect(via, Duration.ofSeconds(10));
+    }
+
+    /** Like {@link #connect(List)}. */
+    static PandoClient connect(String... via) {
+        return connect(Arrays.asList(via));
     }
 
     /**
@@ -93,6 +99,11 @@ public interface PandoClient extends AutoCloseable {
      * @throws ClosedException if the client is already closed; the payload was not appended
      */
     Appended append(byte[] payload);
+
+    /** Like {@link #append(byte[])}, with the given timeout. */
+    default Appended append(byte[] payload, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement append() with a timeout.");
+    }
 
     /**
      * Returns the maximum payload size in bytes, which all members set with {@link RaftOptions#maxEntryBytes}. The

@@ -24,6 +24,11 @@ public final class Raft {
         return options().join(listen, via);
     }
 
+    /** Calls {@link RaftOptions#join} with the default options. */
+    public static Member join(String listen, String... via) {
+        return options().join(listen, via);
+    }
+
     /** Calls {@link RaftOptions#resume} with the default options. */
     public static Member resume(String listen) {
         return options().resume(listen);

@@ -20,6 +20,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ThreadFactory;
@@ -119,6 +120,11 @@ public final class RaftOptions {
      */
     public Member join(String listen, List<String> via) {
         return MemberLauncher.start(MemberBootstrap.Intent.JOIN, this, listen, Address.split(via));
+    }
+
+    /** Like {@link #join(String, List)}. */
+    public Member join(String listen, String... via) {
+        return join(listen, Arrays.asList(via));
     }
 
     /**
@@ -599,6 +605,17 @@ public final class RaftOptions {
         values.scrubBytesPerSecond = scrubBytesPerSecond;
         change.accept(values);
         return new RaftOptions(values);
+    }
+
+    /** Describes where and what the member runs. Contains no secret. */
+    @Override
+    public String toString() {
+        return "RaftOptions[" + (ephemeral ? "ephemeral" : "dataDir=" + (dataDir == null ? "default" : dataDir))
+                + (advertise == null ? "" : ", advertise=" + advertise)
+                + (readReplica ? ", readReplica" : "")
+                + ", tls=" + (tls != null) + ", electionTimeoutMs=" + electionTimeoutMs
+                + ", machines="
+                + machines.stream().map(machine -> machine.type().name()).toList() + "]";
     }
 
     private static void require(boolean condition, String message) {

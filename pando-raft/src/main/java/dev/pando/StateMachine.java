@@ -38,11 +38,15 @@ public interface StateMachine<C, R> {
 
     /**
      * Answers a query. Must not modify the state. Whatever this method throws fails only that query, and reaches its
-     * caller (see {@link Machine#read(Object)}).
+     * caller (see {@link Queries#read(Object)}). A state machine whose queries have their own type implements
+     * {@link Queryable} instead of this method.
      *
      * @return the result, which may be null; must not be modified by later commands
      */
-    R query(C query);
+    default R query(C query) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement query()."
+                + (this instanceof Queryable ? " Read through Machine.queries(queryType) instead." : ""));
+    }
 
     /**
      * Returns the earliest {@linkplain CommandContext#timeMs replicated time} at which {@link #onDeadline} must be

@@ -192,7 +192,8 @@ final class QueriesOfClientTest {
         for (Machine<String, String> machine : List.of(member.machine(TYPE), remote)) {
             assertThatThrownBy(() -> machine.read(null)).hasMessage("The query must not be null.");
             assertThatThrownBy(() -> machine.readAsync(null, LOCAL)).hasMessage("The query must not be null.");
-            assertThatThrownBy(() -> machine.read("key", null)).hasMessage("The consistency must not be null.");
+            assertThatThrownBy(() -> machine.read("key", (Consistency) null))
+                    .hasMessage("The consistency must not be null.");
             assertThatThrownBy(() -> machine.readAsync("key", null)).hasMessage("The consistency must not be null.");
             assertThat(machine.read("next")).isEqualTo("next");
         }

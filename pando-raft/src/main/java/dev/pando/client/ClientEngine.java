@@ -1,8 +1,6 @@
 package dev.pando.client;
 
 import dev.pando.ClosedException;
-import dev.pando.Consistency;
-import dev.pando.MachineType;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.admin.AdminOperation;
@@ -12,10 +10,12 @@ import dev.pando.client.append.ClientAppendLimiter;
 import dev.pando.client.append.ClientAppender;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
+import dev.pando.client.request.ClientQuery;
 import dev.pando.client.request.LeaveRequest;
 import dev.pando.client.request.PendingRequests;
 import dev.pando.client.tail.TailStream;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.BufferedListener;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.PendingCalls;
@@ -97,8 +97,18 @@ final class ClientEngine implements FailoverConnection.Owner {
         this.limiter = limiter;
         this.connection = new FailoverConnection(loop, transport, random, addresses, this);
         this.completer = new AppendCompleter(limiter, callbacks);
-        this.appender = new ClientAppender(loop, connection, random, this::nextRequestId, completer, sessionTtlMs);
         this.requests = new PendingRequests(loop, connection, this::nextRequestId, addresses);
+        this.appender = new ClientAppender(
+                loop,
+                connection,
+                random,
+                this::nextRequestId,
+                completer,
+                sessionTtlMs,
+                onLevel -> requests.status(
+                        Long.MAX_VALUE,
+                        status -> onLevel.accept(status.level()),
+                        failure -> onLevel.accept(ProtocolLevel.LOWEST)));
     }
 
     /**
@@ -147,18 +157,13 @@ final class ClientEngine implements FailoverConnection.Owner {
         return call(result -> requests.readIndex(timeoutNanos, result));
     }
 
-    /**
-     * Queries a state machine and returns the outcome.
-     *
-     * @param timeoutNanos the timeout, or {@link Long#MAX_VALUE} for none
-     */
-    CompletableFuture<QueryOutcome> query(
-            MachineType<?, ?> machine, byte[] query, Consistency consistency, long timeoutNanos) {
-        return call(result -> requests.query(machine, query, consistency, timeoutNanos, result));
+    CompletableFuture<QueryOutcome> query(ClientQuery query) {
+        return call(result -> requests.query(query, result));
     }
 
     /** Returns the member that the client is, or was last, connected to. */
-    @Nullable MemberId member() {
+    @Nullable
+    MemberId member() {
         return member;
     }
 

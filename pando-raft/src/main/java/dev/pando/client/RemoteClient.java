@@ -3,7 +3,6 @@ package dev.pando.client;
 import dev.pando.Appended;
 import dev.pando.Backup;
 import dev.pando.ClosedException;
-import dev.pando.Consistency;
 import dev.pando.InterruptedOperationException;
 import dev.pando.Listener;
 import dev.pando.Machine;
@@ -21,6 +20,7 @@ import dev.pando.client.append.ClientAppend;
 import dev.pando.client.append.ClientAppendLimiter;
 import dev.pando.client.append.ClientCommand;
 import dev.pando.client.connection.KnownAddresses;
+import dev.pando.client.request.ClientQuery;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
@@ -155,6 +155,12 @@ public final class RemoteClient implements PandoClient {
         return submit(append, append.result(), REQUEST_TIMEOUT_NANOS);
     }
 
+    @Override
+    public Appended append(byte[] payload, Duration timeout) {
+        ClientAppend append = ClientAppend.blocking(payload);
+        return submit(append, append.result(), Timeouts.toNanos(timeout));
+    }
+
     private <T> T submit(ClientAppend append, CompletableFuture<T> result, long timeoutNanos) {
         long deadline = System.nanoTime() + timeoutNanos;
         acquireCapacity(append, timeoutNanos);
@@ -185,9 +191,8 @@ public final class RemoteClient implements PandoClient {
     }
 
     /** Submits a command and waits for its encoded {@code CommandOutcome}. */
-    byte[] submit(MachineType<?, ?> machine, byte[] command, long timeoutNanos) {
+    byte[] submit(ClientCommand pending, long timeoutNanos) {
         guards.machineCalls.check();
-        ClientCommand pending = new ClientCommand(machine, command, true);
         return submit(pending, pending.outcome(), timeoutNanos);
     }
 
@@ -195,15 +200,14 @@ public final class RemoteClient implements PandoClient {
      * Submits a command asynchronously. The future completes on the callback thread; cancelling it withdraws the
      * command if it has not been sent.
      */
-    CompletableFuture<byte[]> submitAsync(MachineType<?, ?> machine, byte[] command) {
-        ClientCommand pending = new ClientCommand(machine, command, false);
+    CompletableFuture<byte[]> submitAsync(ClientCommand pending) {
         try {
             checkOpen();
             checkSize(pending);
         } catch (RaftException rejected) {
             return CompletableFuture.failedFuture(rejected);
         }
-        if (!limiter.tryAcquire(command.length)) {
+        if (!limiter.tryAcquire(pending.payload().length)) {
             return CompletableFuture.failedFuture(
                     isClosed.get()
                             ? closed()
@@ -217,10 +221,10 @@ public final class RemoteClient implements PandoClient {
     }
 
     /** Queries a state machine and waits for the outcome. */
-    QueryOutcome read(MachineType<?, ?> machine, byte[] query, Consistency consistency) {
+    QueryOutcome read(ClientQuery query) {
         guards.machineCalls.check();
         checkOpen();
-        CompletableFuture<QueryOutcome> result = engine.query(machine, query, consistency, REQUEST_TIMEOUT_NANOS);
+        CompletableFuture<QueryOutcome> result = engine.query(query);
         try {
             return await(result, "the result of a read");
         } finally {
@@ -229,10 +233,8 @@ public final class RemoteClient implements PandoClient {
     }
 
     /** Queries a state machine asynchronously. The future completes on the loop. */
-    CompletableFuture<QueryOutcome> readAsync(MachineType<?, ?> machine, byte[] query, Consistency consistency) {
-        return isClosed.get()
-                ? CompletableFuture.failedFuture(closed())
-                : engine.query(machine, query, consistency, Long.MAX_VALUE);
+    CompletableFuture<QueryOutcome> readAsync(ClientQuery query) {
+        return isClosed.get() ? CompletableFuture.failedFuture(closed()) : engine.query(query);
     }
 
     ClientGuards guards() {
@@ -392,6 +394,11 @@ public final class RemoteClient implements PandoClient {
         }
         callbacks.close();
         Interrupts.runUninterruptibly(transport::close);
+    }
+
+    @Override
+    public String toString() {
+        return "PandoClient[via=" + addresses.configured() + (isClosed.get() ? ", closed]" : "]");
     }
 
     private void acquireCapacity(ClientAppend append, long timeoutNanos) {

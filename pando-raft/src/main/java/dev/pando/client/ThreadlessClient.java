@@ -3,6 +3,7 @@ package dev.pando.client;
 import dev.pando.Appended;
 import dev.pando.Consistency;
 import dev.pando.MachineType;
+import dev.pando.Queries;
 import dev.pando.RaftException;
 import dev.pando.client.append.ClientAppend;
 import dev.pando.client.append.ClientAppendLimiter;
@@ -54,22 +55,30 @@ public final class ThreadlessClient {
      * {@link dev.pando.Machine#submit}.
      */
     public <C, R> CompletableFuture<R> submit(MachineType<C, R> type, C command) {
-        byte[] encoded = type.commands().encode(command);
-        ClientCommand pending = new ClientCommand(type, encoded, false);
-        limiter.forceAcquire(encoded.length);
+        ClientCommand pending = new ClientCommand(type, command, false);
+        limiter.forceAcquire(pending.payload().length);
         engine.submit(pending);
         return RemoteMachine.decoded(pending.outcome(), outcome -> RemoteMachine.result(type, outcome), Runnable::run);
     }
 
     /** Queries a state machine with no timeout. The future completes on the loop. */
     public <C, R> CompletableFuture<R> read(MachineType<C, R> type, C query, Consistency consistency) {
-        return RemoteMachine.readAsync(
+        return queries(type).readAsync(query, consistency);
+    }
+
+    /** Returns a handle whose asynchronous methods complete their futures on the loop. Its other methods throw. */
+    public <C, R> Queries<C, R> queries(MachineType<C, R> type) {
+        return new RemoteQueries<>(
                 type,
-                query,
-                consistency,
-                bytes -> engine.query(type, bytes, consistency, Long.MAX_VALUE),
-                Runnable::run,
-                BlockingGuard.NONE);
+                false,
+                new RemoteQueries.Channel(
+                        query -> {
+                            throw new IllegalStateException(
+                                    "A simulated client cannot block. Use the asynchronous method.");
+                        },
+                        engine::query,
+                        Runnable::run,
+                        BlockingGuard.NONE));
     }
 
     /**

@@ -17,4 +17,11 @@ public final class Commands {
         }
         return encoded;
     }
+
+    /** Returns the message for a command that the cluster's protocol level does not allow yet. */
+    public static String levelTooLow(String machine, int required, int level) {
+        return "This command of state machine '" + machine + "' needs protocol level " + required
+                + ", but the cluster is at level " + level
+                + ", so it was not submitted. Upgrade all members, and raise or unset maxProtocolLevel.";
+    }
 }

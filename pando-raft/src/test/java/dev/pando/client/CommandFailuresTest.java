@@ -1,7 +1,6 @@
 package dev.pando.client;
 
 import static dev.pando.client.ClientWorld.seconds;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Appended;
@@ -12,6 +11,7 @@ import dev.pando.MachineType;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.client.append.ClientCommand;
+import dev.pando.client.request.ClientQuery;
 import dev.pando.internal.CommandOutcome;
 import dev.pando.internal.ResultChunks;
 import dev.pando.transport.Connection;
@@ -40,7 +40,7 @@ final class CommandFailuresTest {
     }
 
     private CompletableFuture<String> submit(ClientEngine client, MachineType<String, String> type, String command) {
-        ClientCommand pending = new ClientCommand(type, command.getBytes(UTF_8), false);
+        ClientCommand pending = new ClientCommand(type, command, false);
         world.room.forceAcquire(pending.payload().length);
         client.submit(pending);
         return RemoteMachine.decoded(pending.outcome(), outcome -> RemoteMachine.result(type, outcome), Runnable::run);
@@ -238,7 +238,8 @@ final class CommandFailuresTest {
 
     private CompletableFuture<?> useHalted(ClientEngine client, boolean isQuery) {
         return isQuery
-                ? client.query(BAD, new byte[1], Consistency.LINEARIZABLE, Long.MAX_VALUE)
+                ? client.query(
+                        new ClientQuery(BAD, new byte[1], false, Consistency.LINEARIZABLE, false, Long.MAX_VALUE))
                 : submit(client, BAD, "halted");
     }
 

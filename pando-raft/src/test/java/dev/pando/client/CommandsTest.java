@@ -15,6 +15,7 @@ import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.client.append.ClientCommand;
+import dev.pando.client.request.ClientQuery;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal.Code;
@@ -33,9 +34,8 @@ final class CommandsTest {
     private final ClientWorld world = new ClientWorld();
 
     private CompletableFuture<String> submit(ClientEngine client, MachineType<String, String> type, String command) {
-        byte[] encoded = command.getBytes(UTF_8);
-        ClientCommand pending = new ClientCommand(type, encoded, false);
-        world.room.forceAcquire(encoded.length);
+        ClientCommand pending = new ClientCommand(type, command, false);
+        world.room.forceAcquire(pending.payload().length);
         client.submit(pending);
         return RemoteMachine.decoded(pending.outcome(), outcome -> RemoteMachine.result(type, outcome), Runnable::run);
     }
@@ -46,7 +46,8 @@ final class CommandsTest {
 
     private static CompletableFuture<String> read(ClientEngine client, String query) {
         return RemoteMachine.decoded(
-                client.query(ECHO, query.getBytes(UTF_8), Consistency.LINEARIZABLE, seconds(30)),
+                client.query(new ClientQuery(
+                        ECHO, query.getBytes(UTF_8), false, Consistency.LINEARIZABLE, false, seconds(30))),
                 outcome -> outcome.get(ECHO),
                 Runnable::run);
     }

@@ -28,13 +28,9 @@ final class PendingQueriesTest {
     private final ClientEngine client = world.connected(world.a);
 
     private CompletableFuture<String> read(String query) {
-        return RemoteMachine.readAsync(
-                ECHO,
-                query,
-                Consistency.LINEARIZABLE,
-                encoded -> client.query(ECHO, encoded, Consistency.LINEARIZABLE, Long.MAX_VALUE),
-                Runnable::run,
-                BlockingGuard.NONE);
+        return new RemoteQueries<>(
+                        ECHO, false, new RemoteQueries.Channel(null, client::query, Runnable::run, BlockingGuard.NONE))
+                .readAsync(query, Consistency.LINEARIZABLE);
     }
 
     private static boolean reportHalt(Connection connection, Packet packet) {

@@ -187,6 +187,9 @@ public sealed interface Packet {
      * @param freshness the required consistency
      * @param query the query, encoded by the state machine's command codec
      * @param target the state machine that the client means, or null if it is not stated. Needs protocol level 2
+     * @param isTyped whether the query is of the state machine's separate query type instead. Needs a target
+     * @param waitMs how long the receiver runs the query again after each change, for as long as its result is null; 0
+     *     to 65,535. Above 0, it needs a target
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Query(
@@ -194,7 +197,15 @@ public sealed interface Packet {
             int machine,
             Freshness freshness,
             byte[] query,
-            @Nullable MachineRef target) implements Packet {
+            @Nullable MachineRef target,
+            boolean isTyped,
+            int waitMs)
+            implements Packet {
+        /** Creates a query of the command type that does not wait. */
+        public Query(long requestId, int machine, Freshness freshness, byte[] query, @Nullable MachineRef target) {
+            this(requestId, machine, freshness, query, target, false, 0);
+        }
+
         /** Creates a query that does not state its target. */
         public Query(long requestId, int machine, Freshness freshness, byte[] query) {
             this(requestId, machine, freshness, query, null);

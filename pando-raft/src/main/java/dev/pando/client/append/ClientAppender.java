@@ -6,15 +6,20 @@ import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.client.connection.FailoverConnection;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.Commands;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.InflightWindow;
 import dev.pando.internal.ResultChunks;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +55,7 @@ public final class ClientAppender {
     private final SessionKeepAlive keepAlive;
     private final RetryPacer pacer;
     private final HaltFailover halts;
+    private final Consumer<IntConsumer> levelFetcher;
     private final CommandLimit commands = new CommandLimit();
     private final ResultChunks chunks = new ResultChunks();
 
@@ -65,12 +71,18 @@ public final class ClientAppender {
     /** Set while a rejected session waits for late responses. */
     private EventLoop.@Nullable Timer settleTimer;
 
+    /** The highest protocol level that the cluster was seen at. A command that needs more waits for a new reading. */
+    private int knownLevel = ProtocolLevel.LOWEST;
+
+    private boolean isFetchingLevel;
+
     /** Why the last member used does not apply commands; empty if no halt is known. */
     private volatile String haltReason = "";
 
     /**
      * @param requestIds supplies request ids that are unique on the connection
      * @param ttlMs how long the session may be idle before it expires, in replicated time
+     * @param levelFetcher asks a member for the cluster's protocol level, until one responds or the client is closed
      */
     public ClientAppender(
             EventLoop loop,
@@ -78,7 +90,9 @@ public final class ClientAppender {
             RandomGenerator random,
             LongSupplier requestIds,
             AppendCompleter completer,
-            long ttlMs) {
+            long ttlMs,
+            Consumer<IntConsumer> levelFetcher) {
+        this.levelFetcher = levelFetcher;
         this.loop = loop;
         this.link = link;
         this.completer = completer;
@@ -359,7 +373,32 @@ public final class ClientAppender {
     /** Returns whether the next queued append may get a sequence number. */
     private boolean hasCapacity() {
         ClientAppend next = waiting.peek();
+        if (next instanceof ClientCommand command && command.requiredLevel() > knownLevel) {
+            if (!isFetchingLevel) {
+                isFetchingLevel = true;
+                levelFetcher.accept(this::onLevel);
+            }
+            return false;
+        }
         return window.size() < MAX_IN_FLIGHT && (next == null || next.machine() == 0 || commands.admits(window.size()));
+    }
+
+    /** Fails the queued commands that some member could not decode, and sends the others. */
+    private void onLevel(int level) {
+        isFetchingLevel = false;
+        knownLevel = Math.max(knownLevel, level);
+        for (Iterator<ClientAppend> queued = waiting.iterator(); queued.hasNext(); ) {
+            if (queued.next() instanceof ClientCommand command && command.requiredLevel() > knownLevel) {
+                queued.remove();
+                if (command.withdraw()) {
+                    completer.fail(
+                            command,
+                            new NotDoneException(Commands.levelTooLow(
+                                    command.target().name(), command.requiredLevel(), knownLevel)));
+                }
+            }
+        }
+        proceed();
     }
 
     private void rewind() {

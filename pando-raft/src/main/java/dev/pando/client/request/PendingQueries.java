@@ -1,6 +1,5 @@
 package dev.pando.client.request;
 
-import dev.pando.Consistency;
 import dev.pando.EntryTooLargeException;
 import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
@@ -14,6 +13,7 @@ import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.QueryFailures;
 import dev.pando.internal.QueryOutcome;
+import dev.pando.internal.Reads;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.nio.ByteBuffer;
@@ -40,6 +40,12 @@ final class PendingQueries {
 
     /** How long a halt that every member has reported fails further queries without another round of failovers. */
     private static final long HALT_MEMORY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /**
+     * The longest time that a member holds an awaited query. The client then asks again, which shows that the member is
+     * still current. Shorter than the timeout of {@link QueryWatchdog}.
+     */
+    private static final int MAX_WAIT_MS = 1000;
 
     private final Request.Context context;
     private final EventLoop loop;
@@ -72,17 +78,12 @@ final class PendingQueries {
         this.watchdog = new QueryWatchdog(loop, connection);
     }
 
-    void add(
-            MachineType<?, ?> machine,
-            byte[] query,
-            Consistency consistency,
-            long timeoutNanos,
-            CompletableFuture<QueryOutcome> result) {
-        QueryRequest request = new QueryRequest(machine, query, consistency, result);
+    void add(ClientQuery query, CompletableFuture<QueryOutcome> result) {
+        QueryRequest request = new QueryRequest(query, result);
         CompletableFuture<?> unused = result.whenComplete((value, failure) -> loop.execute(request::remove));
         watchdog.onQueryAdded();
         queued.add(request);
-        request.start(timeoutNanos);
+        request.start(query.isAwaited() ? Math.max(query.timeoutNanos(), Reads.FIRST_RUN_NANOS) : query.timeoutNanos());
         fillWindow();
     }
 
@@ -106,6 +107,8 @@ final class PendingQueries {
     }
 
     private final class QueryRequest extends Request {
+        private final ClientQuery call;
+        private final long startNanos;
         private final MachineType<?, ?> machine;
         private final byte[] query;
         private final Packet.Query.Freshness freshness;
@@ -122,15 +125,13 @@ final class PendingQueries {
         /** The latest rejection of this query, or empty if there was none. */
         private String lastError = "";
 
-        QueryRequest(
-                MachineType<?, ?> machine,
-                byte[] query,
-                Consistency consistency,
-                CompletableFuture<QueryOutcome> result) {
+        QueryRequest(ClientQuery call, CompletableFuture<QueryOutcome> result) {
             super(context, result::completeExceptionally);
-            this.machine = machine;
-            this.query = query;
-            this.freshness = switch (consistency) {
+            this.call = call;
+            this.startNanos = loop.nanoTime();
+            this.machine = call.machine();
+            this.query = call.query();
+            this.freshness = switch (call.consistency()) {
                 case LINEARIZABLE -> Packet.Query.Freshness.LINEARIZABLE;
                 case LEASE -> Packet.Query.Freshness.LEASE;
                 case LOCAL -> Packet.Query.Freshness.LOCAL;
@@ -162,8 +163,28 @@ final class PendingQueries {
             Packet.MachineRef target = peer.level() >= ProtocolLevel.MACHINE_CATALOG
                     ? new Packet.MachineRef(machine.name(), machine.kind())
                     : null;
-            if (!connection.send(new Packet.Query(id, machine.id(), freshness, query, target))) {
+            if (target == null && (call.isTyped() || call.isAwaited())) {
+                fail(new NotDoneException("The member at " + peer.address()
+                        + " supports only protocol level 1, which has no "
+                        + (call.isTyped() ? "separate query types" : "waiting queries") + ". Upgrade all members."));
+            } else if (!connection.send(
+                    new Packet.Query(id, machine.id(), freshness, query, target, call.isTyped(), waitMs()))) {
                 retryOrFail(null); // the send queue is full
+            }
+        }
+
+        /** Returns how long the member may hold this query; 0 once the timeout has passed. */
+        private int waitMs() {
+            long leftNanos = call.isAwaited() ? call.timeoutNanos() - (loop.nanoTime() - startNanos) : 0;
+            return leftNanos <= 0 ? 0 : (int) Math.min(MAX_WAIT_MS, TimeUnit.NANOSECONDS.toMillis(leftNanos) + 1);
+        }
+
+        @Override
+        void onTimeout(long timeoutNanos) {
+            if (call.isAwaited() && halt == null) {
+                complete(QueryOutcome.NULL);
+            } else {
+                super.onTimeout(timeoutNanos);
             }
         }
 
@@ -174,6 +195,10 @@ final class PendingQueries {
                 complete(QueryOutcome.of(reply.result()));
             } else if (response instanceof Packet.QueryChunk chunk) {
                 onChunk(chunk);
+            } else if (response instanceof Packet.QueryNull && waitMs() > 0) {
+                halt = null;
+                haltedMembers.clear();
+                send();
             } else if (response instanceof Packet.QueryNull) {
                 complete(QueryOutcome.NULL);
             } else if (response instanceof Packet.QueryThrew threw) {
@@ -257,7 +282,8 @@ final class PendingQueries {
         }
 
         @Override
-        @Nullable RaftException rejectionError(Refusal rejection) {
+        @Nullable
+        RaftException rejectionError(Refusal rejection) {
             return rejection.code() == Refusal.Code.INVALID
                     ? new NotDoneException(
                             "The member rejected the read of state " + machine + ": " + rejection.detail())

@@ -1,8 +1,6 @@
 package dev.pando.client.request;
 
 import dev.pando.ClosedException;
-import dev.pando.Consistency;
-import dev.pando.MachineType;
 import dev.pando.NoLeaderException;
 import dev.pando.RaftException;
 import dev.pando.admin.AdminOperation;
@@ -73,13 +71,8 @@ public final class PendingRequests {
     }
 
     /** Cancelling the future stops the retries. */
-    public void query(
-            MachineType<?, ?> machine,
-            byte[] query,
-            Consistency consistency,
-            long timeoutNanos,
-            CompletableFuture<QueryOutcome> result) {
-        queries.add(machine, query, consistency, timeoutNanos, result);
+    public void query(ClientQuery query, CompletableFuture<QueryOutcome> result) {
+        queries.add(query, result);
     }
 
     public void admin(AdminOperation operation, CompletableFuture<@Nullable Void> result) {
@@ -179,7 +172,8 @@ public final class PendingRequests {
         }
 
         @Override
-        @Nullable RaftException rejectionError(Refusal rejection) {
+        @Nullable
+        RaftException rejectionError(Refusal rejection) {
             return rejection.code() == Refusal.Code.INVALID
                     ? new NoLeaderException("The member rejected the request: " + rejection.detail())
                     : null;
@@ -243,7 +237,8 @@ public final class PendingRequests {
         }
 
         @Override
-        @Nullable RaftException rejectionError(Refusal rejection) {
+        @Nullable
+        RaftException rejectionError(Refusal rejection) {
             return state.onRejection(rejection, true);
         }
 

@@ -58,10 +58,14 @@ abstract class Request {
     final void start(long timeoutNanos) {
         context.pending().put(id, this);
         if (timeoutNanos != Long.MAX_VALUE) {
-            timeout = context.loop().schedule(timeoutNanos, () -> fail(timeoutError(timeoutNanos)));
+            timeout = context.loop().schedule(timeoutNanos, () -> onTimeout(timeoutNanos));
         }
         send();
         context.connection().ensureConnected();
+    }
+
+    void onTimeout(long timeoutNanos) {
+        fail(timeoutError(timeoutNanos));
     }
 
     final boolean isPending() {

@@ -155,8 +155,10 @@ final class AppendAdmission {
         Refusal failure = null;
         int valid = 0;
         for (int i = 0; i < fresh.size() && failure == null; i++) {
-            String problem =
-                    unusable != null ? unusable.detail() : validator.checkPayload(append.machine(), fresh.get(i));
+            String problem = unusable != null
+                    ? unusable.detail()
+                    : validator.checkPayload(
+                            append.machine(), fresh.get(i), node.configuration().level());
             if (problem != null) {
                 failure = appendAll(session, append.machine(), fresh.subList(valid, i));
                 failure = failure != null ? failure : replace(session, append, problem);

@@ -6,6 +6,7 @@ import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
+import dev.pando.internal.Commands;
 import dev.pando.internal.LongMap;
 import dev.pando.internal.MachineIds;
 import dev.pando.runtime.context.MachineRegistry;
@@ -173,8 +174,10 @@ public final class CommandValidator {
     /**
      * Returns why a payload must not enter the log, or null if it may. Its state machine has been checked. May be
      * called from any thread.
+     *
+     * @param level the cluster's protocol level
      */
-    public @Nullable String checkPayload(int machine, byte[] payload) {
+    public @Nullable String checkPayload(int machine, byte[] payload, int level) {
         if (payload.length > node.config().maxEntryBytes()) {
             return "A payload has " + payload.length + " bytes; this cluster's limit is "
                     + node.config().maxEntryBytes() + ".";
@@ -184,11 +187,15 @@ public final class CommandValidator {
             return null;
         }
         try {
-            type.commands().decode(ByteBuffer.wrap(payload).asReadOnlyBuffer());
-            return null;
+            int required = requiredLevel(type.commands(), payload);
+            return required > level ? Commands.levelTooLow(type.name(), required, level) : null;
         } catch (Exception | Error e) { // decoding changes no state, so even an Error fails only this command
             return "State machine '" + type.name() + "' cannot decode the command, so it was not submitted: " + e;
         }
+    }
+
+    private static <C> int requiredLevel(Codec<C> codec, byte[] payload) {
+        return codec.requiredProtocolLevel(codec.decode(ByteBuffer.wrap(payload).asReadOnlyBuffer()));
     }
 
     /**
@@ -204,7 +211,7 @@ public final class CommandValidator {
         Refusal rejection = checkMachine(machine, null, node.self());
         return rejection != null && rejection.code() == Refusal.Code.INVALID
                 ? rejection.detail()
-                : checkPayload(machine, payload);
+                : checkPayload(machine, payload, node.configuration().level());
     }
 
     /** Records that the leader has appended checked payloads. */

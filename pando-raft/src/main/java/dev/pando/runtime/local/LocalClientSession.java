@@ -5,13 +5,18 @@ import dev.pando.ClientSession;
 import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.MachineType;
+import dev.pando.OutcomeUnknownException;
+import dev.pando.Queries;
+import dev.pando.QueryType;
 import dev.pando.RaftException;
 import dev.pando.internal.CommandOutcome;
 import dev.pando.internal.Commands;
+import dev.pando.internal.Futures;
+import dev.pando.internal.Timeouts;
 import dev.pando.runtime.node.ProxiedAppend;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -105,6 +110,12 @@ final class LocalClientSession implements ClientSession {
         return new Numbered<>(member.machine(type), new AtomicLong(firstNumber));
     }
 
+    /** Omits the id, with which anyone could use the session. */
+    @Override
+    public String toString() {
+        return "ClientSession[openedIndex=" + opened + "]";
+    }
+
     /** A state machine handle whose commands use this session's sequence numbers. */
     private final class Numbered<C, R> implements Machine<C, R> {
         private final Machine<C, R> machine;
@@ -126,11 +137,16 @@ final class LocalClientSession implements ClientSession {
             return join(submitAsync(command));
         }
 
-        /** Ignores the timeout argument: the session enforces its own timeout. */
         @Override
         public R submit(C command, Duration timeout) {
-            Objects.requireNonNull(timeout, "timeout");
-            return submit(command);
+            member.guard().check();
+            long timeoutMs = Timeouts.toMillis(timeout);
+            String remedy = " The command may still take effect. Send it again under the same sequence number.";
+            return Futures.await(
+                    submitAsync(command),
+                    timeoutMs,
+                    () -> new OutcomeUnknownException("No response arrived within " + timeoutMs + " ms." + remedy),
+                    e -> new OutcomeUnknownException("The thread was interrupted." + remedy, e));
         }
 
         private static <T> T join(CompletableFuture<T> future) {
@@ -169,6 +185,31 @@ final class LocalClientSession implements ClientSession {
         @Override
         public CompletableFuture<R> readAsync(C query, Consistency consistency) {
             return machine.readAsync(query, consistency);
+        }
+
+        @Override
+        public R read(C query, Consistency consistency, Duration timeout) {
+            return machine.read(query, consistency, timeout);
+        }
+
+        @Override
+        public Optional<R> await(C query, Duration timeout) {
+            return machine.await(query, timeout);
+        }
+
+        @Override
+        public CompletableFuture<Optional<R>> awaitAsync(C query, Duration timeout) {
+            return machine.awaitAsync(query, timeout);
+        }
+
+        @Override
+        public <Q, A> Queries<Q, A> queries(QueryType<Q, A> type) {
+            return machine.queries(type);
+        }
+
+        @Override
+        public String toString() {
+            return machine + " in " + LocalClientSession.this;
         }
     }
 }

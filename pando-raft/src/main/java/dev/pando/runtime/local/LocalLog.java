@@ -370,6 +370,11 @@ public final class LocalLog implements Log {
         return new EntryPublisher(dispatcher, fromIndex, executor);
     }
 
+    @Override
+    public String toString() {
+        return "Log[committed=" + committed() + ", head=" + head() + "]";
+    }
+
     private static final class FeedSource implements BufferedListener.Source {
         private EntryDispatcher.@Nullable Feed feed;
 

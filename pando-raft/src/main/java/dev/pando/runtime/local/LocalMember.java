@@ -64,7 +64,7 @@ public final class LocalMember implements Member {
     private final MemberLoops loops;
     private final EventLoop callbacks;
     private final SessionProxy proxy;
-    private final PendingCalls waiters = new PendingCalls();
+    private final PendingCalls waiters;
 
     /** @param closed completes when the member has released its resources */
     public LocalMember(RaftNode node, NodeResources resources, CompletableFuture<Void> closed) {
@@ -79,7 +79,7 @@ public final class LocalMember implements Member {
         this.self = new Peer(node.self(), node.advertised());
         this.timeoutMs = node.config().joinTimeoutMs();
         this.closed = ReadOnlyFuture.of(closed, loops.snapshotsGuard);
-        CompletableFuture<?> unused = this.closed.whenComplete((ended, cause) -> waiters.failAll());
+        this.waiters = PendingCalls.until(this.closed);
     }
 
     /** Fails pending and future appends and barriers. Called on the node's event loop when the node has stopped. */
@@ -230,7 +230,8 @@ public final class LocalMember implements Member {
     }
 
     /** Returns the error for a payload that is too large, or null if the size is allowed. */
-    @Nullable EntryTooLargeException checkSize(int bytes) {
+    @Nullable
+    EntryTooLargeException checkSize(int bytes) {
         return bytes <= node.config().maxEntryBytes()
                 ? null
                 : new EntryTooLargeException("A payload is " + bytes
@@ -240,10 +241,11 @@ public final class LocalMember implements Member {
     }
 
     /** Returns why a command is invalid, if the leader could not replace it by a rejection entry; otherwise null. */
-    @Nullable NotDoneException checkCommand(MachineType<?, ?> type, byte[] command) {
+    @Nullable
+    NotDoneException checkCommand(MachineType<?, ?> type, byte[] command) {
         String problem = components.level.committed() >= ProtocolLevel.MACHINE_CATALOG
                 ? null
-                : components.validator.checkPayload(type.id(), command);
+                : components.validator.checkPayload(type.id(), command, components.level.current());
         return problem == null ? null : new NotDoneException(problem);
     }
 
@@ -475,6 +477,17 @@ public final class LocalMember implements Member {
     @Override
     public CompletableFuture<Void> closed() {
         return closed;
+    }
+
+    @Override
+    public String toString() {
+        Term term = term();
+        String role = closed.isDone()
+                ? "closed"
+                : isLeader()
+                        ? "leader"
+                        : "leader=" + term.leader().map(Peer::toString).orElse("unknown");
+        return "Member[" + self + ", term=" + term.number() + ", " + role + "]";
     }
 
     private static void await(CompletableFuture<?> future, long timeoutMs, String onTimeout) {

@@ -44,6 +44,11 @@ final class LocalSnapshot implements Snapshot {
         }
     }
 
+    @Override
+    public String toString() {
+        return "Snapshot[index=" + index() + "]";
+    }
+
     private static StorageFailedException unreadable(IOException e, Consumer<CorruptLogException> onCorruption) {
         if (e instanceof CorruptLogException corruption) {
             onCorruption.accept(corruption);

@@ -3,6 +3,7 @@ package dev.pando.runtime.local;
 import dev.pando.InterruptedOperationException;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
+import dev.pando.Peer;
 import dev.pando.RaftException;
 import dev.pando.Sync;
 import dev.pando.internal.BlockingGuard;
@@ -59,6 +60,20 @@ public final class LocalSync implements Sync {
 
     BlockingGuard guard() {
         return guard;
+    }
+
+    /** The default timeout of blocking reads. */
+    long timeoutMs() {
+        return timeoutMs;
+    }
+
+    Peer member() {
+        return new Peer(node.self(), node.advertised());
+    }
+
+    /** Runs a task on the callback loop after a delay. */
+    EventLoop.Timer schedule(long delayNanos, Runnable task) {
+        return callbacks.schedule(delayNanos, task);
     }
 
     @Override
@@ -210,6 +225,11 @@ public final class LocalSync implements Sync {
                 }
             }
         }
+    }
+
+    @Override
+    public String toString() {
+        return "Sync[acked=" + acked() + "]";
     }
 
     private long acked() {

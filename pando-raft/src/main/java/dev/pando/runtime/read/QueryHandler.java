@@ -4,12 +4,16 @@ import dev.pando.internal.QueryOutcome;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.statemachine.MachineQuery;
+import dev.pando.runtime.statemachine.MachineReader;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Serves client queries against this member's state machines. Runs on the node's event loop. */
@@ -80,6 +84,12 @@ public final class QueryHandler {
                 slot.respond(QueryResponses.of(query, outcome, node.config().maxEntryBytes()));
             }
         });
-        machines.reader().readEncoded(query.machine(), query.query(), index, slot::hasCapacity, result);
+        MachineReader reader = machines.reader();
+        OptionalLong waitUntilNanos = query.waitMs() == 0
+                ? OptionalLong.empty()
+                : OptionalLong.of(reader.nanoTime() + TimeUnit.MILLISECONDS.toNanos(query.waitMs()));
+        MachineQuery<byte[]> encoded =
+                new MachineQuery<>(query.machine(), query.isTyped(), query.query(), waitUntilNanos);
+        reader.readEncoded(encoded, index, slot::hasCapacity, result);
     }
 }

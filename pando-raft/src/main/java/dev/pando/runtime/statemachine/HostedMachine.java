@@ -3,12 +3,11 @@ package dev.pando.runtime.statemachine;
 import dev.pando.CommandContext;
 import dev.pando.CommandRejectedException;
 import dev.pando.MachineType;
-import dev.pando.QueryFailedException;
+import dev.pando.NotDoneException;
+import dev.pando.Queryable;
 import dev.pando.StateMachine;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.CommandOutcome;
-import dev.pando.internal.QueryFailures;
-import dev.pando.internal.QueryOutcome;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -32,6 +31,9 @@ final class HostedMachine<C, R> {
 
     /** Whether the state may differ from that of a new instance. Only then is it written to snapshots. */
     private boolean hasState;
+
+    /** The number of calls that may have changed the state. */
+    private long changes;
 
     HostedMachine(MachineType<C, R> type, StateMachine<C, R> machine) {
         this.type = type;
@@ -81,6 +83,7 @@ final class HostedMachine<C, R> {
 
     private void handleDeadline() {
         hasState = true;
+        changes++;
         if (deadlineMs <= context.timeMs) {
             machine.onDeadline(context);
         }
@@ -96,6 +99,7 @@ final class HostedMachine<C, R> {
 
     void restore(InputStream in) throws IOException {
         hasState = true;
+        changes++;
         machine.restore(in);
         updateDeadline();
     }
@@ -103,6 +107,10 @@ final class HostedMachine<C, R> {
     /** Called by any thread. */
     long deadlineMs() {
         return deadlineMs;
+    }
+
+    long changes() {
+        return changes;
     }
 
     boolean hasState() {
@@ -120,33 +128,21 @@ final class HostedMachine<C, R> {
         return outcome;
     }
 
-    /** Runs an encoded query. A query changes nothing, so any failure, even an {@link Error}, is only its outcome. */
-    QueryOutcome query(byte[] encoded) {
-        C query;
-        R result;
-        try {
-            query = type.commands().decode(encoded);
-        } catch (Throwable thrown) {
-            return codecFailed("Decoding a query", thrown, "Use the same codecs in the client and the members.");
+    /**
+     * Returns what runs the queries of one type.
+     *
+     * @param isTyped whether that is the type of a {@link Queryable} state machine, and not the command type
+     * @throws NotDoneException if the state machine has no such type
+     */
+    QueryTarget<?, ?> queries(boolean isTyped) {
+        if (!isTyped) {
+            return new QueryTarget<>(type, type.commands(), type.results(), machine::query);
         }
-        try {
-            result = machine.query(query);
-        } catch (Throwable thrown) {
-            return QueryOutcome.failed(QueryFailures.ofQuery(type, thrown));
+        if (machine instanceof Queryable<?, ?> queryable) {
+            return QueryTarget.of(type, queryable);
         }
-        if (result == null) {
-            return QueryOutcome.NULL;
-        }
-        try {
-            return QueryOutcome.of(Objects.requireNonNull(type.results().encode(result), "It returned no bytes."));
-        } catch (Throwable thrown) {
-            return codecFailed("Encoding the result of a query", thrown, "Check the members' result codec.");
-        }
-    }
-
-    private QueryOutcome codecFailed(String operation, Throwable thrown, String remedy) {
-        String problem = QueryFailures.describe(operation + " of state " + type + " on the member", thrown);
-        return QueryOutcome.failed(new QueryFailedException(problem + " " + remedy, thrown));
+        throw new NotDoneException("State " + type + " has no separate query type: "
+                + machine.getClass().getName() + " does not implement Queryable. Use Machine.read() instead.");
     }
 
     static void rethrowFatal(Throwable failure) {

@@ -10,6 +10,7 @@ import dev.pando.runtime.context.NodeResources;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -26,6 +27,7 @@ public final class MachineReader {
     private final HostedMachines machines;
     private final HaltController halts;
     private final AppliedIndexWaiters waiters;
+    private final WaitingQueries waiting;
 
     /** The results of pending reads, in request order. Guarded by itself. */
     private final Map<Long, CompletableFuture<?>> pending = new LinkedHashMap<>();
@@ -38,10 +40,16 @@ public final class MachineReader {
         this.machines = machines;
         this.halts = halts;
         this.waiters = waiters;
+        this.waiting = new WaitingQueries(loop, machines, id -> obstacle(id, waiters.highestApplied()) != null);
+    }
+
+    /** Returns the clock of {@link MachineQuery#waitUntilNanos}. */
+    public long nanoTime() {
+        return loop.nanoTime();
     }
 
     /** Queries a state machine once an index has been applied. {@code result} completes on the callback loop. */
-    public <C, R> void read(int machine, C query, long index, CompletableFuture<R> result) {
+    public <R> void read(MachineQuery<?> query, long index, CompletableFuture<R> result) {
         long id = readIds.incrementAndGet();
         synchronized (pending) {
             if (!machines.isStopped()) {
@@ -58,49 +66,128 @@ public final class MachineReader {
                 pending.remove(id);
             }
         });
-        whenApplied(machine, index, () -> query(machine, query, result), failure -> fail(result, failure));
+        start(query, index, result, failure -> fail(result, failure), (machine, isLast) -> {
+            R value;
+            try {
+                value = cast(machine.queries(query.isTyped()).run(query.query()));
+            } catch (Throwable thrown) {
+                fail(result, QueryFailures.ofQuery(machine.type(), thrown));
+                return true;
+            }
+            if (value == null && !isLast) {
+                return false;
+            }
+            callbackLoop.executeHere(() -> result.complete(value));
+            return true;
+        });
     }
 
     /**
      * Like {@link #read}, but with an encoded query and result. {@code result} completes on the state machine loop.
      *
-     * @param machine the id of a registered state machine
      * @param hasCapacity asked just before the query would run. If false, {@code result} is cancelled instead
      */
     public void readEncoded(
-            int machine,
-            byte[] query,
+            MachineQuery<byte[]> query,
             long index,
             BooleanSupplier hasCapacity,
             CompletableFuture<QueryOutcome> result) {
-        Runnable onApplied = () -> {
-            if (hasCapacity.getAsBoolean()) {
-                HostedMachine<?, ?> hosted = machines.get(machine);
-                result.complete(hosted == null ? QueryOutcome.failed(notRunning(machine)) : hosted.query(query));
-            } else {
+        start(query, index, result, result::completeExceptionally, (machine, isLast) -> {
+            if (!hasCapacity.getAsBoolean()) {
                 result.cancel(false);
+                return true;
             }
-        };
-        whenApplied(machine, index, onApplied, result::completeExceptionally);
+            QueryOutcome outcome;
+            try {
+                outcome = machine.queries(query.isTyped()).runEncoded(query.query());
+            } catch (Throwable thrown) { // a query changes nothing, so even an Error is only its outcome
+                outcome = QueryOutcome.failed(QueryFailures.ofQuery(machine.type(), thrown));
+            }
+            if (outcome.equals(QueryOutcome.NULL) && !isLast) {
+                return false;
+            }
+            result.complete(outcome);
+            return true;
+        });
     }
 
-    private void whenApplied(int machine, long index, Runnable onApplied, Consumer<RaftException> onFailure) {
-        Runnable ifServable = () -> {
-            RaftException obstacle = obstacle(machine, index);
-            if (obstacle == null) {
-                onApplied.run();
-            } else {
-                onFailure.accept(obstacle);
-            }
-        };
-        loop.execute(() -> {
+    /** Runs the waiting queries whose state machine has changed. Runs on the state machine loop. */
+    void onProgress() {
+        waiting.runChanged();
+    }
+
+    private void start(
+            MachineQuery<?> query,
+            long index,
+            CompletableFuture<?> result,
+            Consumer<RaftException> onFailure,
+            Attempt attempt) {
+        Read read = new Read(query, result, onFailure, attempt);
+        loop.execute(() -> read.whenApplied(index, () -> read.begin(index)));
+    }
+
+    /** One run of a query. */
+    private interface Attempt {
+        /**
+         * Runs the query and reports its outcome, unless that is null and the query may wait.
+         *
+         * @return whether the outcome was reported
+         */
+        boolean run(HostedMachine<?, ?> machine, boolean isLast);
+    }
+
+    /** A read, from its first run to its outcome. Runs on the state machine loop. */
+    private final class Read {
+        private final MachineQuery<?> query;
+        private final CompletableFuture<?> result;
+        private final Consumer<RaftException> onFailure;
+        private final Attempt attempt;
+
+        /** Set when the outcome is reported, which may complete {@link #result} later and on another loop. */
+        private boolean isReported;
+
+        Read(MachineQuery<?> query, CompletableFuture<?> result, Consumer<RaftException> onFailure, Attempt attempt) {
+            this.query = query;
+            this.result = result;
+            this.onFailure = onFailure;
+            this.attempt = attempt;
+        }
+
+        void whenApplied(long index, Runnable task) {
             RaftException stopReason = machines.stopReason();
             if (stopReason != null) {
                 onFailure.accept(stopReason);
             } else {
-                waiters.await(index, ifServable, onFailure);
+                waiters.await(index, task, onFailure);
             }
-        });
+        }
+
+        void begin(long index) {
+            long waitNanos =
+                    query.waitUntilNanos().isPresent() ? query.waitUntilNanos().getAsLong() - nanoTime() : 0;
+            run(index, waitNanos <= 0);
+            if (!isReported && !result.isDone()) {
+                waiting.add(
+                        query.machine(),
+                        () -> run(waiters.highestApplied(), false),
+                        waitNanos,
+                        () -> whenApplied(0, () -> run(waiters.highestApplied(), true)),
+                        result);
+            }
+        }
+
+        private void run(long index, boolean isLast) {
+            if (isReported || result.isDone()) {
+                return;
+            }
+            RaftException obstacle = obstacle(query.machine(), index);
+            if (obstacle == null) {
+                isReported = attempt.run(Objects.requireNonNull(machines.get(query.machine())), isLast);
+            } else {
+                isReported = true;
+                onFailure.accept(obstacle);
+            }
+        }
     }
 
     /** Returns why a state machine cannot serve a read that must see this index, or null if it can. */
@@ -124,28 +211,9 @@ public final class MachineReader {
         callbackLoop.executeHere(() -> result.completeExceptionally(failure));
     }
 
-    @SuppressWarnings("unchecked") // the caller has supplied the state machine's type
-    private <C, R> void query(int id, C query, CompletableFuture<R> result) {
-        if (result.isDone()) {
-            return; // the caller is no longer waiting
-        }
-        HostedMachine<C, R> machine = (HostedMachine<C, R>) machines.get(id);
-        if (machine == null) {
-            fail(result, notRunning(id));
-            return;
-        }
-        R value;
-        try {
-            value = machine.machine().query(query);
-        } catch (Throwable thrown) {
-            fail(result, QueryFailures.ofQuery(machine.type(), thrown));
-            return;
-        }
-        callbackLoop.executeHere(() -> result.complete(value));
-    }
-
-    private static NotDoneException notRunning(int id) {
-        return new NotDoneException("This member runs no state machine with id " + id + ". Check its status.");
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the caller has supplied the result's type
+    private static <R> @Nullable R cast(@Nullable Object result) {
+        return (R) result;
     }
 
     /** Fails all pending reads. Must follow {@link HostedMachines#stop}, after which no read is added. */

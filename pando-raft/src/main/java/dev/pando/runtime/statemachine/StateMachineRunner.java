@@ -276,6 +276,7 @@ public final class StateMachineRunner implements CommandResultSource, MachinePro
             clients.flush();
             indexWaiters.completeUpTo(state.index());
             resultWaiters.completeUpTo(state.index());
+            reader.onProgress();
         }
     }
 }

@@ -149,15 +149,27 @@ final class AppendFrames {
         out.u8(code(query.freshness()));
         out.blob(query.query());
         MachineFrames.writeTarget(query.target(), out);
+        if (query.target() != null && (query.isTyped() || query.waitMs() != 0)) {
+            out.flag(query.isTyped());
+            out.u16(query.waitMs());
+        }
     }
 
     private static Packet.Query query(Input in) throws WireFormatException {
-        return new Packet.Query(
-                in.i64(),
-                in.u16(),
-                in.constant(Freshness.values(), AppendFrames::code, "consistency"),
-                in.blob(),
-                MachineFrames.target(in));
+        long requestId = in.i64();
+        int machine = in.u16();
+        Freshness freshness = in.constant(Freshness.values(), AppendFrames::code, "consistency");
+        byte[] query = in.blob();
+        Packet.MachineRef target = MachineFrames.target(in);
+        if (in.remaining() == 0) {
+            return new Packet.Query(requestId, machine, freshness, query, target);
+        }
+        boolean isTyped = in.flag();
+        int waitMs = in.u16();
+        if (!isTyped && waitMs == 0) {
+            throw new WireFormatException("A query has options, but sets none of them.");
+        }
+        return new Packet.Query(requestId, machine, freshness, query, target, isTyped, waitMs);
     }
 
     private static int code(Freshness freshness) {

@@ -34,9 +34,20 @@ final class FrameCodecTest {
             Packet.QueryReply.class,
             Packet.ResultChunk.class);
 
-    /** The samples that end in an optional field, and the size of that field. */
-    private static final Map<String, Integer> OPTIONAL_BYTES = Map.of(
-            "Append-target", 18, "Query-target", 11, "Join-machines", 33, "Join-raw", 4, "StatusReply-machines", 78);
+    /** The samples that end in optional fields, and how far from the end each of these starts. */
+    private static final Map<String, List<Integer>> OPTIONAL_BYTES = Map.of(
+            "Append-target",
+            List.of(18),
+            "Query-target",
+            List.of(11),
+            "Query-wait",
+            List.of(14, 3),
+            "Join-machines",
+            List.of(33),
+            "Join-raw",
+            List.of(4),
+            "StatusReply-machines",
+            List.of(78));
 
     static List<String> names() {
         return List.copyOf(Samples.packets().keySet());
@@ -81,7 +92,7 @@ final class FrameCodecTest {
         byte[] content = content(sample(name));
         for (int length = 0; length < content.length; length++) {
             byte[] cut = Arrays.copyOf(content, length);
-            if (length == content.length - OPTIONAL_BYTES.getOrDefault(name, 0)) {
+            if (OPTIONAL_BYTES.getOrDefault(name, List.of()).contains(content.length - length)) {
                 assertThat(content(Objects.requireNonNull(FrameCodec.decode(cut).packet())))
                         .isEqualTo(cut);
                 continue;

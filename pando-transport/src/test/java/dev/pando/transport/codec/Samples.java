@@ -66,6 +66,8 @@ final class Samples {
         Map<String, Packet> samples = new LinkedHashMap<>();
         samples.put("Append-target", new Packet.Append(SESSION, 8, 9, false, 258, List.of(utf8("one")), map));
         samples.put("Query-target", new Packet.Query(21, 258, Packet.Query.Freshness.LEASE, utf8("key"), own));
+        samples.put(
+                "Query-wait", new Packet.Query(21, 258, Packet.Query.Freshness.LEASE, utf8("key"), own, true, 1000));
         samples.put("Join-machines", new Packet.Join(21, joiner, false, null, 2, false, List.of(map, own)));
         samples.put("Join-raw", new Packet.Join(21, joiner, false, null, 2, false, List.of()));
         samples.put(

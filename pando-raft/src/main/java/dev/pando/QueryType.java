@@ -1,0 +1,17 @@
+package dev.pando;
+
+import java.util.Objects;
+
+/**
+ * Defines how the queries of a {@link Queryable} state machine and their results are encoded. Queries never enter the
+ * log, so only clients use the codecs.
+ *
+ * @param <Q> the type of queries
+ * @param <A> the type of their results
+ */
+public record QueryType<Q, A>(Codec<Q> queries, Codec<A> results) {
+    public QueryType {
+        Objects.requireNonNull(queries, "queries");
+        Objects.requireNonNull(results, "results");
+    }
+}

@@ -1,0 +1,116 @@
+package dev.pando.runtime.local;
+
+import dev.pando.Consistency;
+import dev.pando.MachineType;
+import dev.pando.Queries;
+import dev.pando.internal.EventLoop;
+import dev.pando.internal.Reads;
+import dev.pando.internal.Timeouts;
+import dev.pando.runtime.statemachine.MachineQuery;
+import dev.pando.runtime.statemachine.MachineReader;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+
+/** The {@link Queries} handle for a state machine of a member in this process. Called by any thread. */
+class LocalQueries<Q, A> implements Queries<Q, A> {
+    private final MachineType<?, ?> machine;
+    private final int id;
+    private final boolean isTyped;
+    private final LocalSync sync;
+    private final MachineReader reader;
+
+    /** @param isTyped whether the queries are of the state machine's separate query type */
+    LocalQueries(MachineType<?, ?> machine, boolean isTyped, LocalSync sync, MachineReader reader) {
+        this.machine = machine;
+        this.id = machine.id();
+        this.isTyped = isTyped;
+        this.sync = sync;
+        this.reader = reader;
+    }
+
+    /** Returns the handle for the same state machine's separate query type. */
+    final <T, U> Queries<T, U> typed() {
+        return new LocalQueries<>(machine, true, sync, reader);
+    }
+
+    @Override
+    public final A read(Q query) {
+        return read(query, Consistency.LINEARIZABLE);
+    }
+
+    @Override
+    public final A read(Q query, Consistency consistency) {
+        sync.guard().check();
+        return Reads.await(readAsync(query, consistency), sync.timeoutMs());
+    }
+
+    @Override
+    public final A read(Q query, Consistency consistency, Duration timeout) {
+        sync.guard().check();
+        long timeoutMs = Timeouts.toMillis(timeout);
+        return Reads.await(readAsync(query, consistency), timeoutMs);
+    }
+
+    @Override
+    public final CompletableFuture<A> readAsync(Q query, Consistency consistency) {
+        return start(query, consistency, OptionalLong.empty());
+    }
+
+    @Override
+    public final Optional<A> await(Q query, Duration timeout) {
+        sync.guard().check();
+        return Reads.await(awaitAsync(query, timeout), Long.MAX_VALUE);
+    }
+
+    @Override
+    public final CompletableFuture<Optional<A>> awaitAsync(Q query, Duration timeout) {
+        long timeoutNanos = Timeouts.toNanos(timeout);
+        CompletableFuture<A> read =
+                start(query, Consistency.LINEARIZABLE, OptionalLong.of(reader.nanoTime() + timeoutNanos));
+        CompletableFuture<Optional<A>> result = sync.guard().newFuture();
+        CompletableFuture<?> unused = read.whenComplete((value, failure) -> {
+            if (failure == null) {
+                result.complete(Optional.ofNullable(value));
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+        // The reader ends the wait by itself, unless there is no leader or the state machine is stuck.
+        EventLoop.Timer timer =
+                sync.schedule(Math.max(timeoutNanos, Reads.FIRST_RUN_NANOS), () -> result.complete(Optional.empty()));
+        unused = result.whenComplete((value, failure) -> {
+            timer.cancel();
+            read.cancel(false);
+        });
+        return result;
+    }
+
+    private CompletableFuture<A> start(Q query, Consistency consistency, OptionalLong waitUntilNanos) {
+        Objects.requireNonNull(query, "The query must not be null.");
+        Objects.requireNonNull(consistency, "The consistency must not be null.");
+        MachineQuery<Q> request = new MachineQuery<>(id, isTyped, query, waitUntilNanos);
+        CompletableFuture<A> result = sync.guard().newFuture();
+        if (consistency == Consistency.LOCAL) {
+            reader.read(request, 0, result);
+            return result;
+        }
+        CompletableFuture<Long> barrier = sync.barrierAsync(consistency == Consistency.LEASE);
+        CompletableFuture<?> unused = barrier.whenComplete((index, failure) -> {
+            if (failure == null) {
+                reader.read(request, index, result);
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+        unused = result.whenComplete((value, failure) -> barrier.cancel(false)); // the barrier is no longer needed
+        return result;
+    }
+
+    @Override
+    public final String toString() {
+        return (isTyped ? "Queries[" : "Machine[") + machine.name() + ", member=" + sync.member() + "]";
+    }
+}

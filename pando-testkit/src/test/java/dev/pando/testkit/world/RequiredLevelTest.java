@@ -1,0 +1,76 @@
+package dev.pando.testkit.world;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Codec;
+import dev.pando.MachineType;
+import dev.pando.NotDoneException;
+import dev.pando.client.ThreadlessClient;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A command that needs protocol level 2 never reaches a member at level 1, and delays or reorders no other. */
+final class RequiredLevelTest {
+    private static final long NEW_COMMAND = 1_000;
+
+    private static final MachineType<Long, Long> TYPE = new MachineType<>(
+            "sum",
+            new Codec<>() {
+                @Override
+                public byte[] encode(Long command) {
+                    return Codec.longs().encode(command);
+                }
+
+                @Override
+                public Long decode(byte[] bytes) {
+                    return Codec.longs().decode(bytes);
+                }
+
+                @Override
+                public int requiredProtocolLevel(Long command) {
+                    return command == NEW_COMMAND ? 2 : 1;
+                }
+            },
+            Codec.longs());
+
+    private final SimulatedCluster cluster = new SimulatedCluster(1);
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void itIsRejectedUntilAllMembersAreUpgraded(boolean isThroughClient) {
+        List<Machine> members =
+                cluster.grow(3, 1, options -> options.segmentBytes(64 << 10).machine(TYPE, SumMachine::new));
+        Machine follower = members.get(2);
+        upgrade(follower);
+        ThreadlessClient client = AwaitTest.clientOf(cluster, members.get(0));
+        Function<Long, CompletableFuture<Long>> submit = command -> isThroughClient
+                ? client.submit(TYPE, command)
+                : SimulatedCluster.member(follower).machine(TYPE).submitAsync(command);
+
+        CompletableFuture<Long> before = submit.apply(1L);
+        CompletableFuture<Long> early = submit.apply(NEW_COMMAND);
+        CompletableFuture<Long> after = submit.apply(2L);
+        assertThat(cluster.failureOf(early))
+                .isInstanceOf(NotDoneException.class)
+                .hasMessage("This command of state machine 'sum' needs protocol level 2, but the cluster is at level"
+                        + " 1, so it was not submitted. Upgrade all members, and raise or unset maxProtocolLevel.");
+        assertThat(List.of(cluster.await(before), cluster.await(after))).containsExactly(1L, 3L);
+
+        upgrade(members.get(0));
+        upgrade(members.get(1));
+        cluster.runFor(10_000);
+        CompletableFuture<Long> allowed = submit.apply(NEW_COMMAND);
+        CompletableFuture<Long> next = submit.apply(4L);
+        assertThat(List.of(cluster.await(allowed), cluster.await(next))).containsExactly(1_003L, 1_007L);
+    }
+
+    private void upgrade(Machine member) {
+        member.kill();
+        member.setHighestLevel(2);
+        cluster.up(member, MemberBootstrap.Intent.RESUME);
+    }
+}
