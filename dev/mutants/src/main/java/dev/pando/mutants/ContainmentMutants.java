@@ -14,8 +14,8 @@ final class ContainmentMutants {
                     "An undecodable command enters the log.",
                     RAFT.edit(
                             "runtime/catalog/CommandValidator",
-                            "type.commands().decode(ByteBuffer.wrap(payload).asReadOnlyBuffer());",
-                            "")),
+                            "int required = requiredLevel(type.commands(), payload);",
+                            "int required = 1;")),
             Mutant.of(
                     "kind-is-not-checked",
                     "A client's command for the wrong kind of state machine enters the log.",

@@ -21,9 +21,9 @@ final class MachineMutants {
                     "s19-read-does-not-ask-the-leader",
                     "A linearizable read is answered at what this member knows to be committed.",
                     RAFT.edit(
-                            "runtime/local/LocalMachine",
+                            "runtime/local/LocalQueries",
                             "if (consistency == Consistency.LOCAL) {",
-                            "if (!type.name().isEmpty()) {")),
+                            "if (!machine.name().isEmpty()) {")),
             Mutant.of(
                     "s26-machines-snapshot-has-later-sessions",
                     "What a snapshot of machines holds of sessions goes on while it is written.",
