@@ -6,6 +6,7 @@ module dev.pando.transport {
     requires org.slf4j;
 
     exports dev.pando.transport;
+    exports dev.pando.transport.spi;
     exports dev.pando.transport.tcp;
     exports dev.pando.transport.codec to
             dev.pando.testkit;

@@ -5,12 +5,14 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.transport.TlsOptions;
+import dev.pando.transport.Transport;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * A client that connects to a cluster through any member, without being a member itself. It fails over to another
@@ -63,6 +65,17 @@ public interface PandoClient extends AutoCloseable {
      */
     static PandoClient connect(List<String> via, Duration timeout, TlsOptions tls) {
         return RemoteClient.overTcp(via, timeout, Objects.requireNonNull(tls, "tls"));
+    }
+
+    /**
+     * Like {@link #connect(List, Duration)}, for members that use a {@linkplain RaftOptions#transport custom
+     * transport}.
+     *
+     * @param transport returns a new transport; called at most once. The client owns the transport, and closes it when
+     *     the client is closed or fails to connect
+     */
+    static PandoClient connect(Supplier<? extends Transport> transport, List<String> via, Duration timeout) {
+        return RemoteClient.over(Objects.requireNonNull(transport, "transport"), via, timeout);
     }
 
     /**

@@ -13,6 +13,7 @@ import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.storage.FileDisk;
 import dev.pando.transport.Address;
 import dev.pando.transport.TlsOptions;
+import dev.pando.transport.Transport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -43,6 +44,7 @@ public final class RaftOptions {
     private final @Nullable String advertise;
     private final boolean insecure;
     private final @Nullable TlsOptions tls;
+    private final @Nullable Supplier<? extends Transport> transport;
     private final int electionTimeoutMs;
     private final int maxEntryBytes;
     private final Duration appendTimeout;
@@ -69,6 +71,7 @@ public final class RaftOptions {
         this.advertise = values.advertise;
         this.insecure = values.insecure;
         this.tls = values.tls;
+        this.transport = values.transport;
         this.electionTimeoutMs = values.electionTimeoutMs;
         this.maxEntryBytes = values.maxEntryBytes;
         this.appendTimeout = values.appendTimeout;
@@ -240,10 +243,11 @@ public final class RaftOptions {
     /**
      * Allows non-loopback addresses without TLS. Anyone who can reach the port then has full access.
      *
-     * @throws IllegalArgumentException if {@link #tls} is also set
+     * @throws IllegalArgumentException if {@link #tls} or {@link #transport} is also set
      */
     public RaftOptions insecure() {
         require(tls == null, CONTRADICTION);
+        require(transport == null, onlyForTcp("insecure"));
         return with(b -> b.insecure = true);
     }
 
@@ -256,7 +260,7 @@ public final class RaftOptions {
      *     advertised address} and be marked as a member certificate; see {@link TlsOptions#memberMark}
      * @param key the certificate's private key
      * @param authorities the trusted certificate authorities
-     * @throws IllegalArgumentException if {@link #insecure} is also set
+     * @throws IllegalArgumentException if {@link #insecure} or {@link #transport} is also set
      */
     public RaftOptions tls(Path certificate, Path key, Path authorities) {
         return tls(TlsOptions.of(certificate, key, authorities));
@@ -266,7 +270,31 @@ public final class RaftOptions {
     public RaftOptions tls(TlsOptions options) {
         Objects.requireNonNull(options, "options");
         require(!insecure, CONTRADICTION);
+        require(transport == null, onlyForTcp("tls"));
         return with(b -> b.tls = options);
+    }
+
+    /**
+     * Replaces TCP with a custom transport, which all members and clients must use. Encryption, authentication and
+     * connection limits are then the transport's job. Addresses remain {@code host:port}, but only the transport
+     * interprets them: a member does not resolve them or restrict them to loopback. The listen address must name a
+     * host unless {@link #advertise} is set.
+     *
+     * @param factory returns a new transport on each call. Called at each start, and again if the log must be repaired
+     *     first. The member owns the transport, and closes it when the member stops or fails to start
+     * @throws IllegalArgumentException if {@link #tls}, {@link #insecure} or {@link #maxConnections} is also set
+     */
+    public RaftOptions transport(Supplier<? extends Transport> factory) {
+        Objects.requireNonNull(factory, "factory");
+        require(tls == null, onlyForTcp("tls"));
+        require(!insecure, onlyForTcp("insecure"));
+        require(maxConnections == 0, onlyForTcp("maxConnections"));
+        return with(b -> b.transport = factory);
+    }
+
+    private static String onlyForTcp(String option) {
+        return option + "() configures the built-in TCP transport, which transport() replaces. Remove " + option
+                + "() and configure the custom transport instead.";
     }
 
     /**
@@ -380,9 +408,12 @@ public final class RaftOptions {
      * Sets how many clients may be connected to this member at once: at least 1, default 16,384. Further clients are
      * refused, and retry or use another member. Fewer are admitted if the process is short of file descriptors.
      * Connections from members and to the HTTP server do not count.
+     *
+     * @throws IllegalArgumentException if {@link #transport} is also set
      */
     public RaftOptions maxConnections(int connections) {
         require(connections >= 1, "The maximum number of connections must be at least 1, but was " + connections + ".");
+        require(transport == null, onlyForTcp("maxConnections"));
         return with(b -> b.maxConnections = connections);
     }
 
@@ -484,6 +515,11 @@ public final class RaftOptions {
         return tls;
     }
 
+    /** Returns the factory of the custom transport, or null for TCP. */
+    public @Nullable Supplier<? extends Transport> transport() {
+        return transport;
+    }
+
     public int electionTimeoutMs() {
         return electionTimeoutMs;
     }
@@ -534,7 +570,7 @@ public final class RaftOptions {
 
     /** Returns how many clients may be connected at once. */
     public int maxConnections() {
-        return maxConnections;
+        return maxConnections != 0 ? maxConnections : 16_384;
     }
 
     /** Returns the time after which unresponsive members are removed, or null if they never are. */
@@ -578,6 +614,7 @@ public final class RaftOptions {
         values.advertise = advertise;
         values.insecure = insecure;
         values.tls = tls;
+        values.transport = transport;
         values.electionTimeoutMs = electionTimeoutMs;
         values.maxEntryBytes = maxEntryBytes;
         values.appendTimeout = appendTimeout;
@@ -613,6 +650,7 @@ public final class RaftOptions {
         private @Nullable String advertise;
         private boolean insecure;
         private @Nullable TlsOptions tls;
+        private @Nullable Supplier<? extends Transport> transport;
         private int electionTimeoutMs = 1_000;
         private int maxEntryBytes = 1 << 20;
         private Duration appendTimeout = Duration.ofSeconds(30);
@@ -624,7 +662,7 @@ public final class RaftOptions {
         private @Nullable MemberId replaces;
         private int priority;
         private int maxProtocolLevel;
-        private int maxConnections = 16_384;
+        private int maxConnections; // 0 for the default
         private boolean acceptMixedLog;
         private @Nullable Duration removeSilentAfter;
         private List<RegisteredMachine<?, ?>> machines = List.of();

@@ -48,6 +48,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -107,11 +108,16 @@ public final class RemoteClient implements PandoClient {
      * @throws dev.pando.NoLeaderException if no member responds within the timeout
      */
     public static RemoteClient overTcp(List<String> via, Duration timeout, @Nullable TlsOptions tls) {
+        return over(() -> new TcpTransport(TcpOptions.builder().tls(tls).build()), via, timeout);
+    }
+
+    /** Connects over a new transport, which is created only once the arguments are known to be valid. */
+    public static RemoteClient over(Supplier<? extends Transport> factory, List<String> via, Duration timeout) {
         KnownAddresses addresses = new KnownAddresses(Address.split(via));
         Objects.requireNonNull(timeout, "timeout");
         Interrupts.check("the client connected");
-        TcpOptions options = TcpOptions.builder().tls(tls).build();
-        return connect(addresses, timeout, new TcpTransport(options), new SecureRandom());
+        Transport transport = Objects.requireNonNull(factory.get(), "The transport factory returned null.");
+        return connect(addresses, timeout, transport, new SecureRandom());
     }
 
     /**

@@ -1,6 +1,6 @@
 /**
  * A deterministic simulator that runs complete members in one thread, on virtual time, from a seed. Start with
- * {@link Simulation}.
+ * {@link Simulation}. For ordinary tests on real threads, use {@link TestCluster}.
  */
 @NullMarked
 package dev.pando.testkit;

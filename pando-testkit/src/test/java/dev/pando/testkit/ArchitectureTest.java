@@ -1,8 +1,13 @@
 package dev.pando.testkit;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameStartingWith;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -10,10 +15,21 @@ import org.junit.jupiter.api.Test;
 
 /** What the simulator must not touch, or a seed would not decide everything. */
 final class ArchitectureTest {
+    /** The parts of the testkit that are not the simulator, and use real threads, time and files. */
+    private static final DescribedPredicate<JavaClass> REAL_TIME = resideInAnyPackage(
+                    "dev.pando.testkit.contract..", "dev.pando.testkit.inprocess..")
+            .or(nameStartingWith("dev.pando.testkit.TestCluster"));
+
     private static final JavaClasses TESTKIT = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(location -> !location.contains("test-classes"))
-            .importPackages("dev.pando.testkit");
+            .importPackages("dev.pando.testkit")
+            .that(not(REAL_TIME));
+
+    @Test
+    void theSimulatorUsesNothingThatRunsInRealTime() {
+        noClasses().should().dependOnClassesThat(REAL_TIME).check(TESTKIT);
+    }
 
     @Test
     void nothingReadsAClockSleepsOrPrints() {

@@ -4,11 +4,30 @@ import dev.pando.core.membership.ProtocolLevel;
 import java.io.IOException;
 
 /**
- * Carries packets between members, and between clients and members. Production uses TCP; tests use a simulation.
+ * Carries packets between members, and between clients and members. The default is TCP; {@code RaftOptions.transport}
+ * and {@code PandoClient.connect} accept another implementation. Each member or client has an instance of its own, and
+ * closes it. All methods may be called by any thread, including from within a handler.
  *
- * <p>A connection delivers packets in order and exactly once until it closes. Packets sent shortly before it closed may
- * or may not have arrived. The transport's threads call the handlers, one call at a time per connection, and handlers
- * must return quickly.
+ * <p>An implementation must guarantee the following. {@code TransportContract} in the testkit tests most of it, and
+ * {@code dev.pando.transport.spi.WireFormat} converts everything that is sent to and from bytes.
+ *
+ * <ul>
+ *   <li><b>Handshake.</b> The connecting side sends its {@link Hello}. The accepting side obtains the {@link Verdict}
+ *       from {@code WireFormat.respond} and sends it before any packet. After a welcome, the accepting side calls
+ *       {@link Acceptor#accepted} and the connecting side calls {@link ConnectionHandler#opened}.
+ *   <li><b>Order.</b> A connection delivers packets intact, in order and exactly once until it closes. Packets sent
+ *       shortly before it broke may or may not have arrived. The transport never reconnects or resends; Pando does.
+ *   <li><b>No blocking.</b> {@link #connect} and the methods of {@link Connection} return without waiting for the peer.
+ *       The send queue is bounded, and {@link Connection#send} returns false when it is full.
+ *   <li><b>Handler threads.</b> The transport calls handlers one at a time per connection, without holding a lock, and
+ *       never from within {@link Connection#send}. {@link ConnectionHandler#received} may do the member's work on the
+ *       calling thread, and blocks to apply back-pressure. A thread that serves several connections calls
+ *       {@link ConnectionHandler#gather} instead.
+ *   <li><b>Failure detection.</b> Every handler receives {@link ConnectionHandler#closed} exactly once. A handshake
+ *       without a response and a connection to a dead peer end within seconds, so that Pando connects again.
+ *   <li><b>Security.</b> Pando trusts the identity in a hello. Authenticating peers, encrypting traffic and limiting
+ *       connections are up to the transport.
+ * </ul>
  */
 public interface Transport extends AutoCloseable {
 
@@ -37,7 +56,11 @@ public interface Transport extends AutoCloseable {
         return Traffic.UNKNOWN;
     }
 
-    /** Closes all connections and listeners. */
+    /**
+     * Closes all connections and listeners, and frees their addresses. Afterwards {@link #listen} throws and
+     * {@link #connect} reports {@code CLOSED_HERE}. Idempotent. A handler may call this, so it must not wait for the
+     * calling thread, nor indefinitely for other handlers.
+     */
     @Override
     void close();
 

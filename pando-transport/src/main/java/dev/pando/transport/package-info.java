@@ -2,8 +2,8 @@
  * The network interface between members, and between clients and members.
  *
  * <p>Applications use {@link TlsOptions}. {@link Transport} is an extension point, together with the types that it
- * uses: {@link Connection}, {@link ConnectionHandler}, {@link Hello}, {@link Verdict} and {@link Packet}. The other
- * types are internal, although the package is exported.
+ * uses: {@link Connection}, {@link ConnectionHandler}, {@link Hello}, {@link Verdict} and {@link Packet}, and
+ * {@link Address}. The other types are internal, although the package is exported.
  */
 @NullMarked
 package dev.pando.transport;

@@ -70,6 +70,9 @@ record JavaSnippet(Snippet snippet, String packageName, String className, boolea
     }
 
     private static String onThisMachine(String text) {
+        if (text.contains("InProcessNetwork")) {
+            return text; // its addresses are not sockets
+        }
         String here = HERE.matcher(text).replaceAll("$1(dev.pando.docs.Scene.here($2)");
         here = PORT.matcher(here).replaceAll(found -> "dev.pando.docs.Scene.here(" + found.group() + ")");
         String there = THERE.matcher(here).replaceAll(found -> "dev.pando.docs.Scene.there(" + found.group() + ")");

@@ -8,7 +8,7 @@ import java.io.IOException;
 
 /**
  * Resolves the address that a member binds and the address that it advertises. Without TLS, only loopback is allowed
- * unless the insecure option is set. Stateless.
+ * unless the insecure option is set. A custom transport interprets addresses itself. Stateless.
  */
 final class ListenAddresses {
     private ListenAddresses() {}
@@ -26,6 +26,9 @@ final class ListenAddresses {
      */
     static String toBind(String listen, RaftOptions options) throws IOException {
         Address address = parse(listen);
+        if (options.transport() != null) {
+            return address.toString();
+        }
         if (address.host().isEmpty()) {
             return mayBeAny(options) ? "0.0.0.0:" + address.port() : "127.0.0.1:" + address.port();
         }
@@ -48,6 +51,11 @@ final class ListenAddresses {
         boolean anyInterface =
                 address.host().equals("0.0.0.0") || address.host().equals("::");
         if (address.host().isEmpty() || anyInterface) {
+            if (options.transport() != null) {
+                throw new StartException("The listen address '" + listen + "' does not name the host at which other"
+                        + " members reach this one over the custom transport. Listen on HOST:PORT, or set"
+                        + " advertise().");
+            }
             return (mayBeAny(options) ? localHostAddress() : "127.0.0.1") + ":" + port;
         }
         return address.withPort(port).toString();

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Starts members with real threads, disk and network, and waits until they are ready. If a member's log is corrupt, it
@@ -204,6 +205,10 @@ public final class MemberLauncher {
 
     private static Transport transport(RaftOptions options, String listen, ThreadFactory threads) {
         String advertised = ListenAddresses.toAdvertise(listen, 0, options);
+        Supplier<? extends Transport> custom = options.transport();
+        if (custom != null) {
+            return Objects.requireNonNull(custom.get(), "The transport factory returned null.");
+        }
         TcpOptions tcp = TcpOptions.builder()
                 .threadFactory(threads)
                 .maxConnections(options.maxConnections())

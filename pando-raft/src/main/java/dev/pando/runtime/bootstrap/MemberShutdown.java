@@ -4,6 +4,7 @@ import dev.pando.RaftException;
 import dev.pando.runtime.context.DataDirectories;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.MemberLoops;
+import dev.pando.runtime.env.TransportCleanup;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.node.NodeComponents;
 import dev.pando.runtime.node.RaftNode;
@@ -35,9 +36,9 @@ record MemberShutdown(
         }
         resources.loops().abandonLongTasks(reason);
         resources.voting().completeExceptionally(reason);
-        listening.close();
+        TransportCleanup.run(listening::close, resources.log());
         components.dispatcher.end(cause);
-        resources.environment().close();
+        TransportCleanup.run(resources.environment()::close, resources.log());
         MemberLoops loops = resources.loops();
         // Pass through each loop that uses the disk, so that its queued work finishes before the data is closed.
         loops.machines.execute(

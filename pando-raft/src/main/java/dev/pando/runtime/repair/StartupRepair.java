@@ -7,6 +7,7 @@ import dev.pando.internal.Failures;
 import dev.pando.runtime.context.DataDirectories;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
+import dev.pando.runtime.env.TransportCleanup;
 import dev.pando.runtime.peer.LoopHandlers;
 import dev.pando.storage.LogRepair;
 import dev.pando.storage.directory.DataDirectory;
@@ -142,8 +143,8 @@ public final class StartupRepair {
         if (recovery != null) {
             recovery.close();
         }
-        listening.close();
-        environment.close();
+        TransportCleanup.run(listening::close, log);
+        TransportCleanup.run(environment::close, log);
         closeRepair();
         DataDirectories.close(directory, log);
         loop.close();

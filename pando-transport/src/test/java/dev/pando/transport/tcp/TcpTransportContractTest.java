@@ -1,30 +1,20 @@
 package dev.pando.transport.tcp;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.testkit.contract.TransportContract;
 import dev.pando.transport.Transport;
-import dev.pando.transport.testing.TransportContract;
+import dev.pando.transport.testing.RecordingAcceptor;
+import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /** The contract over real sockets on loopback. */
 class TcpTransportContractTest extends TransportContract {
-    private final Map<String, Transport> transports = new HashMap<>();
-
-    @AfterEach
-    void closeAll() {
-        transports.values().forEach(Transport::close);
-    }
-
     @Override
-    protected Transport transport(String name) {
-        return transports.computeIfAbsent(
-                name,
-                n -> new TcpTransport(TcpOptions.builder()
-                        .closeTimeout(Duration.ofSeconds(20))
-                        .build()));
+    protected Transport newTransport(String name) {
+        return new TcpTransport(
+                TcpOptions.builder().closeTimeout(Duration.ofSeconds(20)).build());
     }
 
     @Override
@@ -32,22 +22,11 @@ class TcpTransportContractTest extends TransportContract {
         return "127.0.0.1";
     }
 
-    @Override
-    protected <T> T next(BlockingQueue<T> queue) {
-        try {
-            T element = queue.poll(20, TimeUnit.SECONDS);
-            if (element == null) {
-                throw new AssertionError("Nothing happened for 20 s.");
-            }
-            return element;
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
+    @Test
+    void listeningOnAHostThatDoesNotResolveThrowsUnknownHost() {
+        try (Transport transport = newTransport("server")) {
+            assertThatThrownBy(() -> transport.listen("host.invalid:1", new RecordingAcceptor(LoopbackServer.WELCOME)))
+                    .isInstanceOf(UnknownHostException.class);
         }
-    }
-
-    /** Once a transport is closed, its threads have ended, and nothing can come from them any more. */
-    @Override
-    protected void settle() {
-        closeAll();
     }
 }

@@ -3,6 +3,8 @@ package dev.pando.transport.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Hello;
@@ -17,8 +19,10 @@ import org.junit.jupiter.api.Test;
 
 /** The faults of the network in memory, and that it does the same thing every time. */
 final class MemoryNetworkTest {
-    private static final Verdict.Welcome WELCOME = TransportContract.WELCOME;
-    private static final Hello CLIENT = Hello.client(TransportContract.CLUSTER);
+    private static final ClusterId CLUSTER = new ClusterId(7, 8);
+    private static final Verdict.Welcome WELCOME =
+            new Verdict.Welcome(Hello.LEVEL, CLUSTER, new MemberId(1, 2), 1 << 20, 9, 10, 300);
+    private static final Hello CLIENT = Hello.client(CLUSTER);
     private static final long SECOND = 1_000_000_000L;
 
     private final ManualScheduler scheduler = new ManualScheduler();

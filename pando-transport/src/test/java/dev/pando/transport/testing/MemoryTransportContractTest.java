@@ -1,8 +1,7 @@
 package dev.pando.transport.testing;
 
+import dev.pando.testkit.contract.TransportContract;
 import dev.pando.transport.Transport;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 
@@ -10,16 +9,10 @@ import java.util.concurrent.BlockingQueue;
 final class MemoryTransportContractTest extends TransportContract {
     private final ManualScheduler scheduler = new ManualScheduler();
     private final MemoryNetwork network = new MemoryNetwork(scheduler, new SplittableRandom(1));
-    private final Map<String, Transport> transports = new HashMap<>();
 
     @Override
-    protected Transport transport(String name) {
-        return transports.computeIfAbsent(name, network::transport);
-    }
-
-    @Override
-    protected String host(String name) {
-        return name;
+    protected Transport newTransport(String name) {
+        return network.transport(name);
     }
 
     @Override

@@ -1,0 +1,14 @@
+package dev.pando.testkit.inprocess;
+
+import dev.pando.testkit.contract.TransportContract;
+import dev.pando.transport.Transport;
+
+/** The transport contract over the in-process network. */
+final class InProcessTransportContractTest extends TransportContract {
+    private final InProcessNetwork network = new InProcessNetwork();
+
+    @Override
+    protected Transport newTransport(String name) {
+        return network.transport(name);
+    }
+}
