@@ -3,6 +3,7 @@ package dev.pando.testkit;
 import dev.pando.Member;
 import dev.pando.NoLeaderException;
 import dev.pando.PandoClient;
+import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.inprocess.InProcessNetwork;
@@ -33,6 +34,9 @@ public final class TestCluster implements AutoCloseable {
     private static final Duration MIN_TIMEOUT = Duration.ofSeconds(30);
     private static final int TIMEOUT_IN_ELECTION_TIMEOUTS = 20;
 
+    /** Replaces the default segment size: segments are preallocated and scanned, which slows every start. */
+    private static final int SEGMENT_BYTES = 256 << 10;
+
     private final RaftOptions options;
     private final Path directory;
     private final InProcessNetwork network = new InProcessNetwork();
@@ -46,7 +50,8 @@ public final class TestCluster implements AutoCloseable {
     private volatile boolean isClosed;
 
     private TestCluster(RaftOptions options, Path directory) {
-        this.options = options;
+        boolean hasDefaultSegments = options.segmentBytes() == Raft.options().segmentBytes();
+        this.options = hasDefaultSegments ? options.segmentBytes(SEGMENT_BYTES) : options;
         this.directory = directory;
     }
 
@@ -59,7 +64,8 @@ public final class TestCluster implements AutoCloseable {
      * Starts members, and returns once all have joined. If one fails to start, everything is cleaned up.
      *
      * @param options the options and state machines of every member. The cluster replaces the data directory,
-     *     {@code ephemeral()}, the advertised address and the transport
+     *     {@code ephemeral()}, the advertised address and the transport, and lowers the default segment size to
+     *     256 KiB
      * @throws IllegalArgumentException if the size is below 1, or an option conflicts with {@link
      *     RaftOptions#transport}
      */

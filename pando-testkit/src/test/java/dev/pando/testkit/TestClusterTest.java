@@ -37,8 +37,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 final class TestClusterTest {
     private static final MachineType<String, String> TYPE = new MachineType<>("text", Codec.strings(), Codec.strings());
-    private static final RaftOptions BASE =
-            Raft.options().electionTimeout(Duration.ofMillis(500)).segmentBytes(64 << 10);
+    private static final RaftOptions BASE = Raft.options().electionTimeout(Duration.ofMillis(500));
     private static final RaftOptions OPTIONS = BASE.machine(TYPE, Text::new);
 
     /** Concatenates its commands. */
