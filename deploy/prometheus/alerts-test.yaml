@@ -197,3 +197,26 @@ tests:
           - exp_labels: {cluster: a, member: a2, group: "0", severity: critical}
             exp_annotations:
               summary: A state machine has halted on member a2.
+
+  - name: members diverge, and the odd one out is replaced
+    interval: 1m
+    input_series:
+      - series: 'pando_machines_diverged{cluster="a", group="0", member="a1"}'
+        values: 0 0 1 1 0
+      - series: 'pando_machines_diverged{cluster="a", group="0", member="a2"}'
+        values: 0 0 1 stale
+      - series: 'pando_machines_diverged{cluster="b", group="0", member="b1"}'
+        values: 0x4
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: StateMachinesDiverged
+        exp_alerts: []
+      - eval_time: 2m
+        alertname: StateMachinesDiverged
+        exp_alerts:
+          - exp_labels: {cluster: a, group: "0", severity: critical}
+            exp_annotations:
+              summary: Command results differ between members of cluster a. Their logs have the details.
+      - eval_time: 4m
+        alertname: StateMachinesDiverged
+        exp_alerts: []

@@ -63,3 +63,10 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A state machine has halted on member {{ $labels.member }}."
+
+      # The members on both sides report a mismatch, so the rule names none of them.
+      - alert: StateMachinesDiverged
+        expr: max by (cluster, group) (pando_machines_diverged) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Command results differ between members of cluster {{ $labels.cluster }}. Their logs have the details."

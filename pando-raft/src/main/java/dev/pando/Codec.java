@@ -2,6 +2,7 @@ package dev.pando;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pando.internal.Checksums;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 
@@ -15,7 +16,10 @@ import java.nio.charset.CharacterCodingException;
  */
 public interface Codec<T> {
 
-    /** Encodes a value. The bytes may differ between calls, as long as {@link #decode} returns an equal value. */
+    /**
+     * Encodes a value. The bytes may differ between calls, as long as {@link #decode} returns an equal value. A codec
+     * for results must then override {@link #resultChecksum}.
+     */
     byte[] encode(T value);
 
     /**
@@ -36,6 +40,18 @@ public interface Codec<T> {
         byte[] copy = new byte[bytes.remaining()];
         bytes.get(copy);
         return decode(copy);
+    }
+
+    /**
+     * Returns the checksum by which members compare a command's result, to detect {@linkplain MemberEvent.Kind#DIVERGED
+     * divergence}. By default it covers all bytes. Override this method if equal results can have different encodings,
+     * for example in different JVMs or in two versions of the application: return a checksum of what must be equal, or
+     * a constant to compare only whether commands were rejected. An exception halts the state machine.
+     *
+     * @param encoded what {@link #encode} returned for the result; must not be modified
+     */
+    default long resultChecksum(byte[] encoded) {
+        return Checksums.of(encoded);
     }
 
     /**

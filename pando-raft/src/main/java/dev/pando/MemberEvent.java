@@ -47,6 +47,11 @@ public record MemberEvent(long number, long atMs, Kind kind, long term, Optional
         /** The member lost the leader or the quorum. A leadership transfer or a start is reported only if it lasts. */
         UNAVAILABLE,
         /** After {@link #UNAVAILABLE}, the cluster can commit again under the leader in {@link MemberEvent#about}. */
-        AVAILABLE
+        AVAILABLE,
+        /**
+         * A state machine's command results differ between this member and another. {@link MemberEvent#about} is the
+         * odd one out if a third member shows which that is, and otherwise the other member. All members keep serving.
+         */
+        DIVERGED
     }
 }

@@ -24,8 +24,9 @@ public interface StateMachine<C, R> {
     /**
      * Applies a command. Each command is applied once, in log order. The effect and the result must depend only on the
      * earlier commands, this command and its context. Do not use clocks, random numbers other than
-     * {@link CommandContext#random}, hash table iteration order or external input; otherwise members diverge
-     * undetected.
+     * {@link CommandContext#random}, hash table iteration order or external input; otherwise members diverge.
+     * Members compare {@linkplain Codec#resultChecksum checksums} of their results and report a mismatch as
+     * {@link MemberEvent.Kind#DIVERGED}. A difference in state is noticed only once it changes a result.
      *
      * <p>Any exception other than a rejection halts this state machine before this command until the operator fixes
      * the cause (see {@link MachineHaltedException}). Its state is then rebuilt, so no partial effect remains.

@@ -11,6 +11,8 @@ package dev.pando;
  * @param elections election counts
  * @param network metrics of the connections to members and clients
  * @param waiting the amount of pending work
+ * @param divergedMachines the number of state machines whose results have {@linkplain MemberEvent.Kind#DIVERGED
+ *     differed}, since this member started, from those of a member that is still in the cluster
  */
 public record Vitals(
         long uptimeMs,
@@ -19,7 +21,20 @@ public record Vitals(
         Writes writes,
         Elections elections,
         Network network,
-        Waiting waiting) {
+        Waiting waiting,
+        long divergedMachines) {
+
+    /** Creates metrics in which the number of diverged state machines is unknown. */
+    public Vitals(
+            long uptimeMs,
+            Storage storage,
+            Appends appends,
+            Writes writes,
+            Elections elections,
+            Network network,
+            Waiting waiting) {
+        this(uptimeMs, storage, appends, writes, elections, network, waiting, -1);
+    }
 
     /**
      * Metrics of a member's log and snapshots.

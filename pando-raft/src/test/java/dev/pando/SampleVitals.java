@@ -14,6 +14,7 @@ public final class SampleVitals {
                 new Vitals.Writes(n++, new Vitals.Latency(n++, n++, n++, n++, n++, n++, n++)),
                 new Vitals.Elections(n++, n++),
                 new Vitals.Network(n++, n++, n++),
-                new Vitals.Waiting(n++, n++, n));
+                new Vitals.Waiting(n++, n++, n++),
+                n);
     }
 }

@@ -55,15 +55,19 @@ public final class FakeCluster implements PandoFacade {
     public @Nullable RuntimeException refusal;
 
     /** Where a backup breaks off; null if it is made. */
-    @Nullable IOException brokenBackup;
+    @Nullable
+    IOException brokenBackup;
 
     /** Why neither membership nor leadership changes. */
-    @Nullable RuntimeException failure;
+    @Nullable
+    RuntimeException failure;
 
     /** A third member, where one is needed. */
-    @Nullable MemberId third;
+    @Nullable
+    MemberId third;
 
-    @Nullable MachinesStatus machines;
+    @Nullable
+    MachinesStatus machines;
 
     /** What its status says of appends. */
     long appends;
@@ -172,7 +176,8 @@ public final class FakeCluster implements PandoFacade {
                 new Vitals.Writes(300, new Vitals.Latency(3, 3_000, 600, 800, 1_000, 1_500, 8_000)),
                 new Vitals.Elections(1, 1),
                 new Vitals.Network(2, 12_000_000, -1),
-                new Vitals.Waiting(0, 0, 0));
+                new Vitals.Waiting(0, 0, 0),
+                0);
     }
 
     private static String role(MemberId member, MemberId leader) {

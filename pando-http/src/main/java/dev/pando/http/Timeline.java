@@ -32,6 +32,7 @@ final class Timeline implements AutoCloseable {
             Map.entry(MemberEvent.Kind.MENDED, "mended"),
             Map.entry(MemberEvent.Kind.SLOW_DISK, "slow-disk"),
             Map.entry(MemberEvent.Kind.FULL_DISK, "full-disk"),
+            Map.entry(MemberEvent.Kind.DIVERGED, "diverged"),
             Map.entry(MemberEvent.Kind.FAILURE, "failure"),
             Map.entry(MemberEvent.Kind.UNAVAILABLE, "unavailable"),
             Map.entry(MemberEvent.Kind.AVAILABLE, "available"));

@@ -107,6 +107,10 @@ public final class PandoMetrics implements MeterBinder {
                     "1 if any state machine is halted on the member, otherwise 0.",
                     status ->
                             status.machines().filter(m -> m.haltedIndex() != 0).isPresent() ? 1 : 0);
+            gauge(
+                    "pando.machines.diverged",
+                    "State machines whose results have differed from those of a current member.",
+                    status -> status.vitals().divergedMachines());
         }
 
         void log() {

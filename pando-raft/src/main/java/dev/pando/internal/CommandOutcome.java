@@ -46,13 +46,22 @@ public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection, b
     }
 
     public byte[] encode(Codec<R> codec) {
+        return encodeWith(content(codec));
+    }
+
+    /** Returns the encoded result, or the reason for the rejection. */
+    public byte[] content(Codec<R> codec) {
         R result = value;
-        byte[] content = result == null ? String.valueOf(rejection).getBytes(UTF_8) : codec.encode(result);
-        if (content.length == 0 && result != null) {
+        return result == null ? String.valueOf(rejection).getBytes(UTF_8) : codec.encode(result);
+    }
+
+    /** Encodes this outcome, given its {@link #content}. */
+    public byte[] encodeWith(byte[] content) {
+        if (content.length == 0 && value != null) {
             return EMPTY_RESULT;
         }
         byte[] encoded = new byte[content.length + 1];
-        encoded[0] = result != null ? RESULT : isNotDone ? NOT_DONE : REJECTED;
+        encoded[0] = value != null ? RESULT : isNotDone ? NOT_DONE : REJECTED;
         System.arraycopy(content, 0, encoded, 1, content.length);
         return encoded;
     }

@@ -59,6 +59,12 @@ public final class JsonCodec<T> implements Codec<T> {
         }
     }
 
+    /** Ignores the order of properties and array elements, which differs between JVMs for equal maps and sets. */
+    @Override
+    public long resultChecksum(byte[] encoded) {
+        return JsonChecksum.of(encoded);
+    }
+
     @Override
     public T decode(byte[] bytes) {
         T value;

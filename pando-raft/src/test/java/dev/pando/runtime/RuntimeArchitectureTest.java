@@ -38,7 +38,8 @@ final class RuntimeArchitectureTest {
         usesBaseAnd("catalog");
         usesBaseAnd("append", "peer", "session", "catalog");
         usesBaseAnd("snapshot", "log", "session");
-        usesBaseAnd("statemachine", "log", "session", "catalog", "append", "snapshot");
+        usesBaseAnd("divergence", "peer");
+        usesBaseAnd("statemachine", "log", "session", "catalog", "append", "snapshot", "divergence");
         usesBaseAnd("read", "statemachine");
         usesBaseAnd("leadership", "peer", "append");
         usesBaseAnd("membership", "peer", "catalog", "append", "leadership");

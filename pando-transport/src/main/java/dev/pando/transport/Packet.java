@@ -293,6 +293,27 @@ public sealed interface Packet {
     record Registered(List<MachineRef> machines) implements Packet {}
 
     /**
+     * Checksums of a state machine's command results, for another member to compare with its own. Has no response.
+     * Needs protocol level 2.
+     *
+     * @param instance identifies the sender's instance of the state machine. The sums start at 0 with each instance
+     * @param isFromStart whether the checkpoints begin at the instance's first command, rather than after those sent
+     * @param checkpoints in index order
+     */
+    record Checksums(String machine, long instance, boolean isFromStart, List<Checkpoint> checkpoints)
+            implements Packet {
+        public static final int MAX_CHECKPOINTS = 512;
+    }
+
+    /**
+     * A state machine's rolling checksum at the command with this index.
+     *
+     * @param result the checksum of that command's index and result
+     * @param sum the sum of these checksums, up to and including that command
+     */
+    record Checkpoint(long index, long result, long sum) {}
+
+    /**
      * Skips the entry at which a state machine has halted. Safe to retry. Answered by {@link Done} or {@link Refused}.
      * Needs protocol level 2.
      */
@@ -370,7 +391,15 @@ public sealed interface Packet {
                     all == null ? null : new MachinesStatus(all.appliedIndex(), all.haltedIndex(), all.trouble()));
         }
 
+        public StatusReply withEvents(List<MemberEvent> events) {
+            return with(requestId, machines, new Vitals(vitals.figures(), events));
+        }
+
         private StatusReply with(long id, @Nullable MachinesStatus machinesStatus) {
+            return with(id, machinesStatus, vitals);
+        }
+
+        private StatusReply with(long id, @Nullable MachinesStatus machinesStatus, Vitals newVitals) {
             return new StatusReply(
                     id,
                     cluster,
@@ -386,7 +415,7 @@ public sealed interface Packet {
                     members,
                     machinesStatus,
                     obstacle,
-                    vitals);
+                    newVitals);
         }
     }
 

@@ -17,6 +17,7 @@ final class Catalogue {
                     SnapshotMutants.ALL,
                     MachineMutants.ALL,
                     ContainmentMutants.ALL,
+                    DivergenceMutants.ALL,
                     SlowLinkMutants.ALL,
                     RuntimeMutants.ALL,
                     FsyncMutants.ALL,

@@ -32,6 +32,9 @@ final class VitalsReport {
         lines.add("waiting     " + known(now.waiting().appends()) + " appends; "
                 + known(now.waiting().uncommitted()) + " uncommitted entries, "
                 + known(now.waiting().unapplied()) + " unapplied");
+        if (now.divergedMachines() > 0) {
+            lines.add("diverged    " + now.divergedMachines() + " of the state machines; see this member's log");
+        }
         events(status, lines);
         return String.join(System.lineSeparator(), lines) + System.lineSeparator();
     }

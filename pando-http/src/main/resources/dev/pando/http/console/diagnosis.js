@@ -23,6 +23,7 @@ export function troubles(status, own, called, events) {
     ...noQuorum(status, called),
     ...halted(new Map([[status.leader ?? own.self, status.machines], [own.self, own.machines]]), called),
     ...haltedElsewhere(status, own, called),
+    ...diverged(own, events),
     ...silent(status, called),
     ...impaired(status, called),
     ...failed(events),
@@ -100,6 +101,22 @@ function halted(machines, called) {
         remedy: `Restart the member with an application version that can apply this entry. If all members halt at this entry, you can skip it instead${machine.skipCommand ? `: ${machine.skipCommand}` : "."}`,
       }));
   });
+}
+
+/** Reports results that have differed between the member that serves the page and another. */
+function diverged(own, events) {
+  if (!(own.vitals?.divergedMachines > 0)) {
+    return [];
+  }
+  const latest = events.findLast((event) => event.type === "diverged");
+  return [
+    {
+      level: "bad",
+      title: "Members have diverged",
+      detail: latest === undefined ? "A command's result has differed between members." : printable(latest.detail),
+      remedy: "Members may return different data until the diverged ones are replaced. Each member's log names them.",
+    },
+  ];
 }
 
 /** Reports the members whose halt the leader knows of, but whose details only their own consoles have. */

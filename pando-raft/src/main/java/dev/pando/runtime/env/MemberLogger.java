@@ -13,8 +13,8 @@ import org.slf4j.spi.LoggingEventBuilder;
  * {@code member=… group=… term=…}, whatever the logging format, so that the lines of several members can be told apart
  * and compared. Thread-safe.
  *
- * <p>An error means that something has stopped, a warning needs an operator's attention, and the other lines record
- * cluster events.
+ * <p>An error means that something has stopped or diverged, a warning needs an operator's attention, and the other
+ * lines record cluster events.
  */
 public final class MemberLogger implements Notices {
     private static final Logger LOG = LoggerFactory.getLogger("dev.pando.Member");

@@ -32,6 +32,7 @@ public final class NodeMetrics {
     private final AtomicLong snapshotsReceived = new AtomicLong();
     private final AtomicLong scrubbedBytes = new AtomicLong();
     private final AtomicLong repairs = new AtomicLong();
+    private volatile long divergedMachines;
 
     NodeMetrics(EventLoop node, LogStore store, Transport transport) {
         this.node = node;
@@ -94,6 +95,10 @@ public final class NodeMetrics {
         add(repairs, 1);
     }
 
+    public void setDivergedMachines(long count) {
+        divergedMachines = count;
+    }
+
     private static void add(AtomicLong count, long more) {
         count.lazySet(count.get() + more);
     }
@@ -119,6 +124,7 @@ public final class NodeMetrics {
                 new Vitals.Writes(store.counts().bytes(), writes.read(now)),
                 new Vitals.Elections(elections.get(), leaders.get()),
                 new Vitals.Network(traffic.connections(), traffic.sentBytes(), traffic.receivedBytes()),
-                waiting);
+                waiting,
+                divergedMachines);
     }
 }

@@ -69,7 +69,7 @@ public final class NodeMonitor {
                 Level.INFO;
             case SILENT, SLOW_DISK, FULL_DISK, DAMAGED, UNAVAILABLE -> Level.WARN;
             case AVAILABLE -> Level.WARN; // a log that shows the start of an outage must show its end
-            case FAILURE -> Level.ERROR;
+            case FAILURE, DIVERGED -> Level.ERROR;
         };
     }
 

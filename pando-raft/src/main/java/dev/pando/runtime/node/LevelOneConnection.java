@@ -1,6 +1,7 @@
 package dev.pando.runtime.node;
 
 import dev.pando.MachineHaltedException;
+import dev.pando.MemberEvent;
 import dev.pando.internal.CommandOutcome;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
@@ -33,7 +34,23 @@ final class LevelOneConnection implements Connection {
         if (packet instanceof Packet.CommandResults results) {
             return forward(results, sender);
         }
-        return sender.test(packet instanceof Packet.StatusReply status ? status.withoutMachineDetails() : packet);
+        return sender.test(packet instanceof Packet.StatusReply status ? rewrite(status) : packet);
+    }
+
+    private static Packet.StatusReply rewrite(Packet.StatusReply status) {
+        return status.withoutMachineDetails()
+                .withEvents(status.vitals().events().stream()
+                        .map(LevelOneConnection::rewrite)
+                        .toList());
+    }
+
+    /** Reports a divergence as a failure, because the receiver would drop an event of a kind that it does not know. */
+    private static Packet.MemberEvent rewrite(Packet.MemberEvent event) {
+        if (!event.kind().equals(MemberEvent.Kind.DIVERGED.name())) {
+            return event;
+        }
+        String kind = MemberEvent.Kind.FAILURE.name();
+        return new Packet.MemberEvent(event.number(), event.atMs(), kind, event.term(), event.about(), event.detail());
     }
 
     /** Sends the final outcomes, and reports a halt as a rejection, which makes the client try another member. */

@@ -12,6 +12,7 @@ import dev.pando.runtime.catalog.MemberRegistrations;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.divergence.DivergenceDetector;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.leadership.LeaderPriorityMonitor;
 import dev.pando.runtime.leadership.StalledLeaderMonitor;
@@ -72,6 +73,7 @@ public final class NodeComponents {
     final MemberRegistrations registrations;
     final CatalogManager catalog;
     final @Nullable TimerScheduler timers;
+    final @Nullable DivergenceDetector divergence;
     final IncarnationRegistry incarnations = new IncarnationRegistry();
     final AsyncLogWriter writer;
     final Applier applier;
@@ -125,6 +127,7 @@ public final class NodeComponents {
                 this::onResponse,
                 member -> {
                     sendRegistrations(member);
+                    resendChecksums(member);
                     if (member.equals(node.core().leader())) {
                         leaderReachable();
                     }
@@ -162,6 +165,8 @@ public final class NodeComponents {
                 : new StateMachineRunner(node, resources, monitor, repairCoordinator, compactor, this::toClient);
         appends = new AppendRouter(node, sessions, memberSession, validator, peers, machines);
         timers = machines == null ? null : new TimerScheduler(node, machines, validator);
+        divergence =
+                machines == null ? null : new DivergenceDetector(node, resources, peers, monitor, machines::checksums);
         skips = new SkipHandler(node, machines, requests, memberSession);
         poller = new StatusPoller(node, peers::send, peers::isOutboundBusy);
         readiness = new ReadinessCheck(node, this);
@@ -184,6 +189,12 @@ public final class NodeComponents {
 
     private void sendRegistrations(MemberId member) {
         peers.sendIfSupported(member, new Packet.Registered(registry.refs()), ProtocolLevel.MACHINE_CATALOG);
+    }
+
+    private void resendChecksums(MemberId member) {
+        if (divergence != null) {
+            divergence.connected(member);
+        }
     }
 
     private int committedLevel() {

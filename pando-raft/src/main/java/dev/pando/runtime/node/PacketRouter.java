@@ -114,6 +114,10 @@ final class PacketRouter {
         } else if (packet instanceof Packet.Registered registered) {
             components.registrations.update(sender, registered.machines());
             components.catalog.tick(); // the member's first command may follow at once
+        } else if (packet instanceof Packet.Checksums checksums) {
+            if (components.divergence != null) {
+                components.divergence.received(sender, checksums);
+            }
         } else if (packet instanceof Packet.CloseSession close) {
             components.appends.closeSession(connection, close);
         } else if (!(packet instanceof Packet.Refused)) { // a rejection here is for an abandoned snapshot fetch

@@ -160,6 +160,9 @@ public final class RaftNode implements NodeContext {
         if (components.timers != null) {
             components.timers.tick();
         }
+        if (components.divergence != null) {
+            components.divergence.tick();
+        }
         components.unresponsiveMembers.tick();
         components.snapshots.tick();
         AsyncLogWriter writer = components.writer;

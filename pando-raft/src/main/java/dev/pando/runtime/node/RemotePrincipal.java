@@ -88,6 +88,7 @@ record RemotePrincipal(Role role, @Nullable MemberId member, long process, int l
                 || (packet instanceof Packet.CloseSession close && close.forwarded())
                 || packet instanceof Packet.Join
                 || packet instanceof Packet.Registered
+                || packet instanceof Packet.Checksums
                 || packet instanceof Packet.SnapshotQuery
                 || packet instanceof Packet.SnapshotOffer
                 || packet instanceof Packet.SnapshotRead

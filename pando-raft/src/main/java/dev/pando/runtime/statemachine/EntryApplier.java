@@ -1,6 +1,5 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.MachineType;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.EntryRun;
@@ -162,7 +161,7 @@ final class EntryApplier {
         try {
             for (int position = 0; count < end && !machines.isStopped(); count++) {
                 if (machines.skips().isSkipped(first.index() + count)) {
-                    report(first, count, SKIPPED, SkipRegistry.TYPE, isReplay);
+                    report(first, count, SKIPPED, isReplay);
                 } else if (machine == null) {
                     halt = haltAsMissing(id, first.index() + count);
                     break;
@@ -187,18 +186,24 @@ final class EntryApplier {
 
     private <C, R> void applyCommand(
             HostedMachine<C, R> machine, LogEntry first, int offset, ByteBuffer payload, boolean isReplay) {
-        report(first, offset, machine.apply(first.index() + offset, first, payload), machine.type(), isReplay);
+        long index = first.index() + offset;
+        CommandOutcome<R> outcome = machine.apply(index, first, payload);
+        if (first.session() != 0) { // also in a replay: a codec that throws halts every member
+            report(first, offset, outcome, machine.recordOutcome(index, outcome), isReplay);
+        }
+    }
+
+    /** Reports an outcome that no state machine has produced. */
+    private void report(LogEntry first, int offset, CommandOutcome<String> outcome, boolean isReplay) {
+        if (first.session() != 0) {
+            report(first, offset, outcome, outcome.encode(SkipRegistry.TYPE.results()), isReplay);
+        }
     }
 
     /** Caches the outcome of the command at an offset from the first of its run, and passes it to a waiting caller. */
-    private <R> void report(
-            LogEntry first, int offset, CommandOutcome<R> outcome, MachineType<?, R> type, boolean isReplay) {
+    private void report(LogEntry first, int offset, CommandOutcome<?> outcome, byte[] encoded, boolean isReplay) {
         long session = first.session();
-        if (session == 0) {
-            return;
-        }
         long sequence = first.sequence() + offset;
-        byte[] encoded = outcome.encode(type.results()); // also in a replay: a codec that throws halts every member
         if (isReplay) {
             machines.results().replace(session, sequence, encoded);
         } else {
@@ -283,7 +288,7 @@ final class EntryApplier {
             } else if (!machines.skips().isSkipped(target)) {
                 ended = skip(target, first.index() + count);
             }
-            report(first, count, outcome, SkipRegistry.TYPE, false);
+            report(first, count, outcome, false);
         }
         advance(run.part(0, count), state);
         resume(ended);

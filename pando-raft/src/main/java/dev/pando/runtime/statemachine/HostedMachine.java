@@ -1,5 +1,6 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.Codec;
 import dev.pando.CommandContext;
 import dev.pando.CommandRejectedException;
 import dev.pando.MachineType;
@@ -9,6 +10,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.CommandOutcome;
 import dev.pando.internal.QueryFailures;
 import dev.pando.internal.QueryOutcome;
+import dev.pando.runtime.divergence.ResultChecksums;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -23,6 +25,7 @@ final class HostedMachine<C, R> {
     private final int id;
     private final StateMachine<C, R> machine;
     private final Context context = new Context();
+    private final ResultChecksums checksums;
 
     /** The outcome of the last command. It is reused when consecutive commands return the same object. */
     private @Nullable CommandOutcome<R> last;
@@ -37,6 +40,7 @@ final class HostedMachine<C, R> {
         this.type = type;
         this.id = type.id();
         this.machine = machine;
+        this.checksums = new ResultChecksums(type.name());
     }
 
     int id() {
@@ -70,6 +74,18 @@ final class HostedMachine<C, R> {
         }
         updateDeadline();
         return outcome;
+    }
+
+    /** Encodes a command's outcome and adds it to the {@link #checksums}. Any exception comes from the codec. */
+    byte[] recordOutcome(long index, CommandOutcome<R> outcome) {
+        Codec<R> codec = type.results();
+        byte[] content = outcome.content(codec);
+        checksums.add(index, outcome.value() == null ? ResultChecksums.REJECTED : codec.resultChecksum(content));
+        return outcome.encodeWith(content);
+    }
+
+    ResultChecksums checksums() {
+        return checksums;
     }
 
     /** Applies a timer entry. Any exception comes from the state machine. */

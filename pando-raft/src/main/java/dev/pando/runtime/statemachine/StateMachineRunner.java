@@ -13,6 +13,7 @@ import dev.pando.runtime.catalog.MachineProgress;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.divergence.ResultChecksums;
 import dev.pando.runtime.log.EntryDispatcher;
 import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.runtime.session.Session;
@@ -178,6 +179,11 @@ public final class StateMachineRunner implements CommandResultSource, MachinePro
     /** Called by any thread. */
     public MachineReader reader() {
         return reader;
+    }
+
+    /** Returns the checksums of the current instances. Called on the state machine loop. */
+    public List<ResultChecksums> checksums() {
+        return machines.all().stream().map(HostedMachine::checksums).toList();
     }
 
     /** Called by any thread. */

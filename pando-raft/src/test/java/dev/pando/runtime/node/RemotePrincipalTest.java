@@ -108,6 +108,7 @@ final class RemotePrincipalTest {
                         "SnapshotPiece",
                         "Refused",
                         "Registered",
+                        "Checksums",
                         "Retire",
                         "ReadIndex",
                         "Reconfigure",

@@ -569,6 +569,8 @@ public final class Cluster implements Machine.Owner {
         member.onEvent(event -> {
             if (event.kind() == MemberEvent.Kind.MENDED) {
                 repairedOnline(machine);
+            } else if (event.kind() == MemberEvent.Kind.DIVERGED) {
+                onViolation.accept(new Violation("SameResults", machine + " reports: " + event.detail()));
             }
         });
         host.started(machine, member, executor);

@@ -80,6 +80,13 @@ final class Samples {
         samples.put("SnapshotOffer-catalog", offer(catalog));
         samples.put("Registered", new Packet.Registered(List.of(map, own)));
         samples.put("Registered-none", new Packet.Registered(List.of()));
+        samples.put(
+                "Checksums",
+                new Packet.Checksums(
+                        "users",
+                        -2,
+                        true,
+                        List.of(new Packet.Checkpoint(14, 5, 5), new Packet.Checkpoint(15, -7, -2))));
         samples.put("Skip", new Packet.Skip(21, 14));
         samples.put("Retire", new Packet.Retire(21, "users", true));
         samples.put("Done", new Packet.Done(21));

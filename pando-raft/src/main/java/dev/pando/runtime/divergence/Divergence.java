@@ -1,0 +1,47 @@
+package dev.pando.runtime.divergence;
+
+import dev.pando.core.membership.MemberId;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A mismatch to report, with the members on each side of it.
+ *
+ * @param agreeing this member, followed by the members that are known to have its results in the range
+ * @param differing one or more members that have other results, all of them the same
+ */
+record Divergence(String machine, Mismatch mismatch, List<MemberId> agreeing, List<MemberId> differing) {
+
+    /** Returns the member that is the odd one out, or else one that differs from this member. */
+    MemberId about() {
+        MemberId odd = oddOneOut();
+        return odd == null ? differing.get(0) : odd;
+    }
+
+    private @Nullable MemberId oddOneOut() {
+        if (agreeing.size() == 1 && differing.size() > 1) {
+            return agreeing.get(0);
+        }
+        return differing.size() == 1 && agreeing.size() > 1 ? differing.get(0) : null;
+    }
+
+    String describe() {
+        String results = mismatch.fromIndex() == mismatch.toIndex()
+                ? "the result of entry " + mismatch.toIndex()
+                : "a result of entries " + mismatch.fromIndex() + " to " + mismatch.toIndex();
+        MemberId odd = oddOneOut();
+        String remedy = odd == null
+                ? "replace the members whose state is wrong."
+                : "replace member " + odd.brief() + ", which is the odd one out.";
+        return "State machine " + machine + " has diverged: " + results + " differs between " + names(agreeing)
+                + " and " + names(differing) + ". Make the state machine deterministic and its snapshot complete, then "
+                + remedy + " If only the encoding of equal results differs, override Codec.resultChecksum.";
+    }
+
+    private static String names(List<MemberId> members) {
+        Stream<String> names = members.stream().map(MemberId::brief);
+        return (members.size() == 1 ? "member " : "members ") + names.collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,188 @@
+package dev.pando.runtime.divergence;
+
+import dev.pando.MemberEvent;
+import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.membership.Configuration;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.membership.Server;
+import dev.pando.internal.EventLoop;
+import dev.pando.internal.LogThrottle;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.metrics.NodeMonitor;
+import dev.pando.runtime.peer.PeerConnections;
+import dev.pando.transport.Packet;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/**
+ * Exchanges checksums of command results with the other members, and reports mismatches. Voters compare with every
+ * member, and the other members with the voters. Nothing is sent while no commands are applied.
+ *
+ * <p>The public methods run on the node's loop. Once a second they hand what has arrived to a round on the state
+ * machine loop, which owns the checksums. That round hands back what to send and report.
+ */
+public final class DivergenceDetector {
+    private static final long ROUND_NANOS = 1_000_000_000;
+
+    /** Bounds the packets that wait for a blocked state machine loop. Later sums cover the commands of dropped ones. */
+    private static final int MAX_RECEIVED = 8_192;
+
+    /** Bounds what a round adds to one connection's queue. */
+    private static final int MAX_PACKETS_PER_MEMBER = 64;
+
+    private final NodeContext node;
+    private final PeerConnections peers;
+    private final NodeMonitor monitor;
+    private final EventLoop machineLoop;
+    private final Supplier<List<ResultChecksums>> instances;
+
+    // Used on the node's loop.
+    private final List<Addressed> received = new ArrayList<>();
+    private final Set<MemberId> reconnected = new TreeSet<>();
+    private long roundStartNanos;
+    private boolean isRoundRunning;
+
+    // Used on the state machine loop.
+    private final Map<String, MachineComparison> machines = new TreeMap<>();
+
+    /** Counts up from the process's random id, so that no two instances on a member share an id. */
+    private long lastInstance;
+
+    /** A packet with its sender or recipient. */
+    private record Addressed(MemberId member, Packet.Checksums packet) {}
+
+    private record RoundInput(
+            Configuration configuration, List<Addressed> received, List<MemberId> reconnected, List<MemberId> ready) {}
+
+    private record RoundOutput(List<Addressed> toSend, List<Divergence> divergences, long divergedMachines) {}
+
+    /** @param instances supplies the checksums of the current state machine instances, on the state machine loop */
+    public DivergenceDetector(
+            NodeContext node,
+            NodeResources resources,
+            PeerConnections peers,
+            NodeMonitor monitor,
+            Supplier<List<ResultChecksums>> instances) {
+        this.node = node;
+        this.peers = peers;
+        this.monitor = monitor;
+        this.machineLoop = resources.loops().machines;
+        this.instances = instances;
+        this.lastInstance = resources.incarnation();
+        this.roundStartNanos = node.loop().nanoTime();
+    }
+
+    public void received(MemberId from, Packet.Checksums packet) {
+        if (received.size() < MAX_RECEIVED) {
+            received.add(new Addressed(from, packet));
+        }
+    }
+
+    /** Notes a new connection to a member. What was sent over the previous one may have been lost. */
+    public void connected(MemberId member) {
+        reconnected.add(member);
+    }
+
+    public void tick() {
+        long now = node.loop().nanoTime();
+        if (isRoundRunning || now - roundStartNanos < ROUND_NANOS) {
+            return;
+        }
+        roundStartNanos = now;
+        isRoundRunning = true;
+        RoundInput input =
+                new RoundInput(node.configuration(), List.copyOf(received), List.copyOf(reconnected), readyMembers());
+        received.clear();
+        reconnected.clear();
+        machineLoop.execute(() -> {
+            RoundOutput output = runRound(input);
+            node.loop().execute(() -> finish(output));
+        });
+    }
+
+    /** Returns the members to compare with that can be sent checksums now. */
+    private List<MemberId> readyMembers() {
+        Configuration configuration = node.configuration();
+        boolean isVoter = configuration.isVoter(node.self());
+        return configuration.servers().stream()
+                .map(Server::id)
+                .filter(member -> isVoter || configuration.isVoter(member))
+                .filter(member -> peers.level(member) >= ProtocolLevel.MACHINE_CATALOG && !peers.isOutboundBusy(member))
+                .toList();
+    }
+
+    private void finish(RoundOutput output) {
+        isRoundRunning = false;
+        if (node.isStopped()) {
+            return;
+        }
+        for (Addressed next : output.toSend()) {
+            peers.sendIfSupported(next.member(), next.packet(), ProtocolLevel.MACHINE_CATALOG);
+        }
+        monitor.metrics().setDivergedMachines(output.divergedMachines());
+        for (Divergence divergence : output.divergences()) {
+            monitor.record(MemberEvent.Kind.DIVERGED, divergence.about(), divergence.describe());
+        }
+    }
+
+    // The rest runs on the state machine loop.
+
+    private RoundOutput runRound(RoundInput input) {
+        trackInstances(input.configuration());
+        for (Addressed next : input.received()) {
+            MachineComparison machine = machines.get(next.packet().machine());
+            if (machine != null) {
+                machine.receive(next.member(), next.packet());
+            }
+        }
+        List<Divergence> divergences = new ArrayList<>();
+        for (MachineComparison machine : machines.values()) {
+            machine.retain(input.configuration());
+            input.reconnected().forEach(machine::resendTo);
+            Divergence divergence = machine.compare(node.self());
+            if (divergence != null) {
+                divergences.add(divergence);
+            }
+        }
+        long diverged = machines.values().stream()
+                .filter(MachineComparison::hasDiverged)
+                .count();
+        return new RoundOutput(takeUnsent(input.ready()), divergences, diverged);
+    }
+
+    private void trackInstances(Configuration configuration) {
+        for (ResultChecksums checksums : instances.get()) {
+            MachineComparison machine = machines.get(checksums.machine());
+            if (machine == null) {
+                machine = new MachineComparison(checksums, ++lastInstance, new LogThrottle(machineLoop));
+                machines.put(checksums.machine(), machine);
+            } else if (!machine.isFor(checksums)) {
+                machine.restart(checksums, ++lastInstance);
+            }
+        }
+        configuration.machines().stream()
+                .filter(CatalogEntry::isRetired)
+                .forEach(retired -> machines.remove(retired.name()));
+    }
+
+    /** Takes the state machines that have waited longest first, so that each gets its turn. */
+    private List<Addressed> takeUnsent(List<MemberId> members) {
+        List<Addressed> toSend = new ArrayList<>();
+        for (MemberId member : members) {
+            machines.values().stream()
+                    .filter(machine -> machine.hasUnsent(member))
+                    .sorted(Comparator.comparingLong(machine -> machine.sentIndex(member)))
+                    .limit(MAX_PACKETS_PER_MEMBER)
+                    .forEachOrdered(machine -> toSend.add(new Addressed(member, machine.takeUnsent(member))));
+        }
+        return toSend;
+    }
+}

@@ -1,0 +1,143 @@
+package dev.pando.runtime.divergence;
+
+import dev.pando.core.membership.Configuration;
+import dev.pando.core.membership.MemberId;
+import dev.pando.internal.LogThrottle;
+import dev.pando.transport.Packet;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares one state machine's results with those of all other members, and decides what to send and report. It
+ * outlasts the state machine's instances. Runs on the state machine loop.
+ */
+final class MachineComparison {
+    /** A mismatch is reported after this many rounds, so that other members' checksums can show the odd one out. */
+    private static final int GRACE_ROUNDS = 2;
+
+    private final LogThrottle throttle;
+    private final Map<MemberId, PeerComparison> peers = new TreeMap<>();
+
+    /** The last index sent to each member. A member without an entry is sent everything. */
+    private final Map<MemberId, Long> sentIndexes = new TreeMap<>();
+
+    /** Each member's first mismatch since the last report. */
+    private final Map<MemberId, Mismatch> unreported = new TreeMap<>();
+
+    /** The members whose results have differed. Equal results later do not show that their state is equal again. */
+    private final Set<MemberId> diverged = new TreeSet<>();
+
+    private ResultChecksums own;
+
+    /** Identifies {@link #own} to other members. */
+    private long instance;
+
+    /** The rounds for which {@link #unreported} has been waiting, up to the grace period. */
+    private int waitedRounds;
+
+    MachineComparison(ResultChecksums own, long instance, LogThrottle throttle) {
+        this.own = own;
+        this.instance = instance;
+        this.throttle = throttle;
+    }
+
+    boolean isFor(ResultChecksums checksums) {
+        return own == checksums;
+    }
+
+    /** Starts over with an instance that was restored or rebuilt, because its sums have another origin. */
+    void restart(ResultChecksums next, long nextInstance) {
+        own = next;
+        instance = nextInstance;
+        peers.clear();
+        sentIndexes.clear();
+    }
+
+    /** Forgets the members that have left the cluster. */
+    void retain(Configuration configuration) {
+        for (Set<MemberId> members : List.of(peers.keySet(), sentIndexes.keySet(), unreported.keySet(), diverged)) {
+            members.removeIf(member -> !configuration.contains(member));
+        }
+        if (diverged.isEmpty()) {
+            throttle.reset();
+        }
+    }
+
+    void resendTo(MemberId member) {
+        sentIndexes.remove(member);
+    }
+
+    void receive(MemberId from, Packet.Checksums packet) {
+        PeerComparison peer = peers.get(from);
+        if (peer == null || peer.peerInstance() != packet.instance()) {
+            if (!packet.isFromStart()) {
+                return; // the sender starts over when it learns of this member's instance
+            }
+            peer = new PeerComparison(packet.instance());
+            peers.put(from, peer);
+            resendTo(from); // its new instance has not seen this member's checkpoints
+        }
+        peer.receive(packet.checkpoints());
+    }
+
+    long sentIndex(MemberId member) {
+        return sentIndexes.getOrDefault(member, 0L);
+    }
+
+    boolean hasUnsent(MemberId member) {
+        return sentIndex(member) < own.lastIndex();
+    }
+
+    /** Returns the checkpoints that a member has not been sent yet, and counts them as sent. */
+    Packet.Checksums takeUnsent(MemberId member) {
+        long sentIndex = sentIndex(member);
+        sentIndexes.put(member, own.lastIndex());
+        return new Packet.Checksums(own.machine(), instance, sentIndex == 0, own.after(sentIndex));
+    }
+
+    /** Compares what has been received, once per round. Returns a divergence if a report is due. */
+    @Nullable Divergence compare(MemberId self) {
+        peers.forEach((member, peer) -> {
+            Mismatch mismatch = peer.compare(own);
+            if (mismatch != null) {
+                unreported.putIfAbsent(member, mismatch);
+                diverged.add(member);
+            }
+        });
+        if (unreported.isEmpty()) {
+            waitedRounds = 0;
+        } else if (waitedRounds < GRACE_ROUNDS) {
+            waitedRounds++;
+        } else if (throttle.isDue()) {
+            return takeEarliest(self);
+        }
+        return null;
+    }
+
+    private Divergence takeEarliest(MemberId self) {
+        Mismatch earliest = unreported.values().stream()
+                .min(Comparator.comparingLong(Mismatch::toIndex))
+                .orElseThrow();
+        List<MemberId> differing = unreported.keySet().stream()
+                .filter(member -> earliest.equals(unreported.get(member)))
+                .toList();
+        List<MemberId> agreeing = new ArrayList<>(List.of(self));
+        peers.forEach((member, peer) -> {
+            if (peer.agreesOn(earliest) && !differing.contains(member)) {
+                agreeing.add(member);
+            }
+        });
+        differing.forEach(unreported::remove);
+        return new Divergence(own.machine(), earliest, agreeing, differing);
+    }
+
+    boolean hasDiverged() {
+        return !diverged.isEmpty();
+    }
+}

@@ -1,0 +1,96 @@
+package dev.pando.runtime.divergence;
+
+import dev.pando.internal.Checksums;
+import dev.pando.transport.Packet.Checkpoint;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rolling checksum of the results of one state machine instance, and its values at earlier commands. Runs on the
+ * state machine loop.
+ *
+ * <p>The checksum is a sum that starts at 0 with each instance, so no snapshot stores it. Two instances that started at
+ * different indexes are compared by how much their sums grew between two commands that both have applied.
+ *
+ * <p>Checkpoints thin out with age. One is kept for the first command, for each recent command, and for the first
+ * command in each recent window of 64, 4,096 and 262,144 indexes. All members choose the same commands, so they have
+ * checkpoints in common even if one lags far behind.
+ */
+public final class ResultChecksums {
+    /** Stands for the result of any rejected command. The reason is prose, which may vary by locale or version. */
+    public static final long REJECTED = 0x52454A4543544544L;
+
+    private static final int LEVELS = 4;
+
+    /** Each level's windows are 64 times as wide as those of the level below. */
+    private static final int BITS_PER_LEVEL = 6;
+
+    private static final int KEPT_COMMANDS = 1_024;
+    private static final int KEPT_WINDOWS = 256;
+
+    /** The most commands in a packet whose mismatch is reported by exact index. The sums cover the others. */
+    private static final int SENT_COMMANDS = 4;
+
+    /** Enough windows to span one window of the next level. */
+    private static final int SENT_WINDOWS = 1 << BITS_PER_LEVEL;
+
+    private final String machine;
+    private final CheckpointRing[] levels = new CheckpointRing[LEVELS];
+
+    private @Nullable Checkpoint first;
+    private long lastIndex;
+    private long sum;
+
+    public ResultChecksums(String machine) {
+        this.machine = machine;
+        for (int level = 0; level < LEVELS; level++) {
+            levels[level] = new CheckpointRing(level == 0 ? KEPT_COMMANDS : KEPT_WINDOWS);
+        }
+    }
+
+    /** Adds the checksum of the next command's result. Allocates nothing once the rings have grown. */
+    public void add(long index, long checksum) {
+        long result = Checksums.extend(Checksums.extend(0, index), checksum); // so that swapped results do not cancel
+        sum += result;
+        if (first == null) {
+            first = new Checkpoint(index, result, sum);
+        }
+        long changedBits = index ^ lastIndex;
+        for (int level = 0; level < LEVELS && changedBits != 0; level++, changedBits >>>= BITS_PER_LEVEL) {
+            levels[level].add(index, result, sum);
+        }
+        lastIndex = index;
+    }
+
+    /** The state machine's name. */
+    String machine() {
+        return machine;
+    }
+
+    /** The index of the last command; 0 if there is none. */
+    long lastIndex() {
+        return lastIndex;
+    }
+
+    @Nullable Checkpoint find(long index) {
+        Checkpoint found = first != null && first.index() == index ? first : null;
+        for (int level = 0; level < LEVELS && found == null; level++) {
+            found = levels[level].find(index);
+        }
+        return found;
+    }
+
+    /** Returns the checkpoints to send to a member that has been sent those up to an index, in index order. */
+    List<Checkpoint> after(long index) {
+        Map<Long, Checkpoint> selected = new TreeMap<>();
+        if (first != null && first.index() > index) {
+            selected.put(first.index(), first);
+        }
+        for (int level = 0; level < LEVELS; level++) {
+            levels[level].copyNewest(index, level == 0 ? SENT_COMMANDS : SENT_WINDOWS, selected);
+        }
+        return List.copyOf(selected.values());
+    }
+}
