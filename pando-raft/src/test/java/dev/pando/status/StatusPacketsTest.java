@@ -53,7 +53,7 @@ final class StatusPacketsTest {
                 .containsEntry("storage.firstIndex", 101L)
                 .containsEntry("appends.commit.count", 112L)
                 .containsEntry("waiting.unapplied", 134L)
-                .hasSize(35);
+                .hasSize(36);
     }
 
     /** Of another version, say. */
