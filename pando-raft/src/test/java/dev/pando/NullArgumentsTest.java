@@ -207,6 +207,7 @@ final class NullArgumentsTest {
                 entry(TlsOptions.class, TlsOptions.of(dir, dir, dir)),
                 entry(char[].class, new char[0]),
                 entry(KeyStoreFile.class, KeyStoreFile.of(dir, new char[0])),
+                entry(String[].class, new String[] {"127.0.0.1:0"}),
                 entry(Consistency.class, Consistency.LOCAL),
                 entry(MachineType.class, WordCount.TYPE),
                 entry(Codec.class, Codec.strings()),
