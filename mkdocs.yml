@@ -17,6 +17,7 @@ nav:
       - guide/recipes.md
       - guide/cluster.md
       - guide/errors.md
+      - guide/testing.md
       - guide/spring-boot.md
   - Operations:
       - operations/running.md

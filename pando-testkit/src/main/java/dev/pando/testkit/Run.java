@@ -22,7 +22,6 @@ import dev.pando.testkit.trace.Trace;
 import dev.pando.testkit.workload.Clients;
 import dev.pando.testkit.workload.Load;
 import dev.pando.testkit.workload.Mistakes;
-import dev.pando.testkit.workload.ProgramLoad;
 import dev.pando.testkit.workload.Registrations;
 import dev.pando.testkit.world.Machine;
 import dev.pando.testkit.world.SeededRandom;
@@ -72,7 +71,7 @@ final class Run implements Cluster.Host {
     private final Cluster cluster;
     private final Load load;
 
-    /** Null if the run tests an application, which has no state machines and makes its own mistakes. */
+    /** Null if the run tests an application, which registers its own state machines and makes its own mistakes. */
     private final @Nullable Registrations registrations;
 
     private final @Nullable Mistakes mistakes;
@@ -84,7 +83,7 @@ final class Run implements Cluster.Host {
     private @Nullable Violation violation;
     private long lastScanNanos;
 
-    Run(SimulationOptions options, long seed, Trace trace, @Nullable ProgramUnderTest<?> test) {
+    Run(SimulationOptions options, long seed, Trace trace, Load.@Nullable Factory application) {
         this.options = options;
         this.seed = seed;
         plan = PlanGenerator.generate(options, seed);
@@ -105,7 +104,7 @@ final class Run implements Cluster.Host {
         cluster = new Cluster(world, preferred, plan.olderPerMille(), history, this, reached, this::violated);
         int operations = options.plan().operations();
         MistakeFaults mistakeFaults = null;
-        if (test == null) {
+        if (application == null) {
             registrations = new Registrations(world, plan.workload(), reached, this::violated);
             mistakes = new Mistakes(world, cluster, history, plan, reached, this::violated);
             mistakeFaults = new MistakeFaults(
@@ -115,7 +114,7 @@ final class Run implements Cluster.Host {
         } else {
             registrations = null;
             mistakes = null;
-            load = new ProgramLoad<>(world, cluster, plan.workload(), operations, test);
+            load = application.create(world, cluster, history, plan.workload(), this::violated);
         }
         faults = new Faults(
                 world,
@@ -394,7 +393,7 @@ final class Run implements Cluster.Host {
 
     @Override
     public RaftOptions options(Machine machine, RaftOptions base) {
-        return registrations == null ? base : registrations.register(machine, base);
+        return registrations == null ? load.options(machine, base) : registrations.register(machine, base);
     }
 
     @Override

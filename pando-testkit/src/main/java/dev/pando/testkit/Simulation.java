@@ -2,6 +2,8 @@ package dev.pando.testkit;
 
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.trace.Trace;
+import dev.pando.testkit.workload.Load;
+import dev.pando.testkit.workload.ProgramLoad;
 import java.util.Arrays;
 import java.util.List;
 
@@ -38,6 +40,8 @@ public final class Simulation {
      * built-in map and its clients.
      */
     public static SimulationResult run(SimulationOptions options, long seed, Trace trace, ProgramUnderTest<?> program) {
-        return new Run(options, seed, trace, program).run();
+        Load.Factory load = (world, cluster, history, plan, onViolation) ->
+                new ProgramLoad<>(world, cluster, plan, options.plan().operations(), program);
+        return new Run(options, seed, trace, load).run();
     }
 }

@@ -1,6 +1,6 @@
 /**
  * A deterministic simulator that runs complete members in one thread, on virtual time, from a seed. Start with
- * {@link Simulation}.
+ * {@link MachineSimulation} to test a state machine, and otherwise with {@link Simulation}.
  */
 @NullMarked
 package dev.pando.testkit;

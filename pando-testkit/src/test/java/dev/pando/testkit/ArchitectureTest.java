@@ -18,6 +18,8 @@ final class ArchitectureTest {
     @Test
     void nothingReadsAClockSleepsOrPrints() {
         noClasses()
+                .that()
+                .doNotHaveFullyQualifiedName("dev.pando.testkit.machine.WallClock") // only waits, between replays
                 .should()
                 .callMethod(System.class, "nanoTime")
                 .orShould()

@@ -50,7 +50,7 @@ public final class MemberBootstrap {
     private final Environment environment;
     private final RaftOptions options;
     private final NodeConfig config;
-    private final MemberLogger log = new MemberLogger(NodeConfig.GROUP);
+    private final MemberLogger log;
 
     /** Releases what has been acquired so far, the latest first. */
     private final Deque<Runnable> cleanup = new ArrayDeque<>();
@@ -76,6 +76,7 @@ public final class MemberBootstrap {
 
     public MemberBootstrap(Environment environment, RaftOptions options) {
         this.environment = environment;
+        this.log = new MemberLogger(NodeConfig.GROUP, environment.isSilent());
         this.options = options;
         this.config = NodeConfig.from(options, environment);
         cleanup.push(environment::close);

@@ -50,6 +50,11 @@ public interface Environment extends AutoCloseable {
         return CoreObserver.NONE;
     }
 
+    /** Whether the member logs nothing. Simulated faults would otherwise fill the log of an application's tests. */
+    default boolean isSilent() {
+        return false;
+    }
+
     /** The process's maximum heap size. */
     default long heapBytes() {
         return Runtime.getRuntime().maxMemory();

@@ -23,11 +23,18 @@ public final class MemberLogger implements Notices {
     private static final String NOT_KNOWN = "?";
 
     private final long group;
+    private final boolean isSilent;
     private volatile String member = NOT_KNOWN;
     private volatile String term = NOT_KNOWN;
 
     public MemberLogger(long group) {
+        this(group, false);
+    }
+
+    /** @param isSilent whether to discard every message */
+    public MemberLogger(long group, boolean isSilent) {
         this.group = group;
+        this.isSilent = isSilent;
     }
 
     public void setMember(MemberId id) {
@@ -49,7 +56,7 @@ public final class MemberLogger implements Notices {
     }
 
     public void log(Level level, @Nullable Throwable cause, String message, @Nullable Object... arguments) {
-        if (!LOG.isEnabledForLevel(level)) {
+        if (isSilent || !LOG.isEnabledForLevel(level)) {
             return;
         }
         LoggingEventBuilder line =

@@ -1,14 +1,37 @@
 package dev.pando.testkit.workload;
 
+import dev.pando.RaftOptions;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.runtime.local.LocalMember;
+import dev.pando.testkit.Violation;
+import dev.pando.testkit.cluster.Cluster;
+import dev.pando.testkit.history.ClusterHistory;
+import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.World;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /** The workload of a run, and the checks on what its clients observed. */
 public interface Load {
+    /** Creates the workload of a run that tests an application. */
+    @FunctionalInterface
+    interface Factory {
+        Load create(
+                World world,
+                Cluster cluster,
+                ClusterHistory history,
+                Plan.Workload plan,
+                Consumer<Violation> onViolation);
+    }
+
+    /** Adds what the application needs to the options of a member that is about to start. */
+    default RaftOptions options(Machine machine, RaftOptions base) {
+        return base;
+    }
+
     /** Called when a member has started. Starts the application on its machine. */
     void memberStarted(Machine machine, LocalMember member, Executor executor);
 
@@ -41,7 +64,7 @@ public interface Load {
 
     /**
      * At the end of the run, checks that a machine's application received exactly the committed entries. A
-     * {@link dev.pando.testkit.Violation} may be thrown now or reported shortly afterwards.
+     * {@link Violation} may be thrown now or reported shortly afterwards.
      */
     void checkIsSame(Machine machine, List<LogEntry> committed);
 
@@ -49,7 +72,7 @@ public interface Load {
     List<CompletableFuture<?>> probes(List<Machine> machines);
 
     /**
-     * At the end of the run, throws a {@link dev.pando.testkit.Violation} if clients or applications observed something
+     * At the end of the run, throws a {@link Violation} if clients or applications observed something
      * impossible.
      *
      * @param committed the committed log

@@ -21,27 +21,19 @@ import java.util.concurrent.Executor;
 
 /** A workload that runs a {@link ProgramUnderTest} on every simulated host, with clients that append its payloads. */
 public final class ProgramLoad<P> implements Load {
-    private final World world;
-    private final Cluster cluster;
-    private final Plan.Workload plan;
     private final ProgramUnderTest<P> test;
     private final SeededRandom random;
     private final Map<Machine, P> programs = new LinkedHashMap<>();
     private final Map<Machine, EntryList> lists = new LinkedHashMap<>();
     private final List<Acknowledged> acknowledged = new ArrayList<>();
-    private int open;
-    private int operationsLeft;
-    private boolean isStopped;
+    private final MemberCalls calls;
 
     private record Acknowledged(ByteBuffer payload, Appended where) {}
 
     public ProgramLoad(World world, Cluster cluster, Plan.Workload plan, int maxOperations, ProgramUnderTest<P> test) {
-        this.world = world;
-        this.cluster = cluster;
-        this.plan = plan;
-        this.operationsLeft = maxOperations;
         this.test = test;
         this.random = world.newRandom("program's clients");
+        this.calls = new MemberCalls(world, cluster, plan, maxOperations, random, this::append);
     }
 
     @Override
@@ -63,60 +55,28 @@ public final class ProgramLoad<P> implements Load {
 
     @Override
     public void begin(List<String> addresses) {
-        int clients = plan.memberClients() + plan.remoteClients();
-        world.time().schedule(random.nextLong(2 * plan.thinkNanos() / clients) + 1, () -> {
-            List<Machine> running = cluster.running();
-            if (!isStopped) {
-                if (!running.isEmpty() && operationsLeft > 0) {
-                    operationsLeft--;
-                    append(random.oneOf(running));
-                }
-                begin(addresses);
-            }
-        });
+        calls.begin();
     }
 
-    private CompletableFuture<Appended> append(Machine machine) {
-        LocalMember member = machine.member();
-        if (member == null) {
-            return CompletableFuture.failedFuture(new IllegalStateException("No member runs on " + machine + "."));
-        }
+    private CompletableFuture<Appended> append(LocalMember member) {
         byte[] payload = test.payload(random);
-        open++;
-        int process = machine.processes();
         CompletableFuture<Appended> append = member.log().appendAsync(payload.clone());
         append.whenComplete((where, failure) -> {
-            open--;
             if (where != null) {
                 acknowledged.add(new Acknowledged(ByteBuffer.wrap(payload), where));
             }
         });
-        forgetWithProcess(machine, process, append);
         return append;
-    }
-
-    /** Cancels the append if its process ends, because it would otherwise never complete. */
-    private void forgetWithProcess(Machine machine, int process, CompletableFuture<Appended> append) {
-        world.time().schedule(1_000_000_000, () -> {
-            if (append.isDone()) {
-                return;
-            }
-            if (machine.processes() != process || !machine.isUp()) {
-                append.cancel(false);
-            } else {
-                forgetWithProcess(machine, process, append);
-            }
-        });
     }
 
     @Override
     public void stop() {
-        isStopped = true;
+        calls.stop();
     }
 
     @Override
     public int open() {
-        return open;
+        return calls.open();
     }
 
     @Override
@@ -141,9 +101,7 @@ public final class ProgramLoad<P> implements Load {
 
     @Override
     public List<CompletableFuture<?>> probes(List<Machine> machines) {
-        List<CompletableFuture<?>> probes = new ArrayList<>();
-        machines.forEach(machine -> probes.add(append(machine)));
-        return probes;
+        return calls.callEach(machines);
     }
 
     @Override

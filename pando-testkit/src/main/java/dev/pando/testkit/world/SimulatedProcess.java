@@ -93,6 +93,11 @@ final class SimulatedProcess implements Environment {
     }
 
     @Override
+    public boolean isSilent() {
+        return world.areMembersSilent();
+    }
+
+    @Override
     public long heapBytes() {
         return machine.heapBytes();
     }

@@ -22,6 +22,7 @@ public final class World {
     private final List<Machine> machines = new ArrayList<>();
     private int unfilledFrom = LogOptions.UNFILLED_FROM;
     private Platform platform = Platform.POSIX;
+    private boolean areMembersSilent;
 
     /**
      * Creates a world without machines.
@@ -45,6 +46,15 @@ public final class World {
     /** Makes the disks of machines that are added from now on use Windows file semantics. */
     public void useWindowsDisks() {
         platform = Platform.WINDOWS;
+    }
+
+    /** Stops the members that start from now on from logging. */
+    public void silenceMembers() {
+        areMembersSilent = true;
+    }
+
+    boolean areMembersSilent() {
+        return areMembersSilent;
     }
 
     Platform platform() {

@@ -1,0 +1,164 @@
+package dev.pando.testkit;
+
+import dev.pando.MachineType;
+import dev.pando.StateMachine;
+import dev.pando.testkit.machine.Subject;
+import dev.pando.testkit.machine.Trial;
+import dev.pando.testkit.trace.Trace;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tests that your {@link StateMachine} is deterministic and that its snapshots are complete. Immutable: each setter
+ * returns a modified copy.
+ *
+ * <pre>{@code
+ * MachineSimulation.of(Seats.TYPE, Seats::new, random -> random.nextInt(50) + "A guest" + random.nextInt(9)).run();
+ * }</pre>
+ *
+ * <p>Each seed runs a simulated cluster under faults, with frequent snapshots, and compares the members' results. Its
+ * log is then replayed on new instances: at a later wall-clock time, with restores between commands, and with and
+ * without queries. Results, rejections, deadlines and states must be the same each time.
+ *
+ * <p>Results and snapshots may differ in their bytes. Results are then decoded, and are the same if they are equal or
+ * have the same fields. Snapshots are restored, and the instances' fields are compared by reflection, except for
+ * transient ones; on the module path, open your package to {@code dev.pando.testkit} for that. A field that no snapshot
+ * holds, such as a cache, is a defect only if a result, a query or a deadline shows its loss.
+ *
+ * <p>All instances run in one JVM, so they agree on whatever is fixed for a JVM: the iteration order of {@code Set.of}
+ * and {@code Map.of}, the hash codes of enums and other static objects, the locale, the time zone and the environment.
+ * A dependency on these is not found, nor one on a clock that is read in units longer than a second.
+ *
+ * @param <C> the type of commands and queries
+ * @param <R> the type of their results
+ */
+public final class MachineSimulation<C, R> {
+    private static final int DEFAULT_SEEDS = 5;
+    private static final SimulationOptions DEFAULT_OPTIONS = SimulationOptions.DEFAULT
+            .members(3, 3)
+            .faultTime(Duration.ofSeconds(10))
+            .operationsPerSecond(80);
+
+    private final MachineType<C, R> type;
+    private final Supplier<? extends StateMachine<C, R>> factory;
+    private final Function<RandomGenerator, ? extends C> commands;
+    private final @Nullable Function<RandomGenerator, ? extends C> queries;
+    private final SimulationOptions options;
+    private final long firstSeed;
+    private final int seeds;
+
+    private MachineSimulation(
+            MachineType<C, R> type,
+            Supplier<? extends StateMachine<C, R>> factory,
+            Function<RandomGenerator, ? extends C> commands,
+            @Nullable Function<RandomGenerator, ? extends C> queries,
+            SimulationOptions options,
+            long firstSeed,
+            int seeds) {
+        this.type = Objects.requireNonNull(type, "type");
+        this.factory = Objects.requireNonNull(factory, "factory");
+        this.commands = Objects.requireNonNull(commands, "commands");
+        this.queries = queries;
+        this.options = Objects.requireNonNull(options, "options");
+        this.firstSeed = firstSeed;
+        this.seeds = seeds;
+    }
+
+    /**
+     * Creates a simulation of seeds 1 to 5, each with three members, ten virtual seconds of faults and several hundred
+     * commands.
+     *
+     * @param factory creates a state machine in its initial state; called thousands of times
+     * @param commands generates a command. Use only the given random generator, so that a seed can be run again, and
+     *     choose from few keys, so that commands affect each other
+     */
+    public static <C, R> MachineSimulation<C, R> of(
+            MachineType<C, R> type,
+            Supplier<? extends StateMachine<C, R>> factory,
+            Function<RandomGenerator, ? extends C> commands) {
+        return new MachineSimulation<>(type, factory, commands, null, DEFAULT_OPTIONS, 1, DEFAULT_SEEDS);
+    }
+
+    /**
+     * Runs a generated query after each command. Instances must agree on its result, and it must not change the state.
+     * Without a generator, a few commands are tried as queries, only to see whether a snapshot has lost a field.
+     */
+    public MachineSimulation<C, R> queries(Function<RandomGenerator, ? extends C> generator) {
+        Objects.requireNonNull(generator, "generator");
+        return new MachineSimulation<>(type, factory, commands, generator, options, firstSeed, seeds);
+    }
+
+    /**
+     * Runs seeds 1 to {@code count}.
+     *
+     * @throws IllegalArgumentException if {@code count} is less than 1
+     */
+    public MachineSimulation<C, R> seeds(int count) {
+        if (count < 1) {
+            throw new IllegalArgumentException("The number of seeds must be at least 1, but was " + count + ".");
+        }
+        return new MachineSimulation<>(type, factory, commands, queries, options, 1, count);
+    }
+
+    /** Runs only this seed, for example to repeat a failure. */
+    public MachineSimulation<C, R> seed(long seed) {
+        return new MachineSimulation<>(type, factory, commands, queries, options, seed, 1);
+    }
+
+    /**
+     * Sets the cluster size, the faults, their duration and the rate of commands. {@link SimulationOptions#logUse} and
+     * {@link FaultKind#MISTAKES} have no effect.
+     */
+    public MachineSimulation<C, R> options(SimulationOptions newOptions) {
+        return new MachineSimulation<>(type, factory, commands, queries, newOptions, firstSeed, seeds);
+    }
+
+    /**
+     * Runs the seeds on the calling thread, until one fails. The simulated members log nothing.
+     *
+     * @return the result of each seed, all without a violation
+     * @throws Violation an {@link AssertionError} whose message has the first differing command, both results or
+     *     states, and the seed. {@link Violation#what} is {@code Divergence}, {@code IncompleteSnapshot},
+     *     {@code MutableView}, {@code MutatingQuery}, {@code SharedState}, {@code StateMachineThrew},
+     *     {@code SnapshotFailed}, {@code RestoreFailed}, {@code CodecFailed}, {@code FactoryFailed} or
+     *     {@code GeneratorFailed}. Any other name is one of the simulator's checks of Pando itself
+     */
+    public List<SimulationResult> run() {
+        Subject<C, R> subject = new Subject<>(type, factory, commands, queries);
+        SimulationOptions withMachines = options.logUse(LogUse.MACHINES);
+        List<SimulationResult> results = new ArrayList<>();
+        Trial<C, R> first = new Trial<>(subject, options.plan().operations());
+        for (int i = 0; i < seeds; i++) {
+            long seed = firstSeed + i;
+            Trial<C, R> trial =
+                    i == 0 ? first : new Trial<>(subject, options.plan().operations());
+            withSeed(seed, () -> results.add(trial.run(load -> new Run(withMachines, seed, Trace.NONE, load).run())));
+        }
+        withSeed(firstSeed, first::checkLater);
+        return List.copyOf(results);
+    }
+
+    private void withSeed(long seed, Runnable test) {
+        try {
+            test.run();
+        } catch (Violation found) {
+            throw new Violation(
+                    found.what(),
+                    "State machine '" + type.name() + "' failed with seed " + seed + ".\n" + found.detail()
+                            + "\nTo run this seed again, call .seed(" + seed + "L) before .run().",
+                    found.getCause());
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "simulation of " + type + " with "
+                + (seeds == 1 ? "seed " + firstSeed : "seeds " + firstSeed + " to " + (firstSeed + seeds - 1));
+    }
+}

@@ -1,0 +1,214 @@
+package dev.pando.testkit.machine;
+
+import dev.pando.testkit.Violation;
+import dev.pando.testkit.machine.Replay.Mismatch;
+import dev.pando.testkit.machine.Replay.Variation;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the first entry of a committed log at which instances differ, and the reason. Each {@link Variation} changes one
+ * thing, so the variation that causes a difference names the defect, provided that instances agree without it.
+ */
+final class Audit<C, R> {
+    /** How often a log is replayed to show that instances agree. Two identity-hashed keys agree every second time. */
+    private static final int REPEATS = 24;
+
+    /** How many of the latest commands are tried as queries, if the application gave no queries. */
+    private static final int TRIED_QUERIES = 20;
+
+    /** At how many points of the log they are tried. */
+    private static final int SAMPLES = 8;
+
+    private final Subject<C, R> subject;
+    private final List<Step> steps;
+    private final Bystander bystander;
+    private final Replay<C, R> replay;
+
+    /** Started when the reference had applied the last step. */
+    private final WallClock clock;
+
+    Audit(Subject<C, R> subject, List<Step> steps, Bystander bystander) {
+        this.subject = subject;
+        this.steps = steps;
+        this.bystander = bystander;
+        this.replay = new Replay<>(subject, steps, false);
+        this.clock = new WallClock();
+    }
+
+    /** Throws a violation for the first defect that the log shows. */
+    void check() {
+        clock.awaitAnotherMillisecond();
+        for (Variation variation : Variation.values()) {
+            boolean needsQueries = variation == Variation.NO_QUERIES || variation == Variation.QUERIES_TWICE;
+            if (!needsQueries || subject.hasQueries()) {
+                check(variation);
+            }
+        }
+        Violation failure = replay.failure();
+        if (failure != null) {
+            throw failure;
+        }
+        if (!subject.hasQueries()) {
+            checkWithCommandsAsQueries();
+        }
+    }
+
+    /** Replays the log in another second of real time, which exposes a clock that is read in whole seconds. */
+    void checkLater() {
+        clock.awaitAnotherSecond();
+        check(Variation.NONE);
+    }
+
+    private void check(Variation variation) {
+        Mismatch found = replay.compare(variation, steps.size());
+        if (found == null) {
+            return;
+        }
+        // A late view needs the steps after its own to differ.
+        int end = variation == Variation.LATE_VIEWS ? steps.size() : found.position() + 1;
+        Replay<C, R> detailed = new Replay<>(subject, steps.subList(0, end), true);
+        WallClock detailedClock = new WallClock();
+        detailedClock.awaitAnotherMillisecond();
+        Mismatch again = variation == Variation.NONE ? null : detailed.compare(variation, end);
+        Mismatch unprovoked = earliestUnprovoked(detailed, found.position() + 1);
+        if (again != null && unprovoked == null) {
+            throw explain(variation, again);
+        }
+        Mismatch first = Objects.requireNonNullElse(unprovoked, found);
+        if (first.position() > 0) {
+            detailedClock.awaitAnotherSecond();
+            first = Objects.requireNonNullElse(earliestUnprovoked(detailed, first.position()), first);
+        }
+        throw violation(Check.DIVERGENCE, first, bystander.changes());
+    }
+
+    /** Returns the earliest difference before {@code end} among instances that are all treated alike, or null. */
+    private @Nullable Mismatch earliestUnprovoked(Replay<C, R> detailed, int end) {
+        Mismatch earliest = null;
+        for (int i = 0; i < REPEATS; i++) {
+            Mismatch found = detailed.compare(Variation.NONE, earliest == null ? end : earliest.position());
+            earliest = found == null ? earliest : found;
+        }
+        return earliest;
+    }
+
+    private Violation explain(Variation variation, Mismatch mismatch) {
+        return switch (variation) {
+            case NONE -> violation(Check.DIVERGENCE, mismatch, "");
+            case LATE_VIEWS -> violation(Check.MUTABLE_VIEW, mismatch, "");
+            case RESTORES -> explainRestore(mismatch);
+            case NO_QUERIES, QUERIES_TWICE -> violation(Check.MUTATING_QUERY, mismatch, firstMutatingQuery(mismatch));
+        };
+    }
+
+    /** Names the first query that changes a field, or returns an empty string. */
+    private String firstMutatingQuery(Mismatch mismatch) {
+        Instance<C, R> instance = subject.create();
+        for (Step step : steps.subList(0, mismatch.position() + 1)) {
+            instance.apply(step);
+            byte[] query = Objects.requireNonNull(step.query());
+            Fields before = instance.fields();
+            instance.query(query);
+            String changes = before.contrast("before", instance.fields(), "afterwards");
+            if (!changes.isEmpty()) {
+                return "Query " + subject.commands().show(query) + ", after index "
+                        + step.entry().index() + ", is the first to change the instance. " + changes;
+            }
+        }
+        return "";
+    }
+
+    /** Tells a snapshot that loses contents from one after which a hash table only iterates in another order. */
+    private Violation explainRestore(Mismatch mismatch) {
+        for (int position = mismatch.position() - (mismatch.isInResult() ? 1 : 0); position >= 0; position--) {
+            Instance<C, R> original = subject.create().applyAll(steps.subList(0, position + 1));
+            Instance<C, R> restored = restored(original, position);
+            String lost = lostFields(original, restored, position);
+            if (!lost.isEmpty()) {
+                String explanation = "The snapshot after index " + index(position) + " loses state. " + lost;
+                return violation(
+                        Check.INCOMPLETE_SNAPSHOT, mismatch, mismatch.text().endsWith(lost) ? "" : explanation);
+            }
+            List<String> reordered = Fields.reordered(original.machine(), restored.machine());
+            if (!reordered.isEmpty()) {
+                String explanation =
+                        "The snapshot is complete, but field '" + reordered.get(0) + "' iterates in another"
+                                + " order after a restore. The order of a hash table depends on its capacity and its history.";
+                return violation(Check.DIVERGENCE, mismatch, explanation);
+            }
+        }
+        return violation(Check.INCOMPLETE_SNAPSHOT, mismatch, "");
+    }
+
+    /**
+     * Looks for a field that snapshots lose and that only queries read. A command may be no valid query, so a different
+     * result counts only if a field was lost too, and each instance is discarded once it has been queried.
+     */
+    private void checkWithCommandsAsQueries() {
+        for (int sample = steps.size() - 1; sample >= 0; sample -= 1 + steps.size() / SAMPLES) {
+            Violation found = queryWithCommands(sample);
+            if (found != null) {
+                throw IntStream.range(0, sample)
+                        .mapToObj(this::queryWithCommands)
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(found);
+            }
+        }
+    }
+
+    private @Nullable Violation queryWithCommands(int position) {
+        List<Step> applied = steps.subList(0, position + 1);
+        Instance<C, R> original = subject.create().applyAll(applied);
+        Instance<C, R> restored = restored(original, position);
+        String lost = lostFields(original, restored, position);
+        if (lost.isEmpty()) {
+            return null;
+        }
+        Instance<C, R> twin = subject.create().applyAll(applied);
+        CheckedCodec<R> results = subject.results();
+        for (Step step : applied.subList(Math.max(0, applied.size() - TRIED_QUERIES), applied.size())) {
+            byte[] query = step.command();
+            if (query == null) {
+                continue;
+            }
+            Outcome expected = original.query(query);
+            Outcome found = restored.query(query);
+            if (expected.isSameAs(twin.query(query), results) && !expected.isSameAs(found, results)) {
+                Variation sides = Variation.RESTORES;
+                String text = "The result of query " + subject.commands().show(query) + " is "
+                        + ValueText.contrast(
+                                expected.text(results), sides.referenceSide, found.text(results), sides.side)
+                        + ".";
+                return violation(Check.INCOMPLETE_SNAPSHOT, new Mismatch(position, text, found.failure()), lost);
+            }
+        }
+        return null;
+    }
+
+    private Instance<C, R> restored(Instance<C, R> original, int position) {
+        Supplier<String> after = () -> subject.describe(steps.get(position));
+        return subject.restore(original.snapshot(after), after);
+    }
+
+    /** Describes the fields that differ after a restore, except those that differ between any two restores. */
+    private String lostFields(Instance<C, R> original, Instance<C, R> restored, int position) {
+        Fields kept = restored.fields().sharedWith(restored(original, position).fields());
+        return original.fields().contrast("before", kept, "after the restore");
+    }
+
+    private long index(int position) {
+        return steps.get(position).entry().index();
+    }
+
+    private Violation violation(Check check, Mismatch mismatch, String explanation) {
+        return check.violation(
+                "The first difference is at " + subject.describe(steps.get(mismatch.position())) + ".\n"
+                        + mismatch.text() + (explanation.isEmpty() ? "" : "\n" + explanation),
+                mismatch.cause());
+    }
+}

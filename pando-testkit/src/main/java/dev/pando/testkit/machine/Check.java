@@ -1,0 +1,66 @@
+package dev.pando.testkit.machine;
+
+import dev.pando.testkit.Violation;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The ways in which a state machine can fail, each with its {@link Violation#what} and its remedy. */
+enum Check {
+    DIVERGENCE(
+            "Divergence",
+            "Depend only on the commands and the CommandContext: use its timeMs() and random(), and iterate over"
+                    + " sorted or linked collections instead of hash tables."),
+    INCOMPLETE_SNAPSHOT(
+            "IncompleteSnapshot", "Write the whole state in snapshot() or view(), and read all of it in restore()."),
+    MUTABLE_VIEW("MutableView", "Copy the state in view(), or let the view refer only to immutable data."),
+    MUTATING_QUERY("MutatingQuery", "Change the state only in apply() and onDeadline()."),
+    SHARED_STATE("SharedState", "Let the factory create a new instance with its own state on every call."),
+    THROWS(
+            "StateMachineThrew",
+            "A member would halt. Return a result for every command, or throw CommandRejectedException from apply()."),
+    FACTORY("FactoryFailed", "Let the factory return a new state machine on every call."),
+    SNAPSHOT("SnapshotFailed", "Make snapshot() or view() work in every state."),
+    RESTORE("RestoreFailed", "Make restore() read exactly what snapshot() or view() writes."),
+    CODEC("CodecFailed", "Make decode() return a value equal to the one given to encode()."),
+    GENERATOR("GeneratorFailed", "Fix the generator; the state machine is not at fault.");
+
+    private final String what;
+    private final String remedy;
+
+    Check(String what, String remedy) {
+        this.what = what;
+        this.remedy = remedy;
+    }
+
+    Violation violation(String problem) {
+        return violation(problem, null);
+    }
+
+    Violation violation(String problem, @Nullable Throwable cause) {
+        return new Violation(what, problem + "\n" + remedy, cause);
+    }
+
+    /** Calls the application's code, and fails this check if the code throws or returns null. */
+    <T> T call(Supplier<String> subject, Callable<T> code) {
+        T value;
+        try {
+            value = code.call();
+        } catch (Exception | Error e) {
+            rethrowFatal(e);
+            throw violation(subject.get() + " threw " + e, e);
+        }
+        if (value == null) {
+            throw violation(subject.get() + " returned null.");
+        }
+        return value;
+    }
+
+    /** Rethrows a failure that is not the application's, or that has been reported already. */
+    static void rethrowFatal(Throwable failure) {
+        if (failure instanceof Violation
+                || (failure instanceof VirtualMachineError && !(failure instanceof StackOverflowError))) {
+            throw (Error) failure;
+        }
+    }
+}

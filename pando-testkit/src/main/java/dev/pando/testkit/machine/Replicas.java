@@ -1,0 +1,145 @@
+package dev.pando.testkit.machine;
+
+import dev.pando.CommandContext;
+import dev.pando.StateMachine;
+import dev.pando.testkit.Violation;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The instances that the members of a simulated cluster run. Compares their results at each index. */
+final class Replicas<C, R> {
+    private static final byte[] EMPTY = {};
+
+    private final Subject<C, R> subject;
+    private final Consumer<Violation> onViolation;
+
+    /** The first outcome seen at each index. */
+    private final Map<Long, Seen> seen = new HashMap<>();
+
+    /** The last index that instances apply. A repeating timer would otherwise never let the cluster settle. */
+    private long lastIndex = Long.MAX_VALUE;
+
+    private record Seen(Outcome outcome, String side) {}
+
+    Replicas(Subject<C, R> subject, Consumer<Violation> onViolation) {
+        this.subject = subject;
+        this.onViolation = onViolation;
+    }
+
+    /** Creates the state machine that a member registers. */
+    StateMachine<byte[], byte[]> create(String host) {
+        return reporting(() -> new Replica(host, subject.create()));
+    }
+
+    /** Makes all instances ignore the entries after an index. None may have applied such an entry. */
+    void endAt(long index) {
+        lastIndex = index;
+    }
+
+    long lastIndex() {
+        return lastIndex;
+    }
+
+    /** Ends the run on a violation, which the member would handle like any other failure of a state machine. */
+    private <T> T reporting(Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (Violation violation) {
+            onViolation.accept(violation);
+            throw violation;
+        }
+    }
+
+    /** Buffers snapshots, so that a simulated disk fault is never blamed on the application. */
+    private final class Replica implements StateMachine<byte[], byte[]> {
+        private final String host;
+        private final Instance<C, R> instance;
+        private boolean isRestored;
+        private long index;
+
+        Replica(String host, Instance<C, R> instance) {
+            this.host = host;
+            this.instance = instance;
+        }
+
+        @Override
+        public byte[] apply(CommandContext context, byte[] command) {
+            index = context.index();
+            return index > lastIndex ? EMPTY : reporting(() -> compare(instance.apply(context, command), command));
+        }
+
+        @Override
+        public void onDeadline(CommandContext context) {
+            index = context.index();
+            if (index <= lastIndex) {
+                reporting(() -> requireNoFailure(instance.onDeadline(context), null));
+            }
+        }
+
+        private byte[] compare(Outcome outcome, byte[] command) {
+            String side = "on member " + host + (isRestored ? ", which restored a snapshot" : "");
+            Seen first = seen.putIfAbsent(index, new Seen(requireNoFailure(outcome, command), side));
+            CheckedCodec<R> results = subject.results();
+            if (first != null && !first.outcome().isSameAs(outcome, results)) {
+                throw Check.DIVERGENCE.violation("The first difference is at " + subject.describe(index, command)
+                        + ".\nThe result is "
+                        + ValueText.contrast(first.outcome().text(results), first.side(), outcome.text(results), side)
+                        + ".");
+            }
+            return EMPTY; // the real result could vary in length, and so change the course of a seed
+        }
+
+        private Outcome requireNoFailure(Outcome outcome, byte @Nullable [] command) {
+            Throwable thrown = outcome.failure();
+            if (thrown != null) {
+                throw Check.THROWS.violation(
+                        "Applying " + subject.describe(index, command) + " threw " + thrown, thrown);
+            }
+            return outcome;
+        }
+
+        @Override
+        public long nextDeadlineMs() {
+            return index > lastIndex ? NO_DEADLINE : reporting(instance::nextDeadlineMs);
+        }
+
+        @Override
+        public byte[] query(byte[] query) {
+            throw new UnsupportedOperationException("Queries run only when the log is replayed.");
+        }
+
+        @Override
+        public Optional<View> view() {
+            Supplier<String> after = after();
+            return reporting(() -> instance.view(after))
+                    .map(view -> out -> out.write(reporting(() -> Instance.write(view, Check.SNAPSHOT, after))));
+        }
+
+        @Override
+        public void snapshot(OutputStream out) throws IOException {
+            out.write(reporting(() -> Instance.write(instance.machine()::snapshot, Check.SNAPSHOT, after())));
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            byte[] snapshot = in.readAllBytes();
+            isRestored = true;
+            reporting(() -> {
+                instance.restore(snapshot, () -> "an earlier command, on member " + host + ",");
+                return instance;
+            });
+        }
+
+        private Supplier<String> after() {
+            long applied = index;
+            return () -> "index " + applied;
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package dev.pando.testkit.machine;
+
+import dev.pando.testkit.SimulationResult;
+import dev.pando.testkit.Violation;
+import dev.pando.testkit.workload.Load;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Tests a state machine with one seed: runs the cluster, then audits its log. */
+public final class Trial<C, R> {
+    private final Subject<C, R> subject;
+    private final int maxCommands;
+    private @Nullable MachineLoad<C, R> load;
+    private @Nullable Audit<C, R> audit;
+
+    public Trial(Subject<C, R> subject, int maxCommands) {
+        this.subject = subject;
+        this.maxCommands = maxCommands;
+    }
+
+    /**
+     * Throws a violation for the first defect.
+     *
+     * @param simulator runs the seed with the given workload
+     */
+    public SimulationResult run(Function<Load.Factory, SimulationResult> simulator) {
+        Bystander bystander = new Bystander(subject);
+        SimulationResult result = simulator.apply((world, cluster, history, plan, onViolation) -> {
+            load = new MachineLoad<>(subject, world, cluster, history, plan, maxCommands, onViolation);
+            return load;
+        });
+        bystander.check();
+        // The audit goes first: members may notice a defect late, and cannot tell its cause.
+        audit = new Audit<>(subject, Objects.requireNonNull(load).steps(), bystander);
+        audit.check();
+        Violation violation = result.violation();
+        if (violation != null) {
+            audit.checkLater();
+            throw violation;
+        }
+        return result;
+    }
+
+    /** After {@link #run}, replays the log in another second of real time. Waits for up to a second. */
+    public void checkLater() {
+        Objects.requireNonNull(audit).checkLater();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pando.testkit.machine;
+
+import org.jspecify.annotations.NullMarked;
