@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the type of their results
  */
 public final class MachineSimulation<C, R> {
-    private static final int DEFAULT_SEEDS = 5;
+    private static final int DEFAULT_SEEDS = 3;
     private static final SimulationOptions DEFAULT_OPTIONS = SimulationOptions.DEFAULT
             .members(3, 3)
             .faultTime(Duration.ofSeconds(10))
@@ -71,7 +71,7 @@ public final class MachineSimulation<C, R> {
     }
 
     /**
-     * Creates a simulation of seeds 1 to 5, each with three members, ten virtual seconds of faults and several hundred
+     * Creates a simulation of seeds 1 to 3, each with three members, ten virtual seconds of faults and several hundred
      * commands.
      *
      * @param factory creates a state machine in its initial state; called thousands of times

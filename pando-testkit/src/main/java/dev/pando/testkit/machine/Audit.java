@@ -124,24 +124,31 @@ final class Audit<C, R> {
 
     /** Tells a snapshot that loses contents from one after which a hash table only iterates in another order. */
     private Violation explainRestore(Mismatch mismatch) {
-        for (int position = mismatch.position() - (mismatch.isInResult() ? 1 : 0); position >= 0; position--) {
-            Instance<C, R> original = subject.create().applyAll(steps.subList(0, position + 1));
-            Instance<C, R> restored = restored(original, position);
-            String lost = lostFields(original, restored, position);
+        int earliest = Math.max(0, mismatch.position() - Replay.SPARSE);
+        for (int position = mismatch.position() - (mismatch.isInResult() ? 1 : 0); position >= earliest; position--) {
+            Instance<C, R> original = instanceAfter(position);
+            String lost = lostFields(original, restored(original, position), position);
             if (!lost.isEmpty()) {
                 String explanation = "The snapshot after index " + index(position) + " loses state. " + lost;
                 return violation(
                         Check.INCOMPLETE_SNAPSHOT, mismatch, mismatch.text().endsWith(lost) ? "" : explanation);
             }
-            List<String> reordered = Fields.reordered(original.machine(), restored.machine());
+        }
+        for (int position = mismatch.position(); position >= earliest; position--) {
+            Instance<C, R> original = instanceAfter(position);
+            List<String> reordered = Fields.reordered(
+                    original.machine(), restored(original, position).machine());
             if (!reordered.isEmpty()) {
-                String explanation =
-                        "The snapshot is complete, but field '" + reordered.get(0) + "' iterates in another"
-                                + " order after a restore. The order of a hash table depends on its capacity and its history.";
+                String explanation = "The snapshot is complete, but field '" + reordered.get(0)
+                        + "' iterates in another order after a restore. The order of a hash table depends on its"
+                        + " capacity and its history.";
                 return violation(Check.DIVERGENCE, mismatch, explanation);
             }
         }
-        return violation(Check.INCOMPLETE_SNAPSHOT, mismatch, "");
+        return violation(
+                Check.INCOMPLETE_SNAPSHOT,
+                mismatch,
+                "No field was seen to differ. Look for a transient field, or for a hash table that a restore reorders.");
     }
 
     /**
@@ -163,13 +170,13 @@ final class Audit<C, R> {
 
     private @Nullable Violation queryWithCommands(int position) {
         List<Step> applied = steps.subList(0, position + 1);
-        Instance<C, R> original = subject.create().applyAll(applied);
+        Instance<C, R> original = instanceAfter(position);
         Instance<C, R> restored = restored(original, position);
         String lost = lostFields(original, restored, position);
         if (lost.isEmpty()) {
             return null;
         }
-        Instance<C, R> twin = subject.create().applyAll(applied);
+        Instance<C, R> twin = instanceAfter(position);
         CheckedCodec<R> results = subject.results();
         for (Step step : applied.subList(Math.max(0, applied.size() - TRIED_QUERIES), applied.size())) {
             byte[] query = step.command();
@@ -188,6 +195,13 @@ final class Audit<C, R> {
             }
         }
         return null;
+    }
+
+    /** Returns a new instance that has applied the steps up to a position, without their queries. */
+    private Instance<C, R> instanceAfter(int position) {
+        Instance<C, R> instance = subject.create();
+        steps.subList(0, position + 1).forEach(instance::apply);
+        return instance;
     }
 
     private Instance<C, R> restored(Instance<C, R> original, int position) {

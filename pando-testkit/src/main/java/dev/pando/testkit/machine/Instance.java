@@ -4,7 +4,6 @@ import dev.pando.CommandContext;
 import dev.pando.StateMachine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -29,12 +28,6 @@ final class Instance<C, R> {
 
     Fields fields() {
         return Fields.of(machine);
-    }
-
-    /** Applies the entries without their queries, and returns this instance. */
-    Instance<C, R> applyAll(List<Step> steps) {
-        steps.forEach(this::apply);
-        return this;
     }
 
     /** Handles a due deadline, then applies the entry's command if it has one. */
@@ -68,7 +61,8 @@ final class Instance<C, R> {
     }
 
     private interface Call<R> {
-        @Nullable R call();
+        @Nullable
+        R call();
     }
 
     private Outcome outcome(Call<R> call) {

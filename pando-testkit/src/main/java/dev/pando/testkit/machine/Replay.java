@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Replay<C, R> {
     /** The number of entries between snapshots once the budget is spent. */
-    private static final int SPARSE = 64;
+    static final int SPARSE = 64;
 
     private static final long QUICK_BUDGET_BYTES = 128 << 10;
     private static final long DETAILED_BUDGET_BYTES = 2 << 20;

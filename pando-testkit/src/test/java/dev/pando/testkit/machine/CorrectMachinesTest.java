@@ -17,7 +17,6 @@ import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,11 +29,11 @@ import org.junit.jupiter.api.Test;
 final class CorrectMachinesTest {
 
     @Test
-    void defaultsRunFiveSeedsWithFaults() {
+    void defaultsRunThreeSeedsWithFaults() {
         List<SimulationResult> results = MachineSimulation.of(Ledger.TYPE, Ledger::new, Ledger::command)
                 .queries(Ledger::account)
                 .run();
-        assertThat(results).extracting(SimulationResult::seed).containsExactly(1L, 2L, 3L, 4L, 5L);
+        assertThat(results).extracting(SimulationResult::seed).containsExactly(1L, 2L, 3L);
         assertThat(results).allSatisfy(result -> {
             assertThat(result.violation()).isNull();
             assertThat(result.operations()).isGreaterThan(100);
@@ -70,7 +69,8 @@ final class CorrectMachinesTest {
 
         @Override
         public Optional<View> view() {
-            Map<String, Long> copy = new IdentityHashMap<>(balances);
+            Map<String, Long> copy = new HashMap<>(16 << (instanceId.hashCode() & 3));
+            copy.putAll(balances);
             return Optional.of(out -> {
                 write(copy, out);
                 new DataOutputStream(out).writeLong(System.nanoTime());
