@@ -1,9 +1,12 @@
 package dev.pando.recipes;
 
+import dev.pando.InterruptedOperationException;
 import dev.pando.Machine;
 import dev.pando.NotDoneException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -51,6 +54,49 @@ final class Calls {
             return call.get();
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Runs the next step of an operation after a call, unless the operation has ended. Any failure fails it. */
+    static <T> void then(CompletableFuture<T> call, CompletableFuture<?> operation, Consumer<T> next) {
+        CompletableFuture<?> unused = call.thenAccept(response -> {
+                    if (!operation.isDone()) {
+                        next.accept(response);
+                    }
+                })
+                .whenComplete((nothing, failure) -> {
+                    if (failure != null) {
+                        operation.completeExceptionally(cause(failure));
+                    }
+                });
+    }
+
+    /**
+     * Waits for an operation, and cancels it if the thread is interrupted or must not block. A result that arrives
+     * together with an interrupt is returned, so that what it holds is not lost. The interrupt status is preserved.
+     *
+     * @param awaited what the caller waits for, for the error message
+     */
+    static <T> T await(CompletableFuture<T> operation, String awaited) {
+        try {
+            return operation.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            if (operation.cancel(false)) {
+                throw new InterruptedOperationException(
+                        "The thread was interrupted while waiting for " + awaited + ". Retrying is safe.", e);
+            }
+        } catch (IllegalStateException e) {
+            if (operation.cancel(false)) {
+                throw e;
+            }
+        } catch (ExecutionException e) {
+            // Thrown below.
+        }
+        try {
+            return operation.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException failure ? failure : e;
         }
     }
 

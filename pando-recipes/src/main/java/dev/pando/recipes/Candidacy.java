@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,10 +34,6 @@ public final class Candidacy implements AutoCloseable {
      */
     private static final long MAX_ATTEMPT_LEASE_MS = 10_000;
 
-    /** Longer leases are timed as this one (73 years), so that sums of times cannot overflow. */
-    private static final long MAX_LEASE_NANOS = Long.MAX_VALUE / 4;
-
-    private static final long MAX_RENEWAL_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long MAX_POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final ReplicatedLock locks;
@@ -53,12 +50,9 @@ public final class Candidacy implements AutoCloseable {
     private final ListenerQueue calls;
     private final LockClaims claims;
     private final CandidacyShutdown shutdown;
-    private final CandidacyTimer timer;
+    private final LeaseTimer timer;
 
-    /**
-     * Guards writes to the next two fields. A lease once reported as expired is therefore never reported as valid,
-     * and the listener's calls are queued in the order of the changes.
-     */
+    /** Guards writes to the next two fields, so that the listener's calls are queued in the order of the changes. */
     private final Object lock = new Object();
 
     private volatile @Nullable Lead lead;
@@ -77,12 +71,35 @@ public final class Candidacy implements AutoCloseable {
     /** When to attempt even if reads show a holder. Below protocol level 2, only a command expires a lease. */
     private long nextAttemptNanos;
 
-    /**
-     * One period of leadership.
-     *
-     * @param untilNanos when the period expires unless it is renewed, on the timer's clock
-     */
-    private record Lead(LockClaims.Claim claim, long token, long untilNanos) {}
+    /** One period of leadership. */
+    private final class Lead implements LeaseRenewer.Holder {
+        private final LockClaims.Claim claim;
+        private final long token;
+        private final LeaseRenewer renewer;
+
+        /** @param sentNanos when the request that began the lease was sent */
+        Lead(long sentNanos, LockClaims.Claim claim, long token) {
+            this.claim = claim;
+            this.token = token;
+            this.renewer = new LeaseRenewer(leaseNanos, sentNanos + LeaseRenewer.usableNanos(leaseNanos), timer, this);
+        }
+
+        @Override
+        public void renew(BiConsumer<@Nullable Boolean, @Nullable Throwable> onResponse) {
+            send(() -> locks.renewAsync(election, token, leaseMs), (isHeld, failure) -> {
+                if (!renewer.isStopped()) { // otherwise deposed in the meantime, which releases the lock
+                    recordOutcome(failure);
+                    onResponse.accept(isHeld, failure);
+                }
+            });
+        }
+
+        @Override
+        public void onLost(boolean wasTooSlow) {
+            isInDoubt = wasTooSlow;
+            depose(claim);
+        }
+    }
 
     /** Receives either a response or a failure. */
     private interface ResponseHandler<T> {
@@ -94,13 +111,13 @@ public final class Candidacy implements AutoCloseable {
             LockCommand.TryLock attempt,
             ElectionListener listener,
             Executor executor,
-            CandidacyTimer timer) {
+            LeaseTimer timer) {
         this.locks = locks;
         this.election = attempt.name();
         this.candidate = attempt.owner();
         this.leaseMs = attempt.leaseMs();
-        this.leaseNanos = Math.min(TimeUnit.MILLISECONDS.toNanos(leaseMs), MAX_LEASE_NANOS);
-        this.renewalIntervalNanos = Math.min(leaseNanos / 3, MAX_RENEWAL_INTERVAL_NANOS);
+        this.leaseNanos = Durations.toNanos(leaseMs);
+        this.renewalIntervalNanos = LeaseRenewer.intervalNanos(leaseNanos);
         this.pollIntervalNanos = Math.min(leaseNanos / 3, MAX_POLL_INTERVAL_NANOS);
         this.listener = listener;
         this.timer = timer;
@@ -131,7 +148,7 @@ public final class Candidacy implements AutoCloseable {
     public OptionalLong token() {
         synchronized (lock) {
             Lead current = lead;
-            return current == null || hasEnded(current) ? OptionalLong.empty() : OptionalLong.of(current.token);
+            return current != null && current.renewer.isValid() ? OptionalLong.of(current.token) : OptionalLong.empty();
         }
     }
 
@@ -186,10 +203,6 @@ public final class Candidacy implements AutoCloseable {
         if (deposed != null) {
             calls.dispatch(deposed);
         }
-    }
-
-    private boolean hasEnded(Lead current) {
-        return timer.nanoTime() - current.untilNanos >= 0;
     }
 
     /** Handles a request's response on the timer thread, unless the candidacy has ended by then. */
@@ -255,7 +268,7 @@ public final class Candidacy implements AutoCloseable {
         long begin = timer.nanoTime();
         CompletableFuture<LockAttempt> request =
                 Calls.start(() -> locks.tryLockAsync(election, candidate, Math.min(leaseMs, MAX_ATTEMPT_LEASE_MS)));
-        CompletableFuture<?> unused = request.whenComplete((attempt, failure) -> claim.onResponse(attempt));
+        CompletableFuture<?> unused = request.whenComplete((attempt, failure) -> claim.onResponse(attempt != null && attempt.acquired() ? attempt.holder() : null));
         onResponse(request, (attempt, failure) -> {
             recordOutcome(failure);
             if (attempt == null || !attempt.acquired()) {
@@ -263,7 +276,7 @@ public final class Candidacy implements AutoCloseable {
             } else if (leaseMs > MAX_ATTEMPT_LEASE_MS) {
                 extend(claim, attempt.holder().token());
             } else {
-                takeLead(leadSince(begin, claim, attempt.holder().token()));
+                takeLead(new Lead(begin, claim, attempt.holder().token()));
             }
         });
         return request;
@@ -275,7 +288,7 @@ public final class Candidacy implements AutoCloseable {
         send(() -> locks.renewAsync(election, token, leaseMs), (isHeld, failure) -> {
             recordOutcome(failure);
             if (isHeld != null && isHeld) {
-                takeLead(leadSince(begin, claim, token));
+                takeLead(new Lead(begin, claim, token));
             } else {
                 tryAgainLater(claim);
             }
@@ -289,7 +302,7 @@ public final class Candidacy implements AutoCloseable {
     }
 
     private void takeLead(Lead won) {
-        if (hasEnded(won)) {
+        if (!won.renewer.isValid()) {
             isInDoubt = true; // the response arrived too late
             tryAgainLater(won.claim);
             return;
@@ -302,66 +315,8 @@ public final class Candidacy implements AutoCloseable {
             lead = won;
             elected = calls.addOpening(() -> listener.elected(won.token));
         }
-        timer.after(won.untilNanos - timer.nanoTime(), () -> endIfOver(won.token));
-        timer.after(renewalIntervalNanos, () -> renew(won.claim, won.token));
+        won.renewer.start(renewalIntervalNanos);
         calls.dispatch(elected);
-    }
-
-    private Lead leadSince(long begin, LockClaims.Claim claim, long token) {
-        return new Lead(claim, token, begin + leaseNanos / 10 * 8);
-    }
-
-    private boolean leadsUnder(long token) {
-        Lead current = lead;
-        return current != null && current.token == token;
-    }
-
-    private void renew(LockClaims.Claim claim, long token) {
-        if (leadsUnder(token)) {
-            Lead longer = leadSince(timer.nanoTime(), claim, token);
-            send(() -> locks.renewAsync(election, token, leaseMs), (held, failure) -> onRenewed(longer, held, failure));
-        }
-    }
-
-    private void onRenewed(Lead longer, @Nullable Boolean isHeld, @Nullable Throwable failure) {
-        if (!leadsUnder(longer.token)) {
-            return; // deposed in the meantime, which releases the lock
-        }
-        recordOutcome(failure);
-        if (isHeld == null) {
-            timer.after(Math.min(leaseNanos / 10, pollIntervalNanos), () -> renew(longer.claim, longer.token));
-        } else if (isHeld && isProlonged(longer)) {
-            timer.after(renewalIntervalNanos, () -> renew(longer.claim, longer.token));
-        } else {
-            isInDoubt = isHeld; // if the lock is still held, the response arrived too late
-            depose(longer.claim);
-        }
-    }
-
-    /** Extends the lease, unless it expired before this thread handled the renewal. */
-    private boolean isProlonged(Lead longer) {
-        synchronized (lock) {
-            Lead current = lead;
-            if (current == null || hasEnded(current)) {
-                return false;
-            }
-            lead = longer;
-            return true;
-        }
-    }
-
-    /** Deposes the leader if its lease has expired; otherwise checks again when the renewed lease ends. */
-    private void endIfOver(long token) {
-        Lead current = lead;
-        if (current == null || current.token != token) {
-            return;
-        }
-        if (hasEnded(current)) {
-            isInDoubt = true;
-            depose(current.claim);
-        } else {
-            timer.after(current.untilNanos - timer.nanoTime(), () -> endIfOver(token));
-        }
     }
 
     /** Stops leading, releases the lock once the listener has been notified, and campaigns again. */
@@ -377,9 +332,11 @@ public final class Candidacy implements AutoCloseable {
     /** Stops leading. Returns the listener call to dispatch, or null if this candidate was not the leader. */
     private ListenerQueue.@Nullable Call stepDown() {
         synchronized (lock) {
-            if (lead == null) {
+            Lead current = lead;
+            if (current == null) {
                 return null;
             }
+            current.renewer.stop();
             lead = null;
             return calls.add(listener::deposed);
         }

@@ -5,7 +5,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** A timer with its own daemon thread, which does not keep the JVM alive. */
-final class DaemonTimer implements CandidacyTimer {
+final class DaemonTimer implements LeaseTimer {
     private final ScheduledThreadPoolExecutor executor;
 
     DaemonTimer(String name) {
@@ -17,9 +17,14 @@ final class DaemonTimer implements CandidacyTimer {
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
+    /** Returns the time of all timers, for callers that need no thread. */
+    static long now() {
+        return System.nanoTime();
+    }
+
     @Override
     public long nanoTime() {
-        return System.nanoTime();
+        return now();
     }
 
     @Override
@@ -27,7 +32,7 @@ final class DaemonTimer implements CandidacyTimer {
         try {
             executor.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            // The timer has ended, so the candidacy is over.
+            // The timer has ended, so its lock is no longer needed.
         }
     }
 

@@ -8,6 +8,7 @@ import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.RaftOptions;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -25,9 +26,6 @@ import java.util.concurrent.Executor;
  * {@link dev.pando.recipes} for exceptions. This class is thread-safe.
  */
 public final class LeaderElection {
-    /** With a shorter lease, thread and disk delays would exceed the time allowed for each request. */
-    private static final long MIN_LEASE_MS = 100;
-
     private final ReplicatedLock locks;
 
     private LeaderElection(ReplicatedLock locks) {
@@ -68,8 +66,8 @@ public final class LeaderElection {
      *
      * @param election the name of the election
      * @param candidate a label for this candidate, reported in {@link LockHolder#owner}; it is never compared
-     * @param leaseMs how long other candidates wait, in replicated time, after a leader disappears. Must be at least
-     *     100, and should be at least the members' {@link RaftOptions#electionTimeout}: replicated time advances in
+     * @param lease how long other candidates wait, in replicated time, after a leader disappears. Must be at least
+     *     100 ms, and should be at least the members' {@link RaftOptions#electionTimeout}: replicated time advances in
      *     steps of one twentieth of that timeout, and two candidates may lead at once if the lease spans only a few
      *     steps. A candidate commits one command every third of the lease, and at least one a minute
      * @param listener notified when the candidate is elected or deposed
@@ -77,6 +75,12 @@ public final class LeaderElection {
      *     renewals. If it rejects a task, that notification is lost
      * @throws dev.pando.EntryTooLargeException if the names exceed {@link RaftOptions#maxEntryBytes}
      */
+    public Candidacy run(
+            String election, String candidate, Duration lease, ElectionListener listener, Executor executor) {
+        return run(election, candidate, Durations.toMs(lease, "lease", LeaseRenewer.MIN_LEASE_MS), listener, executor);
+    }
+
+    /** Like {@link #run(String, String, Duration, ElectionListener, Executor)}, with the lease in milliseconds. */
     public Candidacy run(
             String election, String candidate, long leaseMs, ElectionListener listener, Executor executor) {
         return run(election, candidate, leaseMs, listener, executor, new DaemonTimer("pando-election " + election));
@@ -88,10 +92,10 @@ public final class LeaderElection {
             long leaseMs,
             ElectionListener listener,
             Executor executor,
-            CandidacyTimer timer) {
-        if (leaseMs < MIN_LEASE_MS) {
+            LeaseTimer timer) {
+        if (leaseMs < LeaseRenewer.MIN_LEASE_MS) {
             throw new IllegalArgumentException(
-                    "The leader lease must be at least " + MIN_LEASE_MS + " ms, but was " + leaseMs + " ms.");
+                    "The leader lease must be at least " + LeaseRenewer.MIN_LEASE_MS + " ms, but was " + leaseMs + " ms.");
         }
         LockCommand.TryLock attempt =
                 new LockCommand.TryLock(text(election, "election"), text(candidate, "candidate"), leaseMs);

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks a candidate's attempts to acquire its lock until each has failed or its lock is released. Only retries use the
+ * Tracks one caller's attempts to acquire a lock until each has failed or its lock is released. Only retries use the
  * timer, so a release works while a listener blocks the timer thread. Thread-safe.
  */
 final class LockClaims {
@@ -21,7 +21,7 @@ final class LockClaims {
     private final ReplicatedLock locks;
     private final String name;
     private final long retryPeriodNanos;
-    private final CandidacyTimer timer;
+    private final LeaseTimer timer;
     private final Consumer<Throwable> onFailure;
 
     // Guarded by this.
@@ -30,7 +30,7 @@ final class LockClaims {
 
     /** @param onFailure receives the error of a release that is not retried */
     LockClaims(
-            ReplicatedLock locks, String name, long leaseNanos, CandidacyTimer timer, Consumer<Throwable> onFailure) {
+            ReplicatedLock locks, String name, long leaseNanos, LeaseTimer timer, Consumer<Throwable> onFailure) {
         this.locks = locks;
         this.name = name;
         this.retryPeriodNanos = Math.min(leaseNanos, MAX_RETRY_PERIOD_NANOS);
@@ -64,7 +64,7 @@ final class LockClaims {
         unsettled.remove(claim);
     }
 
-    /** One attempt, and the lock if the attempt acquires it. */
+    /** One attempt, and the lock or the place in line that it obtains. */
     final class Claim {
         private static final long NO_TOKEN = 0;
 
@@ -74,10 +74,9 @@ final class LockClaims {
 
         private Claim() {}
 
-        /** @param attempt the result, or null if the attempt failed */
-        void onResponse(@Nullable LockAttempt attempt) {
-            token.complete(
-                    attempt != null && attempt.acquired() ? attempt.holder().token() : NO_TOKEN);
+        /** @param obtained has the attempt's token, or is null if the attempt obtained nothing or failed */
+        void onResponse(@Nullable LockHolder obtained) {
+            token.complete(obtained == null ? NO_TOKEN : obtained.token());
         }
 
         /**

@@ -15,10 +15,31 @@ sealed interface LockCommand {
 
     record Renew(String name, long token, long leaseMs) implements LockCommand {}
 
+    /** Releases a lock, or gives up a place in its line. */
     record Unlock(String name, long token) implements LockCommand {}
 
     /** Queries a lock's holder. */
     record Lookup(String name) implements LockCommand {}
+
+    /**
+     * Acquires a lock if it is free, and otherwise joins its line, unless the timeout is 0. The result's holder is the
+     * caller as if the lock had been free, or null if the caller did not join. Needs protocol level 2.
+     */
+    record Acquire(String name, String owner, long leaseMs, long timeoutMs) implements LockCommand {
+        /** Limits how long a caller that has died, or never learned its token, blocks the line. Part of the format. */
+        private static final long MAX_GRANT_MS = 5_000;
+
+        /** Returns the lease with which the lock is granted. The holder extends it to the whole lease. */
+        long grantMs() {
+            return Math.max(1, Math.min(leaseMs, MAX_GRANT_MS));
+        }
+    }
+
+    /**
+     * Queries a waiter's turn. The result is null while the waiter is in line, and has a holder only if that is the
+     * waiter. Needs protocol level 2.
+     */
+    record Turn(String name, long token) implements LockCommand {}
 
     /**
      * The result of a command or query.
@@ -49,6 +70,11 @@ sealed interface LockCommand {
         private Format() {}
 
         @Override
+        public int requiredProtocolLevel(LockCommand command) {
+            return command instanceof Acquire || command instanceof Turn ? 2 : 1;
+        }
+
+        @Override
         void write(LockCommand command, DataOutput out) throws IOException {
             if (command instanceof TryLock lock) {
                 out.writeByte('t');
@@ -64,6 +90,16 @@ sealed interface LockCommand {
                 out.writeByte('u');
                 Wire.writeText(out, unlock.name());
                 Wire.writeNumber(out, unlock.token());
+            } else if (command instanceof Acquire acquire) {
+                out.writeByte('a');
+                Wire.writeText(out, acquire.name());
+                Wire.writeText(out, acquire.owner());
+                Wire.writeNumber(out, acquire.leaseMs());
+                Wire.writeNumber(out, acquire.timeoutMs());
+            } else if (command instanceof Turn turn) {
+                out.writeByte('w');
+                Wire.writeText(out, turn.name());
+                Wire.writeNumber(out, turn.token());
             } else {
                 out.writeByte('l');
                 Wire.writeText(out, command.name());
@@ -78,6 +114,8 @@ sealed interface LockCommand {
                 case 'r' -> new Renew(Wire.readText(in), Wire.readNumber(in), Wire.readNumber(in));
                 case 'u' -> new Unlock(Wire.readText(in), Wire.readNumber(in));
                 case 'l' -> new Lookup(Wire.readText(in));
+                case 'a' -> new Acquire(Wire.readText(in), Wire.readText(in), Wire.readNumber(in), Wire.readNumber(in));
+                case 'w' -> new Turn(Wire.readText(in), Wire.readNumber(in));
                 default -> throw new IOException("Unknown lock command type " + kind + ".");
             };
         }

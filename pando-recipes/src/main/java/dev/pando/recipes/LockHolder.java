@@ -8,7 +8,8 @@ import java.io.IOException;
  * The holder of a lock.
  *
  * @param owner the label that the holder supplied
- * @param token the fencing token of this acquisition: at least 1, and higher than that of every earlier holder
+ * @param token the fencing token of this acquisition: at least 1, and higher than that of every earlier holder of
+ *     the lock
  * @param expiresAtMs when the lease ends, in replicated time
  */
 public record LockHolder(String owner, long token, long expiresAtMs) implements ExpiringTable.Expiring {

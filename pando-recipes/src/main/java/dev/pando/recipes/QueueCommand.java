@@ -3,6 +3,8 @@ package dev.pando.recipes;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The commands and queries of a {@link ReplicatedQueue}. */
@@ -23,37 +25,89 @@ sealed interface QueueCommand {
     /** Queries the number of items. */
     record Size() implements QueueCommand {}
 
+    /** The commands and queries that need protocol level 2. */
+    sealed interface Level2 extends QueueCommand {}
+
+    record GiveBackLater(long token, long delayMs) implements Level2 {}
+
+    /** Gives back an item that reached no consumer, without counting the delivery. */
+    record UndoTake(long token) implements Level2 {}
+
+    /** @param max the limit, or 0 for none */
+    record LimitDeliveries(long max) implements Level2 {}
+
+    record Requeue(long id) implements Level2 {}
+
+    record Discard(long id) implements Level2 {}
+
+    /** Queries the number of items that can be taken. The result is null if there are none. */
+    record Available() implements Level2 {}
+
+    /** Queries a page of the dead letters. */
+    record DeadLetters(long afterId, long limit) implements Level2 {}
+
     /**
      * The result of a command or query.
      *
-     * @param number the id of the offered item, or the size of the queue
+     * @param number the id of the offered item, or a number of items
      * @param item the item that was taken, otherwise null
+     * @param page the dead letters that were queried, otherwise empty
      */
-    record Result(boolean done, long number, @Nullable QueueItem item) {
+    record Result(boolean done, long number, @Nullable QueueItem item, List<QueueItem> page) {
+        private static final int NO_ITEM = 0;
+        private static final int ONE_ITEM = 1;
+        private static final int PAGE = 2;
+
         static final CompactCodec<Result> CODEC = new CompactCodec<>() {
             @Override
             void write(Result result, DataOutput out) throws IOException {
                 out.writeBoolean(result.done);
                 Wire.writeNumber(out, result.number);
                 QueueItem item = result.item;
-                out.writeBoolean(item != null);
                 if (item != null) {
-                    Wire.writeNumber(out, item.id());
-                    Wire.writeNumber(out, item.token());
-                    Wire.writeNumber(out, item.takes());
-                    Wire.writeBytes(out, item.shared());
+                    out.writeByte(ONE_ITEM);
+                    writeItem(item, out);
+                } else if (result.page.isEmpty()) {
+                    out.writeByte(NO_ITEM);
+                } else {
+                    out.writeByte(PAGE);
+                    Wire.writeNumber(out, result.page.size());
+                    for (QueueItem letter : result.page) {
+                        writeItem(letter, out);
+                    }
                 }
             }
 
             @Override
             Result read(DataInput in) throws IOException {
-                return new Result(in.readBoolean(), Wire.readNumber(in), in.readBoolean() ? item(in) : null);
-            }
-
-            private static QueueItem item(DataInput in) throws IOException {
-                return new QueueItem(Wire.readNumber(in), Wire.readNumber(in), Wire.readNumber(in), Wire.readBytes(in));
+                boolean done = in.readBoolean();
+                long number = Wire.readNumber(in);
+                int content = in.readUnsignedByte();
+                if (content != PAGE) {
+                    return new Result(done, number, content == NO_ITEM ? null : readItem(in));
+                }
+                List<QueueItem> page = new ArrayList<>();
+                for (long left = Wire.readNumber(in); left > 0; left--) {
+                    page.add(readItem(in));
+                }
+                return new Result(done, number, null, List.copyOf(page));
             }
         };
+
+        Result(boolean done, long number, @Nullable QueueItem item) {
+            this(done, number, item, List.of());
+        }
+
+        private static void writeItem(QueueItem item, DataOutput out) throws IOException {
+            Wire.writeNumber(out, item.id());
+            Wire.writeNumber(out, item.token());
+            Wire.writeNumber(out, item.takes());
+            Wire.writeBytes(out, item.shared());
+        }
+
+        private static QueueItem readItem(DataInput in) throws IOException {
+            return new QueueItem(Wire.readNumber(in), Wire.readNumber(in), Wire.readNumber(in), Wire.readBytes(in));
+        }
     }
 
     /** Encodes a command as a type letter followed by its fields. */
@@ -61,26 +115,46 @@ sealed interface QueueCommand {
         private Format() {}
 
         @Override
+        public int requiredProtocolLevel(QueueCommand command) {
+            return command instanceof Level2 ? 2 : 1;
+        }
+
+        @Override
         void write(QueueCommand command, DataOutput out) throws IOException {
             if (command instanceof Offer offer) {
                 out.writeByte('o');
                 Wire.writeBytes(out, offer.bytes());
             } else if (command instanceof Take take) {
-                out.writeByte('t');
-                Wire.writeNumber(out, take.leaseMs());
+                write(out, 't', take.leaseMs());
             } else if (command instanceof Renew renew) {
-                out.writeByte('r');
-                Wire.writeNumber(out, renew.token());
+                write(out, 'r', renew.token());
                 Wire.writeNumber(out, renew.leaseMs());
             } else if (command instanceof Done done) {
-                out.writeByte('d');
-                Wire.writeNumber(out, done.token());
+                write(out, 'd', done.token());
             } else if (command instanceof GiveBack back) {
-                out.writeByte('g');
-                Wire.writeNumber(out, back.token());
+                write(out, 'g', back.token());
+            } else if (command instanceof GiveBackLater back) {
+                write(out, 'b', back.token());
+                Wire.writeNumber(out, back.delayMs());
+            } else if (command instanceof UndoTake undo) {
+                write(out, 'u', undo.token());
+            } else if (command instanceof LimitDeliveries limit) {
+                write(out, 'm', limit.max());
+            } else if (command instanceof Requeue requeue) {
+                write(out, 'q', requeue.id());
+            } else if (command instanceof Discard discard) {
+                write(out, 'x', discard.id());
+            } else if (command instanceof DeadLetters page) {
+                write(out, 'l', page.afterId());
+                Wire.writeNumber(out, page.limit());
             } else {
-                out.writeByte('s');
+                out.writeByte(command instanceof Available ? 'a' : 's');
             }
+        }
+
+        private static void write(DataOutput out, char kind, long firstField) throws IOException {
+            out.writeByte(kind);
+            Wire.writeNumber(out, firstField);
         }
 
         @Override
@@ -93,6 +167,13 @@ sealed interface QueueCommand {
                 case 'd' -> new Done(Wire.readNumber(in));
                 case 'g' -> new GiveBack(Wire.readNumber(in));
                 case 's' -> new Size();
+                case 'b' -> new GiveBackLater(Wire.readNumber(in), Wire.readNumber(in));
+                case 'u' -> new UndoTake(Wire.readNumber(in));
+                case 'm' -> new LimitDeliveries(Wire.readNumber(in));
+                case 'q' -> new Requeue(Wire.readNumber(in));
+                case 'x' -> new Discard(Wire.readNumber(in));
+                case 'l' -> new DeadLetters(Wire.readNumber(in), Wire.readNumber(in));
+                case 'a' -> new Available();
                 default -> throw new IOException("Unknown queue command type " + kind + ".");
             };
         }

@@ -1,6 +1,6 @@
 package dev.pando.recipes;
 
-/** An item taken from a {@link ReplicatedQueue}. Instances are immutable. */
+/** An item taken from a {@link ReplicatedQueue}, or one of its dead letters. Instances are immutable. */
 public final class QueueItem {
     private final long id;
     private final long token;
@@ -20,12 +20,15 @@ public final class QueueItem {
         return id;
     }
 
-    /** Returns the token of this lease: at least 1, and higher than that of every earlier lease on the item. */
+    /**
+     * Returns the token of this lease: at least 1, and higher than that of every earlier lease on the item. A dead
+     * letter has no lease, and returns 0.
+     */
     public long token() {
         return token;
     }
 
-    /** Returns how many times the item has been taken, including this time. */
+    /** Returns how many times the item has been taken, including this time, since it was offered or requeued. */
     public long takes() {
         return takes;
     }

@@ -7,11 +7,16 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,16 +24,29 @@ import org.jspecify.annotations.Nullable;
  * view for a snapshot costs one reference per item.
  */
 final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Result> {
-    private static final int FORMAT = 1;
+    /** The snapshot format of a queue that has no delivery limit, dead letters or delays. */
+    private static final int PLAIN_FORMAT = 1;
+
+    private static final int FORMAT = 2;
+
+    /** A page of dead letters ends before it exceeds this size, unless it would be empty. */
+    private static final int MAX_PAGE_BYTES = 1 << 20;
+
     private static final QueueCommand.Result YES = new QueueCommand.Result(true, 0, null);
     private static final QueueCommand.Result NO = new QueueCommand.Result(false, 0, null);
 
-    /** All items, by id. */
+    /** All items except the dead letters, by id. */
     private final SortedMap<Long, Item> items = new TreeMap<>();
+
+    /** The items that reached the delivery limit, by id. */
+    private final NavigableMap<Long, Item> deadLetters = new TreeMap<>();
+
+    /** How often an item may be taken, or 0 for no limit. */
+    private long maxDeliveries;
 
     // Indexes derived from the items.
 
-    /** The ids of the items that are not leased. */
+    /** The ids of the items that are neither leased nor delayed. */
     private final TreeSet<Long> waiting = new TreeSet<>();
 
     /** The ids of the leased items, by token. */
@@ -37,13 +55,20 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
     /** The ends of the leases, by token. */
     private final DeadlineIndex<Long> deadlines = new DeadlineIndex<>();
 
+    /** The ends of the delays, by id. */
+    private final DeadlineIndex<Long> delays = new DeadlineIndex<>();
+
     /**
      * @param takes how many times the item has been taken
      * @param token the current lease's token, or 0 if the item is not leased
-     * @param expiresAtMs when the current lease ends
+     * @param expiresAtMs when the current lease or delay ends, or 0 if there is neither
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Item(byte[] bytes, long takes, long token, long expiresAtMs) {}
+    private record Item(byte[] bytes, long takes, long token, long expiresAtMs) {
+        boolean isDelayed() {
+            return token == 0 && expiresAtMs != 0;
+        }
+    }
 
     @Override
     public QueueCommand.Result apply(CommandContext context, QueueCommand command) {
@@ -61,7 +86,26 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
         if (command instanceof QueueCommand.Done done) {
             return removed(done.token()) == null ? NO : YES;
         }
-        return command instanceof QueueCommand.GiveBack back ? giveBack(back.token()) : query(command);
+        if (command instanceof QueueCommand.GiveBack back) {
+            return giveBack(back.token(), 0);
+        }
+        if (command instanceof QueueCommand.GiveBackLater back) {
+            return giveBack(back.token(), back.delayMs() > 0 ? Deadlines.after(context.timeMs(), back.delayMs()) : 0);
+        }
+        if (command instanceof QueueCommand.UndoTake undo) {
+            return undoTake(undo.token());
+        }
+        if (command instanceof QueueCommand.LimitDeliveries limit) {
+            maxDeliveries = Math.max(0, limit.max());
+            return YES;
+        }
+        if (command instanceof QueueCommand.Requeue requeue) {
+            return requeue(requeue.id());
+        }
+        if (command instanceof QueueCommand.Discard discard) {
+            return deadLetters.remove(discard.id()) == null ? NO : YES;
+        }
+        return size();
     }
 
     private QueueCommand.Result take(CommandContext context, long leaseMs) {
@@ -86,19 +130,45 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
         return YES;
     }
 
-    private QueueCommand.Result giveBack(long token) {
+    /** @param dueAtMs when the item can be taken again, or 0 for at once */
+    private QueueCommand.Result giveBack(long token, long dueAtMs) {
         Long id = taken.get(token);
         Item item = removed(token);
         if (id == null || item == null) {
             return NO;
         }
-        put(id, new Item(item.bytes(), item.takes(), 0, 0));
+        if (maxDeliveries > 0 && item.takes() >= maxDeliveries) {
+            deadLetters.put(id, new Item(item.bytes(), item.takes(), 0, 0));
+        } else {
+            put(id, new Item(item.bytes(), item.takes(), 0, dueAtMs));
+        }
+        return YES;
+    }
+
+    private QueueCommand.Result undoTake(long token) {
+        Long id = taken.get(token);
+        Item item = removed(token);
+        if (id == null || item == null) {
+            return NO;
+        }
+        put(id, new Item(item.bytes(), item.takes() - 1, 0, 0));
+        return YES;
+    }
+
+    private QueueCommand.Result requeue(long id) {
+        Item item = deadLetters.remove(id);
+        if (item == null) {
+            return NO;
+        }
+        put(id, new Item(item.bytes(), 0, 0, 0));
         return YES;
     }
 
     private void put(long id, Item item) {
         items.put(id, item);
-        if (item.token() == 0) {
+        if (item.isDelayed()) {
+            delays.add(item.expiresAtMs(), id);
+        } else if (item.token() == 0) {
             waiting.add(id);
         } else {
             taken.put(item.token(), id);
@@ -117,37 +187,78 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
     }
 
     @Override
-    public QueueCommand.Result query(QueueCommand query) {
+    @SuppressWarnings("NullAway") // a query's result may be null
+    public QueueCommand.@Nullable Result query(QueueCommand query) {
+        if (query instanceof QueueCommand.Available) {
+            return waiting.isEmpty() ? null : new QueueCommand.Result(true, waiting.size(), null);
+        }
+        return query instanceof QueueCommand.DeadLetters page ? page(page) : size();
+    }
+
+    private QueueCommand.Result size() {
         return new QueueCommand.Result(true, items.size(), null);
+    }
+
+    private QueueCommand.Result page(QueueCommand.DeadLetters query) {
+        List<QueueItem> page = new ArrayList<>();
+        long bytes = 0;
+        for (Map.Entry<Long, Item> entry : deadLetters.tailMap(query.afterId(), false).entrySet()) {
+            Item item = entry.getValue();
+            bytes += item.bytes().length;
+            if (page.size() >= query.limit() || (bytes > MAX_PAGE_BYTES && !page.isEmpty())) {
+                break;
+            }
+            page.add(new QueueItem(entry.getKey(), 0, item.takes(), item.bytes()));
+        }
+        return new QueueCommand.Result(true, 0, null, List.copyOf(page));
     }
 
     @Override
     public long nextDeadlineMs() {
-        return deadlines.nextMs();
+        return Math.min(deadlines.nextMs(), delays.nextMs());
     }
 
     @Override
     public void onDeadline(CommandContext context) {
         long nowMs = context.timeMs();
         for (Long token = deadlines.firstDue(nowMs); token != null; token = deadlines.firstDue(nowMs)) {
-            giveBack(token);
+            giveBack(token, 0);
+        }
+        for (Long id = delays.firstDue(nowMs); id != null; id = delays.firstDue(nowMs)) {
+            Item item = Objects.requireNonNull(items.get(id), "A delayed item must be in the queue.");
+            delays.remove(item.expiresAtMs(), id);
+            put(id, new Item(item.bytes(), item.takes(), 0, 0));
         }
     }
 
     @Override
     public void snapshot(OutputStream out) throws IOException {
-        write(items, out);
+        new State(items, maxDeliveries, deadLetters).writeTo(out);
     }
 
     @Override
     public Optional<View> view() {
-        SortedMap<Long, Item> now = new TreeMap<>(items);
-        return Optional.of(out -> write(now, out));
+        return Optional.of(new State(new TreeMap<>(items), maxDeliveries, new TreeMap<>(deadLetters)));
     }
 
-    private static void write(SortedMap<Long, Item> items, OutputStream out) throws IOException {
-        DataOutputStream data = new DataOutputStream(out);
-        data.writeByte(FORMAT);
+    private record State(SortedMap<Long, Item> items, long maxDeliveries, SortedMap<Long, Item> deadLetters)
+            implements View {
+        @Override
+        public void writeTo(OutputStream out) throws IOException {
+            boolean isPlain = maxDeliveries == 0
+                    && deadLetters.isEmpty()
+                    && items.values().stream().noneMatch(Item::isDelayed);
+            DataOutputStream data = new DataOutputStream(out);
+            data.writeByte(isPlain ? PLAIN_FORMAT : FORMAT);
+            write(items, data);
+            if (!isPlain) {
+                Wire.writeNumber(data, maxDeliveries);
+                write(deadLetters, data);
+            }
+        }
+    }
+
+    private static void write(SortedMap<Long, Item> items, DataOutputStream data) throws IOException {
         Wire.writeNumber(data, items.size());
         for (Map.Entry<Long, Item> entry : items.entrySet()) {
             Item item = entry.getValue();
@@ -163,17 +274,28 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
     public void restore(InputStream in) throws IOException {
         DataInputStream data = new DataInputStream(in);
         int written = data.readUnsignedByte();
-        if (written != FORMAT) {
+        if (written != PLAIN_FORMAT && written != FORMAT) {
             throw new IOException("The snapshot of a queue has format " + written
-                    + ", but this version of Pando reads only format " + FORMAT + ".");
+                    + ", but this version of Pando reads only formats " + PLAIN_FORMAT + " and " + FORMAT + ".");
         }
         items.clear();
+        deadLetters.clear();
+        maxDeliveries = 0;
         waiting.clear();
         taken.clear();
         deadlines.clear();
+        delays.clear();
+        read(data, this::put);
+        if (written == FORMAT) {
+            maxDeliveries = Wire.readNumber(data);
+            read(data, deadLetters::put);
+        }
+    }
+
+    private static void read(DataInputStream data, BiConsumer<Long, Item> target) throws IOException {
         for (long left = Wire.readNumber(data); left > 0; left--) {
             long id = Wire.readNumber(data);
-            put(
+            target.accept(
                     id,
                     new Item(
                             Wire.readBytes(data), Wire.readNumber(data), Wire.readNumber(data), Wire.readNumber(data)));

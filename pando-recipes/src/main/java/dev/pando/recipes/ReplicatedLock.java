@@ -9,15 +9,18 @@ import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.RaftOptions;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Named locks, each held for a lease. No lock can stop a holder that paused for longer than its lease from believing
- * that it still holds the lock. Each acquisition therefore has a fencing token that is higher than all earlier ones.
- * Pass the token with every action taken under the lock, and make the receiver reject tokens lower than the highest
- * that it has seen.
+ * that it still holds the lock. Each acquisition therefore has a fencing token that is higher than all earlier ones
+ * of that lock. Pass the token with every action taken under the lock, and make the receiver reject tokens lower than
+ * the highest that it has seen.
+ *
+ * <p>{@link #acquire} waits for a lock and renews it. With {@code tryLock}, the caller renews and unlocks it.
  *
  * <p>Lock and owner names must not contain unpaired surrogates ({@link IllegalArgumentException}). Leases are at least
  * 1 ms, in replicated time. See {@link dev.pando.recipes} for exceptions. This class is thread-safe.
@@ -58,18 +61,66 @@ public final class ReplicatedLock {
     }
 
     /**
-     * Acquires a lock if it is free or its lease has expired, without waiting for it to become free. Locks are not
-     * reentrant. After an unknown outcome, try again: {@link LockAttempt#holder} shows whether you already hold the
-     * lock, and with which token.
+     * Waits for a lock, and returns a handle that renews it until it is closed. Callers receive the lock in the order
+     * in which their requests were committed. Locks are not reentrant: each call waits for all others, even on the same
+     * thread. Joining and leaving the line are one command each; waiting writes nothing to the log.
+     *
+     * <p>A call that times out, is interrupted or fails leaves the line. A waiter that dies delays the next one by its
+     * lease or 5 s, whichever is shorter, and not at all once its timeout has passed. A waiter that misses its turn
+     * for that long goes to the end of the line.
+     *
+     * @param owner a label for the caller, reported in {@link LockHolder}; it is never compared
+     * @param lease how long others wait after the holder disappears. Must be at least 100 ms, and should be at least
+     *     the members' {@link RaftOptions#electionTimeout}
+     * @param timeout how long to wait; zero acquires only a free lock. A command in flight may add up to 5 s
+     * @return the handle, or empty if the lock was not acquired within the timeout
+     * @throws dev.pando.InterruptedOperationException if the thread is interrupted; its interrupt status stays set
+     * @throws dev.pando.NotDoneException if the cluster is below protocol level 2
+     */
+    public Optional<LockHandle> acquire(String name, String owner, Duration lease, Duration timeout) {
+        return acquisition(name, owner, lease, timeout, new DaemonTimer("pando-lock " + name))
+                .await();
+    }
+
+    /** Asynchronous form of {@link #acquire}. Cancelling the future leaves the line, or releases the lock. */
+    public CompletableFuture<Optional<LockHandle>> acquireAsync(
+            String name, String owner, Duration lease, Duration timeout) {
+        return acquisition(name, owner, lease, timeout, new DaemonTimer("pando-lock " + name))
+                .result();
+    }
+
+    LockAcquisition acquisition(String name, String owner, Duration lease, Duration timeout, LeaseTimer timer) {
+        LockCommand.Acquire request = new LockCommand.Acquire(
+                text(name, "name"),
+                text(owner, "owner"),
+                Durations.toMs(lease, "lease", LeaseRenewer.MIN_LEASE_MS),
+                Durations.toMs(timeout, "timeout", 0));
+        return new LockAcquisition(machine, request, timer);
+    }
+
+    /**
+     * Acquires a lock if it is free, without waiting and without overtaking callers that wait. Locks are not reentrant.
+     * After an unknown outcome, try again: {@link LockAttempt#holder} shows whether you already hold the lock, and with
+     * which token.
      *
      * @param owner a label for the caller, reported in {@link LockHolder}; it is never compared
      */
+    public LockAttempt tryLock(String name, String owner, Duration lease) {
+        return tryLock(name, owner, Durations.leaseMs(lease));
+    }
+
+    /** Like {@link #tryLock(String, String, Duration)}, with the lease in milliseconds. */
     public LockAttempt tryLock(String name, String owner, long leaseMs) {
         return attempt(machine.submit(
                 new LockCommand.TryLock(text(name, "name"), text(owner, "owner"), Deadlines.duration(leaseMs))));
     }
 
-    /** Asynchronous form of {@link #tryLock}. */
+    /** Asynchronous form of {@link #tryLock(String, String, Duration)}. */
+    public CompletableFuture<LockAttempt> tryLockAsync(String name, String owner, Duration lease) {
+        return tryLockAsync(name, owner, Durations.leaseMs(lease));
+    }
+
+    /** Asynchronous form of {@link #tryLock(String, String, long)}. */
     public CompletableFuture<LockAttempt> tryLockAsync(String name, String owner, long leaseMs) {
         return Calls.map(
                 machine.submitAsync(
@@ -78,16 +129,26 @@ public final class ReplicatedLock {
     }
 
     /**
-     * Sets the lease to end {@code leaseMs} from now, which may extend or shorten it.
+     * Sets the lease to end {@code lease} from now, which may extend or shorten it.
      *
      * @return false if the lock is no longer held under that token; stop the work that it protects
      */
+    public boolean renew(String name, long token, Duration lease) {
+        return renew(name, token, Durations.leaseMs(lease));
+    }
+
+    /** Like {@link #renew(String, long, Duration)}, with the lease in milliseconds. */
     public boolean renew(String name, long token, long leaseMs) {
         return machine.submit(new LockCommand.Renew(text(name, "name"), token, Deadlines.duration(leaseMs)))
                 .done();
     }
 
-    /** Asynchronous form of {@link #renew}. */
+    /** Asynchronous form of {@link #renew(String, long, Duration)}. */
+    public CompletableFuture<Boolean> renewAsync(String name, long token, Duration lease) {
+        return renewAsync(name, token, Durations.leaseMs(lease));
+    }
+
+    /** Asynchronous form of {@link #renew(String, long, long)}. */
     public CompletableFuture<Boolean> renewAsync(String name, long token, long leaseMs) {
         return Calls.map(
                 machine.submitAsync(new LockCommand.Renew(text(name, "name"), token, Deadlines.duration(leaseMs))),

@@ -8,8 +8,11 @@ import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.RaftOptions;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 
 /**
  * A replicated first-in, first-out work queue. A consumer takes an item for a lease. If it neither marks the item as
@@ -17,15 +20,26 @@ import java.util.concurrent.CompletableFuture;
  * processed at least once, and by two consumers at once if one outlasts its lease. {@link QueueItem#token} tells them
  * apart, like the fencing token of a {@link ReplicatedLock}.
  *
+ * <p>Delays, delivery limits and dead letters need protocol level 2. Below it, their commands throw
+ * {@link dev.pando.NotDoneException}.
+ *
  * <p>Items must fit into {@link RaftOptions#maxEntryBytes}, with a few bytes to spare, and are copied on the way in and
  * out. Leases are at least 1 ms, in replicated time. See {@link dev.pando.recipes} for exceptions. This class is
  * thread-safe.
  */
 public final class ReplicatedQueue {
+    private static final int MAX_PAGE_ITEMS = 10_000;
+
     private final Machine<QueueCommand, QueueCommand.Result> machine;
+    private final QueueTakers takers;
 
     ReplicatedQueue(Machine<QueueCommand, QueueCommand.Result> machine) {
+        this(machine, DaemonTimer::now);
+    }
+
+    ReplicatedQueue(Machine<QueueCommand, QueueCommand.Result> machine, LongSupplier nanoTime) {
         this.machine = machine;
+        this.takers = new QueueTakers(machine, nanoTime);
     }
 
     static MachineType<QueueCommand, QueueCommand.Result> type(String name) {
@@ -67,30 +81,69 @@ public final class ReplicatedQueue {
     }
 
     /**
-     * Takes the first item that is not leased, or returns empty without waiting if there is none. An item taken by a
-     * call with an unknown outcome returns to the queue when its lease ends.
+     * Takes the first item that is neither leased nor delayed, and waits for one if necessary. Waiting writes nothing to
+     * the log. Waiting callers are served in no particular order. Share one handle between threads: its callers send
+     * only as many commands as there are items, whereas separate handles each send one.
+     *
+     * @param timeout how long to wait. A command in flight is awaited even after the timeout
+     * @return the item, or empty if there was none within the timeout
+     * @throws dev.pando.InterruptedOperationException if the thread is interrupted; its interrupt status stays set. An
+     *     item that was being taken is returned to the queue, and the delivery does not count
      */
+    public Optional<QueueItem> take(Duration lease, Duration timeout) {
+        return Calls.await(takeAsync(lease, timeout), "an item of a queue");
+    }
+
+    /** Asynchronous form of {@link #take(Duration, Duration)}. Cancelling the future acts like an interrupt. */
+    public CompletableFuture<Optional<QueueItem>> takeAsync(Duration lease, Duration timeout) {
+        return takers.take(Durations.leaseMs(lease), Durations.toMs(timeout, "timeout", 0));
+    }
+
+    /**
+     * Takes the first item that is neither leased nor delayed, or returns empty without waiting if there is none. An
+     * item taken by a call with an unknown outcome returns to the queue when its lease ends.
+     */
+    public Optional<QueueItem> take(Duration lease) {
+        return take(Durations.leaseMs(lease));
+    }
+
+    /** Like {@link #take(Duration)}, with the lease in milliseconds. */
     public Optional<QueueItem> take(long leaseMs) {
         return item(machine.submit(new QueueCommand.Take(Deadlines.duration(leaseMs))));
     }
 
-    /** Asynchronous form of {@link #take}. */
+    /** Asynchronous form of {@link #take(Duration)}. */
+    public CompletableFuture<Optional<QueueItem>> takeAsync(Duration lease) {
+        return takeAsync(Durations.leaseMs(lease));
+    }
+
+    /** Asynchronous form of {@link #take(long)}. */
     public CompletableFuture<Optional<QueueItem>> takeAsync(long leaseMs) {
         return Calls.map(
                 machine.submitAsync(new QueueCommand.Take(Deadlines.duration(leaseMs))), ReplicatedQueue::item);
     }
 
     /**
-     * Sets the lease to end {@code leaseMs} from now, which may extend or shorten it.
+     * Sets the lease to end {@code lease} from now, which may extend or shorten it.
      *
      * @return false if the item is no longer held under that token; stop working on it
      */
+    public boolean renew(long token, Duration lease) {
+        return renew(token, Durations.leaseMs(lease));
+    }
+
+    /** Like {@link #renew(long, Duration)}, with the lease in milliseconds. */
     public boolean renew(long token, long leaseMs) {
         return machine.submit(new QueueCommand.Renew(token, Deadlines.duration(leaseMs)))
                 .done();
     }
 
-    /** Asynchronous form of {@link #renew}. */
+    /** Asynchronous form of {@link #renew(long, Duration)}. */
+    public CompletableFuture<Boolean> renewAsync(long token, Duration lease) {
+        return renewAsync(token, Durations.leaseMs(lease));
+    }
+
+    /** Asynchronous form of {@link #renew(long, long)}. */
     public CompletableFuture<Boolean> renewAsync(long token, long leaseMs) {
         return Calls.map(
                 machine.submitAsync(new QueueCommand.Renew(token, Deadlines.duration(leaseMs))),
@@ -113,7 +166,8 @@ public final class ReplicatedQueue {
     }
 
     /**
-     * Returns an item to its original position before its lease ends.
+     * Returns an item to its original position before its lease ends. An item that has reached the
+     * {@linkplain #limitDeliveries delivery limit} becomes a dead letter instead.
      *
      * @return false if the item was no longer held under that token
      */
@@ -121,12 +175,104 @@ public final class ReplicatedQueue {
         return Calls.release(machine, new QueueCommand.GiveBack(token)).done();
     }
 
-    /** Asynchronous form of {@link #giveBack}. */
+    /** Asynchronous form of {@link #giveBack(long)}. */
     public CompletableFuture<Boolean> giveBackAsync(long token) {
         return Calls.map(machine.submitAsync(new QueueCommand.GiveBack(token)), QueueCommand.Result::done);
     }
 
-    /** Returns the number of items that are not done, including leased ones. */
+    /** Like {@link #giveBack(long)}, but the item cannot be taken until the delay has passed. Later items can. */
+    public boolean giveBack(long token, Duration delay) {
+        return Calls.release(machine, giveBackCommand(token, delay)).done();
+    }
+
+    /** Asynchronous form of {@link #giveBack(long, Duration)}. */
+    public CompletableFuture<Boolean> giveBackAsync(long token, Duration delay) {
+        return Calls.map(machine.submitAsync(giveBackCommand(token, delay)), QueueCommand.Result::done);
+    }
+
+    private static QueueCommand giveBackCommand(long token, Duration delay) {
+        long delayMs = Durations.toMs(delay, "delay", 0);
+        return delayMs == 0 ? new QueueCommand.GiveBack(token) : new QueueCommand.GiveBackLater(token, delayMs);
+    }
+
+    /**
+     * Limits how often each item is delivered. An item that has been taken that often becomes a dead letter when it is
+     * next given back or its lease expires. The limit is replicated, and applies to all items and consumers.
+     *
+     * @param max the limit, or 0 for none, which is the default
+     */
+    public void limitDeliveries(int max) {
+        machine.submit(limitCommand(max));
+    }
+
+    /** Asynchronous form of {@link #limitDeliveries}. */
+    public CompletableFuture<Void> limitDeliveriesAsync(int max) {
+        return Calls.map(machine.submitAsync(limitCommand(max)), result -> null);
+    }
+
+    private static QueueCommand limitCommand(int max) {
+        if (max < 0) {
+            throw new IllegalArgumentException(
+                    "The delivery limit must be positive, or 0 for no limit, but was " + max + ".");
+        }
+        return new QueueCommand.LimitDeliveries(max);
+    }
+
+    /**
+     * Returns a page of the dead letters in the order of their ids, using a linearizable read. A page with more than
+     * one item holds at most 1 MiB, so only an empty page marks the end. Dead letters stay until they are requeued or
+     * discarded.
+     *
+     * @param afterId 0 for the first page, and then the id of the previous page's last item
+     * @param limit the most items to return, from 1 to 10,000
+     */
+    public List<QueueItem> deadLetters(long afterId, int limit) {
+        return machine.read(pageQuery(afterId, limit)).page();
+    }
+
+    /** Asynchronous form of {@link #deadLetters}, with no timeout. */
+    public CompletableFuture<List<QueueItem>> deadLettersAsync(long afterId, int limit) {
+        return Calls.map(
+                machine.readAsync(pageQuery(afterId, limit), Consistency.LINEARIZABLE), QueueCommand.Result::page);
+    }
+
+    private static QueueCommand pageQuery(long afterId, int limit) {
+        if (limit < 1 || limit > MAX_PAGE_ITEMS) {
+            throw new IllegalArgumentException(
+                    "The limit of a page must be from 1 to " + MAX_PAGE_ITEMS + ", but was " + limit + ".");
+        }
+        return new QueueCommand.DeadLetters(afterId, limit);
+    }
+
+    /**
+     * Returns a dead letter to its original position in the queue, and resets its count of deliveries.
+     *
+     * @return false if there is no dead letter with that id
+     */
+    public boolean requeue(long id) {
+        return machine.submit(new QueueCommand.Requeue(id)).done();
+    }
+
+    /** Asynchronous form of {@link #requeue}. */
+    public CompletableFuture<Boolean> requeueAsync(long id) {
+        return Calls.map(machine.submitAsync(new QueueCommand.Requeue(id)), QueueCommand.Result::done);
+    }
+
+    /**
+     * Removes a dead letter permanently.
+     *
+     * @return false if there is no dead letter with that id
+     */
+    public boolean discard(long id) {
+        return machine.submit(new QueueCommand.Discard(id)).done();
+    }
+
+    /** Asynchronous form of {@link #discard}. */
+    public CompletableFuture<Boolean> discardAsync(long id) {
+        return Calls.map(machine.submitAsync(new QueueCommand.Discard(id)), QueueCommand.Result::done);
+    }
+
+    /** Returns the number of items that are not done, including leased and delayed ones, but not dead letters. */
     public long size() {
         return size(Consistency.LINEARIZABLE);
     }

@@ -28,7 +28,7 @@ final class ArchitectureTest {
     void machinesDependOnNothingButTheirCommands() {
         noClasses()
                 .that()
-                .doNotBelongToAnyOf(DaemonTimer.class, Calls.class, CandidacyShutdown.class, ListenerQueue.class)
+                .doNotBelongToAnyOf(DaemonTimer.class, Calls.class, LockRelease.class, ListenerQueue.class)
                 .should()
                 .callMethod(System.class, "nanoTime")
                 .orShould()

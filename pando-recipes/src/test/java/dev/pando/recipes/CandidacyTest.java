@@ -275,7 +275,7 @@ final class CandidacyTest {
         }
     }
 
-    private static final class VirtualTimer implements CandidacyTimer {
+    private static final class VirtualTimer implements LeaseTimer {
         private final PriorityQueue<Task> tasks =
                 new PriorityQueue<>(Comparator.comparingLong(Task::atNanos).thenComparingLong(Task::number));
         private long nowNanos;

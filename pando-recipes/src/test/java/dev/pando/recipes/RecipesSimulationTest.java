@@ -174,7 +174,7 @@ final class RecipesSimulationTest {
             }
         }
 
-        private final class VirtualTimer implements CandidacyTimer {
+        private final class VirtualTimer implements LeaseTimer {
             private boolean hasEnded;
 
             @Override

@@ -1,7 +1,7 @@
 package dev.pando.recipes;
 
-/** The clock and single-threaded scheduler of a {@link Candidacy}. */
-interface CandidacyTimer {
+/** The clock and single-threaded scheduler of a {@link Candidacy} or a {@link LockHandle}. */
+interface LeaseTimer {
     /** Returns monotonic time. It advances during a process pause, but may stop while the host is suspended. */
     long nanoTime();
 

@@ -1,0 +1,127 @@
+package dev.pando.recipes;
+
+import dev.pando.ClosedException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A lock obtained from {@link ReplicatedLock#acquire}. The handle renews the lease on its own daemon thread until it is
+ * closed. If renewal fails, the handle reports the loss before another holder can begin, under the same assumptions
+ * about clocks as a {@link Candidacy}. A lost lock is not acquired again.
+ *
+ * <p>This class is thread-safe. Any thread may close the handle.
+ */
+public final class LockHandle implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LockHandle.class);
+
+    private final ReplicatedLock locks;
+    private final String name;
+    private final long token;
+    private final long leaseMs;
+    private final LeaseTimer timer;
+    private final LockRelease release;
+    private final LeaseRenewer renewer;
+    private final CompletableFuture<Void> lost = new CompletableFuture<>();
+
+    /** @param untilNanos when the lock is lost unless it is renewed, on the timer's clock */
+    LockHandle(
+            ReplicatedLock locks,
+            LockCommand.Acquire request,
+            long token,
+            long untilNanos,
+            LeaseTimer timer,
+            LockRelease release) {
+        this.locks = locks;
+        this.name = request.name();
+        this.token = token;
+        this.leaseMs = request.leaseMs();
+        this.timer = timer;
+        this.release = release;
+        this.renewer = new LeaseRenewer(Durations.toNanos(leaseMs), untilNanos, timer, new Renewals());
+    }
+
+    void start(long firstRenewalNanos) {
+        renewer.start(firstRenewalNanos);
+    }
+
+    /** Returns the fencing token, which is higher than that of every earlier holder of this lock. */
+    public long token() {
+        return token;
+    }
+
+    /** Returns whether the lock is held now. Returns false before another holder can begin, and from then on. */
+    public boolean isHeld() {
+        return renewer.isValid();
+    }
+
+    /**
+     * Returns a future that completes when the lock is lost; stop the work that the lock protects. The future never
+     * completes if the handle is closed first. Dependent actions run on the handle's thread, and what remains of the
+     * lease is released when they have returned.
+     */
+    public CompletableFuture<Void> lost() {
+        return release.derive(lost);
+    }
+
+    /**
+     * Releases the lock, and waits up to 5 s for the cluster to confirm that. After that, a warning is logged and the
+     * release continues while the member or client is open. This method is idempotent. It works on an interrupted
+     * thread, and preserves the interrupt status.
+     *
+     * @throws IllegalStateException if this method would have to wait on one of Pando's own threads. The lock is still
+     *     released, as with {@link #closeAsync}
+     */
+    @Override
+    public void close() {
+        renewer.stop();
+        release.await();
+    }
+
+    /** Asynchronous form of {@link #close}. Cancelling the future does not stop the release. */
+    public CompletableFuture<Void> closeAsync() {
+        renewer.stop();
+        release.begin();
+        return release.whenReleased();
+    }
+
+    @Override
+    public String toString() {
+        return "lock '" + name + "', token " + token + (isHeld() ? ", held" : ", no longer held");
+    }
+
+    /** Runs on the timer thread. */
+    private final class Renewals implements LeaseRenewer.Holder {
+        /** Why the last renewal failed, or null if it did not. */
+        private @Nullable Throwable trouble;
+
+        @Override
+        public void renew(BiConsumer<@Nullable Boolean, @Nullable Throwable> onResponse) {
+            CompletableFuture<?> unused = Calls.start(() -> locks.renewAsync(name, token, leaseMs))
+                    .whenComplete((isHeld, failure) -> timer.after(0, () -> {
+                        trouble = failure == null ? null : Calls.cause(failure);
+                        if (trouble instanceof ClosedException) {
+                            onResponse.accept(false, null); // no retry can succeed
+                        } else {
+                            onResponse.accept(isHeld, trouble);
+                        }
+                    }));
+        }
+
+        @Override
+        public void onLost(boolean isInDoubt) {
+            LOG.warn(
+                    "Lost the lock '{}' with token {}: {}.",
+                    name,
+                    token,
+                    isInDoubt || trouble != null
+                            ? "no renewal succeeded in time"
+                            : "its lease expired, or another caller unlocked it",
+                    trouble);
+            lost.complete(null);
+            release.begin();
+        }
+    }
+}
