@@ -32,7 +32,7 @@ public final class NightShift implements AutoCloseable {
      */
     public NightShift(Member member, String name, Duration every, LongConsumer job) {
         candidacy = LeaderElection.of(member, "elections")
-                .run(name, member.self().address(), LEASE.toMillis(), new Announcements(name), clock);
+                .run(name, member.self().address(), LEASE, new Announcements(name), clock);
         clock.scheduleAtFixedRate(() -> work(job), 0, every.toMillis(), TimeUnit.MILLISECONDS);
     }
 

@@ -2,7 +2,8 @@ package com.example;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.pando.Consistency;
+import dev.pando.ClosedException;
+import dev.pando.InterruptedOperationException;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftException;
@@ -12,24 +13,23 @@ import dev.pando.recipes.ReplicatedQueue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Scanner;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
  * A replicated queue of outgoing mail, with a worker that sends it. Every process both adds and takes mail. A mail is
  * removed only after it has been sent, and if the sending process dies, another one sends it. Delivery is therefore at
- * least once.
+ * least once. A mail that keeps failing ends up in the queue's dead-letter list.
  */
 public final class MailRoom implements AutoCloseable {
     private static final Duration LEASE = Duration.ofSeconds(30);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration WAIT = Duration.ofMinutes(1);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    private static final int MAX_DELIVERIES = 5;
 
     private final ReplicatedQueue mails;
-    private final ScheduledExecutorService worker = Executors.newSingleThreadScheduledExecutor();
+    private final Thread worker;
 
     /**
      * Starts the worker.
@@ -38,7 +38,9 @@ public final class MailRoom implements AutoCloseable {
      */
     public MailRoom(Member member, Consumer<String> sender) {
         mails = ReplicatedQueue.of(member, "mails");
-        worker.scheduleWithFixedDelay(() -> sendAll(sender), 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        mails.limitDeliveries(MAX_DELIVERIES);
+        worker = new Thread(() -> sendAll(sender), "mail-room");
+        worker.start();
     }
 
     /** Returns member options with the queue recipe registered. */
@@ -52,16 +54,15 @@ public final class MailRoom implements AutoCloseable {
     }
 
     private void sendAll(Consumer<String> sender) {
-        try {
-            while (mails.size(Consistency.LOCAL) > 0) { // a local read is cheap, whereas take() needs a commit
-                Optional<QueueItem> mail = mails.take(LEASE.toMillis());
-                if (mail.isEmpty()) {
-                    return; // other workers hold the remaining mail
-                }
-                send(mail.get(), sender);
+        while (!Thread.currentThread().isInterrupted()) {
+            try {
+                mails.take(LEASE, WAIT).ifPresent(mail -> send(mail, sender));
+            } catch (InterruptedOperationException | ClosedException e) {
+                return;
+            } catch (RaftException e) {
+                System.err.println("Could not process the queue; will retry: " + e.getMessage());
+                LockSupport.parkNanos(RETRY_DELAY.toNanos());
             }
-        } catch (RaftException e) {
-            System.err.println("Could not process the queue; will retry: " + e.getMessage());
         }
     }
 
@@ -71,13 +72,13 @@ public final class MailRoom implements AutoCloseable {
             mails.done(mail.token());
         } catch (RuntimeException e) {
             System.err.println("Sending failed; returning the mail to the queue: " + e);
-            mails.giveBack(mail.token());
+            mails.giveBack(mail.token(), RETRY_DELAY);
         }
     }
 
     @Override
     public void close() {
-        worker.shutdown();
+        worker.interrupt();
     }
 
     /** Arguments: {@code LISTEN [OTHER]}. Each line of standard input is queued as a mail. */

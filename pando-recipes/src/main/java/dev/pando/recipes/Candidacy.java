@@ -268,7 +268,8 @@ public final class Candidacy implements AutoCloseable {
         long begin = timer.nanoTime();
         CompletableFuture<LockAttempt> request =
                 Calls.start(() -> locks.tryLockAsync(election, candidate, Math.min(leaseMs, MAX_ATTEMPT_LEASE_MS)));
-        CompletableFuture<?> unused = request.whenComplete((attempt, failure) -> claim.onResponse(attempt != null && attempt.acquired() ? attempt.holder() : null));
+        CompletableFuture<?> unused = request.whenComplete((attempt, failure) ->
+                claim.onResponse(attempt != null && attempt.acquired() ? attempt.holder() : null));
         onResponse(request, (attempt, failure) -> {
             recordOutcome(failure);
             if (attempt == null || !attempt.acquired()) {

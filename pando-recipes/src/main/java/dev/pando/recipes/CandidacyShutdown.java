@@ -24,11 +24,7 @@ final class CandidacyShutdown {
     private final CompletableFuture<Void> notified = new CompletableFuture<>();
 
     CandidacyShutdown(
-            String election,
-            ListenerQueue calls,
-            LockClaims claims,
-            LeaseTimer timer,
-            Consumer<Throwable> onFailure) {
+            String election, ListenerQueue calls, LockClaims claims, LeaseTimer timer, Consumer<Throwable> onFailure) {
         this.election = election;
         this.calls = calls;
         this.timer = timer;

@@ -94,8 +94,8 @@ public final class LeaderElection {
             Executor executor,
             LeaseTimer timer) {
         if (leaseMs < LeaseRenewer.MIN_LEASE_MS) {
-            throw new IllegalArgumentException(
-                    "The leader lease must be at least " + LeaseRenewer.MIN_LEASE_MS + " ms, but was " + leaseMs + " ms.");
+            throw new IllegalArgumentException("The leader lease must be at least " + LeaseRenewer.MIN_LEASE_MS
+                    + " ms, but was " + leaseMs + " ms.");
         }
         LockCommand.TryLock attempt =
                 new LockCommand.TryLock(text(election, "election"), text(candidate, "candidate"), leaseMs);

@@ -187,9 +187,12 @@ final class LockAcquisition {
 
     private void onNoResponse() {
         if (!result.isDone()) {
-            result.completeExceptionally(new OutcomeUnknownException("The cluster did not respond to a request for lock '"
-                    + request.name() + "' within " + GRACE_SECONDS + " s after the timeout. If the request takes"
-                    + " effect, the lock is released again. Check that a majority of the voters is reachable."));
+            result.completeExceptionally(
+                    new OutcomeUnknownException(
+                            "The cluster did not respond to a request for lock '"
+                                    + request.name() + "' within " + GRACE_SECONDS
+                                    + " s after the timeout. If the request takes"
+                                    + " effect, the lock is released again. Check that a majority of the voters is reachable."));
         }
     }
 }

@@ -29,8 +29,7 @@ final class LockClaims {
     private boolean isClosed;
 
     /** @param onFailure receives the error of a release that is not retried */
-    LockClaims(
-            ReplicatedLock locks, String name, long leaseNanos, LeaseTimer timer, Consumer<Throwable> onFailure) {
+    LockClaims(ReplicatedLock locks, String name, long leaseNanos, LeaseTimer timer, Consumer<Throwable> onFailure) {
         this.locks = locks;
         this.name = name;
         this.retryPeriodNanos = Math.min(leaseNanos, MAX_RETRY_PERIOD_NANOS);

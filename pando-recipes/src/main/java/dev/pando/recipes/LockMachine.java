@@ -55,7 +55,8 @@ final class LockMachine implements StateMachine<LockCommand, LockCommand.Result>
             return new LockCommand.Result(false, null);
         }
         long givesUpAtMs = Deadlines.after(context.timeMs(), acquire.timeoutMs());
-        lines.add(new LockLines.Waiter(acquire.name(), acquire.owner(), context.index(), acquire.grantMs(), givesUpAtMs));
+        lines.add(
+                new LockLines.Waiter(acquire.name(), acquire.owner(), context.index(), acquire.grantMs(), givesUpAtMs));
         long expiresAtMs = Deadlines.after(context.timeMs(), acquire.grantMs());
         return new LockCommand.Result(false, new LockHolder(acquire.owner(), context.index(), expiresAtMs));
     }
@@ -65,7 +66,8 @@ final class LockMachine implements StateMachine<LockCommand, LockCommand.Result>
         LockLines.Waiter next = lines.next(name, context.timeMs());
         return next == null
                 ? null
-                : hold(context, name, next.owner(), next.token(), next.grantMs()).holder();
+                : hold(context, name, next.owner(), next.token(), next.grantMs())
+                        .holder();
     }
 
     private LockCommand.Result hold(CommandContext context, String name, String owner, long token, long leaseMs) {

@@ -202,7 +202,8 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
     private QueueCommand.Result page(QueueCommand.DeadLetters query) {
         List<QueueItem> page = new ArrayList<>();
         long bytes = 0;
-        for (Map.Entry<Long, Item> entry : deadLetters.tailMap(query.afterId(), false).entrySet()) {
+        for (Map.Entry<Long, Item> entry :
+                deadLetters.tailMap(query.afterId(), false).entrySet()) {
             Item item = entry.getValue();
             bytes += item.bytes().length;
             if (page.size() >= query.limit() || (bytes > MAX_PAGE_BYTES && !page.isEmpty())) {

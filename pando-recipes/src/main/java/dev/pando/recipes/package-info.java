@@ -14,12 +14,13 @@
  *
  * <p>Cancelling a future withdraws its call if the call has not been sent, unless it goes through a
  * {@link dev.pando.ClientSession}. Otherwise it only stops the wait: a lock or item that the call acquires is held
- * until its lease ends. Methods that release something ({@code unlock}, {@code done}, {@code giveBack}, {@code remove}
- * and {@code close}) work on an interrupted thread and preserve its interrupt status.
+ * until its lease ends, except that {@code acquire} and a {@code take} with a timeout give it back. Methods that
+ * release something ({@code unlock}, {@code done}, {@code giveBack}, {@code remove} and {@code close})
+ * work on an interrupted thread and preserve its interrupt status.
  *
- * <p>Durations are in milliseconds of replicated time ({@link dev.pando.CommandContext#timeMs}), which stops while the
+ * <p>Leases, delays and TTLs are in replicated time ({@link dev.pando.CommandContext#timeMs}), which stops while the
  * cluster has no leader. Keys and leases expire on time even if the cluster is idle, once it runs at protocol level 2.
- * A duration of {@link Long#MAX_VALUE} never ends.
+ * A duration of {@link Long#MAX_VALUE} milliseconds or more never ends.
  */
 @NullMarked
 package dev.pando.recipes;

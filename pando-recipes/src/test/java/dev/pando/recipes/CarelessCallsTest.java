@@ -14,6 +14,7 @@ import dev.pando.RaftOptions;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -58,10 +59,12 @@ final class CarelessCallsTest {
     }
 
     private static Object[] validArguments(Method method) {
-        List<Object> samples = List.of("text", new byte[1], Consistency.LOCAL, NO_LISTENER, (Executor) Runnable::run);
+        List<Object> samples = List.of(
+                "text", new byte[1], Consistency.LOCAL, NO_LISTENER, (Executor) Runnable::run, Duration.ofSeconds(1));
         return Arrays.stream(method.getParameterTypes())
-                .map(type ->
-                        samples.stream().filter(type::isInstance).findFirst().orElse(1_000L))
+                .map(type -> type == int.class
+                        ? 1
+                        : samples.stream().filter(type::isInstance).findFirst().orElse(1_000L))
                 .toArray();
     }
 
@@ -79,7 +82,8 @@ final class CarelessCallsTest {
                 new ReplicatedQueue(machine(pending)),
                 new ReplicatedCounter(machine(pending)))) {
             for (Method method : methods(recipe)) {
-                if (method.getReturnType() == CompletableFuture.class) {
+                if (method.getReturnType() == CompletableFuture.class
+                        && !method.getName().equals("acquireAsync")) { // needs its token to undo the call
                     ((CompletableFuture<?>) method.invoke(recipe, validArguments(method))).cancel(false);
                     assertThat(calls.remove()).as("%s", method).isCancelled();
                     ((CompletableFuture<?>) method.invoke(recipe, validArguments(method)))
@@ -89,7 +93,7 @@ final class CarelessCallsTest {
                 }
             }
         }
-        assertThat(checked).isEqualTo(24);
+        assertThat(checked).isEqualTo(34);
     }
 
     @Test

@@ -88,6 +88,8 @@ final class MalformedCommandsTest {
                         new LockCommand.TryLock("é", "ann", n),
                         new LockCommand.Renew("é", n, n),
                         new LockCommand.Unlock("é", n),
+                        new LockCommand.Acquire("é", "ann", n, n),
+                        new LockCommand.Turn("é", n),
                         new LockCommand.Lookup("é")));
     }
 
@@ -102,6 +104,13 @@ final class MalformedCommandsTest {
                         new QueueCommand.Renew(n, n),
                         new QueueCommand.Done(n),
                         new QueueCommand.GiveBack(n),
+                        new QueueCommand.GiveBackLater(n, n),
+                        new QueueCommand.UndoTake(n),
+                        new QueueCommand.LimitDeliveries(n),
+                        new QueueCommand.Requeue(n),
+                        new QueueCommand.Discard(n),
+                        new QueueCommand.DeadLetters(n, n),
+                        new QueueCommand.Available(),
                         new QueueCommand.Size()));
     }
 

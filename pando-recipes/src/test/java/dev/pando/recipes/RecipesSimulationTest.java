@@ -146,7 +146,7 @@ final class RecipesSimulationTest {
 
         void enter(Member member, long leaseMs) {
             all.computeIfAbsent(member, m -> LeaderElection.of(m, "e")
-                    .run("e", "me", leaseMs, new Listener(), Runnable::run, new VirtualTimer()));
+                    .run("e", "me", leaseMs, new Listener(), Runnable::run, members.newTimer()));
             check();
         }
 
@@ -171,29 +171,6 @@ final class RecipesSimulationTest {
             @Override
             public void deposed() {
                 depositions++;
-            }
-        }
-
-        private final class VirtualTimer implements LeaseTimer {
-            private boolean hasEnded;
-
-            @Override
-            public long nanoTime() {
-                return members.nowNanos();
-            }
-
-            @Override
-            public void after(long delayNanos, Runnable task) {
-                members.after(Math.max(0, delayNanos), () -> {
-                    if (!hasEnded) {
-                        task.run();
-                    }
-                });
-            }
-
-            @Override
-            public void end() {
-                hasEnded = true;
             }
         }
     }

@@ -3,6 +3,7 @@ package dev.pando.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.CompactionPolicy;
+import dev.pando.Consistency;
 import dev.pando.MachineType;
 import dev.pando.MachinesStatus;
 import dev.pando.Member;
@@ -10,6 +11,7 @@ import dev.pando.Raft;
 import dev.pando.RaftException;
 import dev.pando.Snapshot;
 import dev.pando.StateMachine;
+import dev.pando.client.ThreadlessClient;
 import dev.pando.core.CoreOptions;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.local.LocalMember;
@@ -17,7 +19,10 @@ import dev.pando.testkit.world.Machine;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
 import dev.pando.transport.testing.MemoryOptions;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +46,9 @@ final class ThreeMembers<C, R> implements Machine.Owner {
     private final SeededRandom random;
     private final MachineType<C, R> type;
 
+    /** The hosts of the members. The world also has those of clients. */
+    private final List<Machine> machines = new ArrayList<>();
+
     /** What each member has, since its last start. */
     private final Map<Machine, StateMachine<C, R>> states = new HashMap<>();
 
@@ -57,6 +65,7 @@ final class ThreeMembers<C, R> implements Machine.Owner {
         random = world.newRandom("test");
         for (int i = 0; i < 3; i++) {
             Machine machine = world.machine(this);
+            machines.add(machine);
             Supplier<StateMachine<C, R>> ours = () -> {
                 StateMachine<C, R> made = factory.apply(machine.number());
                 states.put(machine, made);
@@ -75,7 +84,8 @@ final class ThreeMembers<C, R> implements Machine.Owner {
     record Submitted<K, T>(K key, CompletableFuture<T> future) {
 
         /** What came of it; null if that is not known, or it was not done. */
-        @Nullable T result() {
+        @Nullable
+        T result() {
             return future.isDone() && !future.isCompletedExceptionally() ? future.join() : null;
         }
 
@@ -94,9 +104,8 @@ final class ThreeMembers<C, R> implements Machine.Owner {
     }
 
     private void up(Machine machine, MemberBootstrap.Intent intent) {
-        List<String> via = intent == MemberBootstrap.Intent.JOIN
-                ? List.of(world.machines().get(0).address())
-                : List.of();
+        List<String> via =
+                intent == MemberBootstrap.Intent.JOIN ? List.of(machines.get(0).address()) : List.of();
         RaftException failure = machine.start(intent, via);
         if (failure != null) {
             throw failure;
@@ -104,7 +113,7 @@ final class ThreeMembers<C, R> implements Machine.Owner {
         runUntil(machine::isReady, machine + " is ready");
     }
 
-    private void runUntil(BooleanSupplier condition, String what) {
+    void runUntil(BooleanSupplier condition, String what) {
         long end = world.nowNanos() + WITHIN_MS * 1_000_000L;
         while (!condition.getAsBoolean()) {
             if (world.nowNanos() > end || !world.time().runNext()) {
@@ -145,14 +154,95 @@ final class ThreeMembers<C, R> implements Machine.Owner {
         world.time().schedule(delayNanos, task);
     }
 
+    void runFor(long ms) {
+        world.time().runFor(ms * 1_000_000);
+    }
+
+    <T> T await(CompletableFuture<T> future) {
+        runUntil(future::isDone, "a call has ended");
+        return future.join();
+    }
+
+    /** Returns a timer in virtual time. */
+    LeaseTimer newTimer() {
+        return new LeaseTimer() {
+            private boolean hasEnded;
+
+            @Override
+            public long nanoTime() {
+                return nowNanos();
+            }
+
+            @Override
+            public void after(long delayNanos, Runnable task) {
+                ThreeMembers.this.after(Math.max(0, delayNanos), () -> {
+                    if (!hasEnded) {
+                        task.run();
+                    }
+                });
+            }
+
+            @Override
+            public void end() {
+                hasEnded = true;
+            }
+        };
+    }
+
+    /** Returns the handle of a member, or of a new client that tries that member first and cannot block. */
+    @SuppressWarnings("unchecked") // the proxy is only given commands of the type
+    dev.pando.Machine<C, R> handle(Route route, int number) {
+        if (route == Route.MEMBER) {
+            return member(machines.get(number)).machine(type);
+        }
+        List<String> via =
+                new ArrayList<>(machines.stream().map(Machine::address).toList());
+        Collections.rotate(via, -number);
+        List<ThreadlessClient> started = new ArrayList<>();
+        world.machine(this)
+                .startClient((loop, transport) ->
+                        started.add(new ThreadlessClient(loop, transport, new SeededRandom(random.nextLong()), via)));
+        ThreadlessClient client = started.get(0);
+        return (dev.pando.Machine<C, R>) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {dev.pando.Machine.class},
+                (proxy, method, args) -> switch (method.getName()) {
+                    case "submitAsync" -> client.submit(type, (C) args[0]);
+                    case "readAsync" -> client.read(type, (C) args[0], (Consistency) args[1]);
+                    case "awaitAsync" -> client.queries(type).awaitAsync((C) args[0], (Duration) args[1]);
+                    default -> throw new UnsupportedOperationException(method.getName());
+                });
+    }
+
+    /** Returns the highest index in any running member's log. */
+    long lastIndex() {
+        return running().stream()
+                .mapToLong(machine -> member(machine).status().lastIndex())
+                .max()
+                .orElseThrow();
+    }
+
+    void crash(int number) {
+        machines.get(number).crash();
+    }
+
+    /** Cuts a member off from the other members. */
+    void isolate(int number) {
+        Machine isolated = machines.get(number);
+        machines.stream().filter(other -> other != isolated).forEach(other -> world.network()
+                .cutBoth(isolated.host(), other.host()));
+    }
+
+    void heal() {
+        world.network().healAll();
+    }
+
     private List<Machine> running() {
-        return world.machines().stream()
-                .filter(machine -> machine.member() != null)
-                .toList();
+        return machines.stream().filter(machine -> machine.member() != null).toList();
     }
 
     private void resume() {
-        for (Machine machine : world.machines()) {
+        for (Machine machine : machines) {
             if (machine.member() == null) {
                 up(machine, MemberBootstrap.Intent.RESUME);
             }
@@ -172,21 +262,17 @@ final class ThreeMembers<C, R> implements Machine.Owner {
     private void settle() {
         world.time().runFor(40_000_000_000L); // longer than whoever is answered at all waits
         runUntil(
-                () -> world.machines().stream()
+                () -> machines.stream()
                                 .mapToLong(machine -> member(machine).status().commitIndex())
                                 .max()
                                 .orElseThrow()
-                        == world.machines().stream()
-                                .mapToLong(this::applied)
-                                .min()
-                                .orElseThrow(),
+                        == machines.stream().mapToLong(this::applied).min().orElseThrow(),
                 "all have applied the same");
     }
 
     /** All have crashed and compacted, and are the same now; what they are. */
     StateMachine<C, R> sameOnAll() {
         assertThat(crashes).isPositive();
-        List<Machine> machines = world.machines();
         StateMachine<C, R> first = state(machines.get(0));
         for (Machine machine : machines) {
             assertThat(Twins.bytes(state(machine)))

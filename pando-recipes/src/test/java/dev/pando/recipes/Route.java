@@ -1,0 +1,7 @@
+package dev.pando.recipes;
+
+/** How a test reaches a recipe. */
+enum Route {
+    MEMBER,
+    CLIENT
+}
