@@ -206,6 +206,7 @@ public final class ReplicatedQueue {
     }
 
     /** Asynchronous form of {@link #limitDeliveries}. */
+    @SuppressWarnings("NullAway") // null is the only value of Void
     public CompletableFuture<Void> limitDeliveriesAsync(int max) {
         return Calls.map(machine.submitAsync(limitCommand(max)), result -> null);
     }
