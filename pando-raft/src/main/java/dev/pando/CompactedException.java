@@ -2,7 +2,8 @@ package dev.pando;
 
 /**
  * The requested entries were compacted and replaced by a snapshot. No data is lost: start from the snapshot with
- * {@link Log#listenFromSnapshot}.
+ * {@link Log#listenFromSnapshot}. A replicated map also throws it when a listing or watch has fallen behind the map's
+ * history; {@link #snapshotIndex} is then the version after which that history starts.
  */
 public final class CompactedException extends RaftException {
     private static final long serialVersionUID = 1L;

@@ -45,6 +45,20 @@ final class Calls {
         }
     }
 
+    /** Sets the interrupt status again after an {@link InterruptedException}. */
+    static void restoreInterrupt() {
+        Thread.currentThread().interrupt();
+    }
+
+    /** Returns the result of a completed call, or throws its failure without a wrapper. */
+    static <T> T result(CompletableFuture<T> completed) {
+        try {
+            return completed.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
     /** Starts a call, turning an immediate exception into a failed future. */
     static <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> call) {
         try {

@@ -8,28 +8,23 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
-import java.util.BitSet;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table in which the map and lock state machines keep their named values, which can expire. It provides cheap
- * copy-on-write views for snapshots. Names are spread over small sorted buckets by linear hashing (Litwin 1980).
- * Buckets are split or merged one at a time, so their number depends only on the number of names. A view costs one
- * reference per bucket, and a bucket shared with a view is copied before its next modification. The table is not
- * thread-safe; views are.
+ * The sorted table in which the map and lock state machines keep their named values, which can expire. It is a
+ * two-level B+ tree: a list of small sorted buckets, each of which holds one range of names. It provides cheap
+ * copy-on-write views for snapshots: a view costs one reference per bucket, and a bucket shared with a view is copied
+ * before its next modification. The table is not thread-safe; views are.
  *
  * @param <V> an immutable value type
  */
 final class ExpiringTable<V extends ExpiringTable.Expiring> {
-    private static final int LEAST_BUCKETS = 16;
-
-    /** The average bucket size, and thus how many names are copied on a bucket's first change after a view. */
-    private static final int NAMES_IN_BUCKET = 64;
+    /** The capacity of a bucket, and thus the most names that are copied on a bucket's first change after a view. */
+    private static final int BUCKET_CAPACITY = 128;
 
     /** The snapshot format version. */
     private static final int FORMAT = 1;
@@ -48,13 +43,18 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
     }
 
     private final ValueFormat<V> format;
-    private final List<SortedMap<String, V>> buckets = new ArrayList<>();
 
-    /** The buckets that may be shared with a view. */
-    private final BitSet shared = new BitSet();
+    /** Never empty. Small neighbours are merged, which bounds the unused space. */
+    private final List<Bucket<V>> buckets = new ArrayList<>();
+
+    /** The lower bound of each bucket's range, inclusive. The first is the empty string. */
+    private final List<String> lowerBounds = new ArrayList<>();
 
     /** The deadlines of all expiring values, derived from the buckets. */
     private final DeadlineIndex<String> deadlines = new DeadlineIndex<>();
+
+    /** The number of views taken. A bucket of an earlier generation may be shared with a view. */
+    private long generation;
 
     private int size;
 
@@ -65,103 +65,118 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
 
     private void clear() {
         buckets.clear();
-        shared.clear();
+        lowerBounds.clear();
         deadlines.clear();
         size = 0;
-        while (buckets.size() < LEAST_BUCKETS) {
-            buckets.add(new TreeMap<>());
+        buckets.add(new Bucket<>(generation));
+        lowerBounds.add("");
+    }
+
+    /** Returns the position of the bucket whose range contains a name. */
+    private int bucketOf(String name) {
+        int low = 0;
+        int high = lowerBounds.size() - 1;
+        while (low < high) {
+            int middle = (low + high + 1) >>> 1;
+            if (lowerBounds.get(middle).compareTo(name) <= 0) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
         }
+        return low;
     }
 
-    /** Returns a hash that is the same on every JVM: the specified string hash, mixed by MurmurHash3's finalizer. */
-    private static int hash(String name) {
-        int hash = name.hashCode();
-        hash = (hash ^ (hash >>> 16)) * 0x85eb_ca6b;
-        hash = (hash ^ (hash >>> 13)) * 0xc2b2_ae35;
-        return hash ^ (hash >>> 16);
-    }
-
-    private int bucket(String name) {
-        int whole = Integer.highestOneBit(buckets.size());
-        int bucket = hash(name) & (2 * whole - 1);
-        return bucket < buckets.size() ? bucket : bucket - whole;
-    }
-
-    /** Returns the bucket from which the last bucket was split. */
-    private static int parentOf(int last) {
-        return last - Integer.highestOneBit(last);
-    }
-
-    /** Splits or merges buckets until their number matches the number of names. */
-    private void adjust() {
-        int wanted = Math.max(LEAST_BUCKETS, (size + NAMES_IN_BUCKET - 1) / NAMES_IN_BUCKET);
-        while (buckets.size() < wanted) {
-            split();
+    private Bucket<V> changeable(int position) {
+        Bucket<V> bucket = buckets.get(position);
+        if (bucket.generation == generation) {
+            return bucket;
         }
-        while (buckets.size() > wanted) {
-            join();
-        }
+        Bucket<V> copy = new Bucket<>(generation);
+        copy.append(bucket, 0);
+        buckets.set(position, copy);
+        return copy;
     }
 
-    private void split() {
-        int added = buckets.size();
-        int parent = parentOf(added);
-        SortedMap<String, V> both = buckets.get(parent);
-        buckets.set(parent, new TreeMap<>());
-        buckets.add(new TreeMap<>());
-        shared.clear(parent);
-        both.forEach((name, value) -> buckets.get(bucket(name)).put(name, value));
-    }
-
-    private void join() {
-        int last = buckets.size() - 1;
-        int parent = parentOf(last);
-        SortedMap<String, V> both = new TreeMap<>(buckets.get(parent));
-        both.putAll(buckets.remove(last));
-        buckets.set(parent, both);
-        shared.clear(last);
-        shared.clear(parent);
-    }
-
-    @Nullable V find(String name) {
-        return buckets.get(bucket(name)).get(name);
+    @Nullable
+    V find(String name) {
+        Bucket<V> bucket = buckets.get(bucketOf(name));
+        int slot = bucket.search(name);
+        return slot < 0 ? null : bucket.value(slot);
     }
 
     int size() {
         return size;
     }
 
-    void put(String name, V value) {
-        V before = changeable(name).put(name, value);
-        if (before == null) {
-            size++;
-            adjust();
-        } else {
+    /** Sets a name's value, and returns the previous one. */
+    @Nullable
+    V put(String name, V value) {
+        int position = bucketOf(name);
+        Bucket<V> bucket = changeable(position);
+        int slot = bucket.search(name);
+        V before = null;
+        if (slot >= 0) {
+            before = bucket.value(slot);
+            bucket.values[slot] = value;
             deadlines.remove(before.expiresAtMs(), name);
+        } else {
+            bucket.insert(-slot - 1, name, value);
+            size++;
+            if (bucket.size == BUCKET_CAPACITY) {
+                split(position);
+            }
         }
         deadlines.add(value.expiresAtMs(), name);
+        return before;
+    }
+
+    private void split(int position) {
+        Bucket<V> lower = changeable(position);
+        Bucket<V> upper = new Bucket<>(generation);
+        upper.append(lower, BUCKET_CAPACITY / 2);
+        lower.truncate(BUCKET_CAPACITY / 2);
+        buckets.add(position + 1, upper);
+        lowerBounds.add(position + 1, upper.names[0]);
     }
 
     void remove(String name) {
-        V before = changeable(name).remove(name);
-        if (before != null) {
+        int position = bucketOf(name);
+        int slot = buckets.get(position).search(name);
+        if (slot >= 0) {
+            Bucket<V> bucket = changeable(position);
+            deadlines.remove(bucket.value(slot).expiresAtMs(), name);
+            bucket.delete(slot);
             size--;
-            adjust();
-            deadlines.remove(before.expiresAtMs(), name);
+            mergeWithNextIfSmall(position);
+            mergeWithNextIfSmall(position - 1);
+        }
+    }
+
+    private void mergeWithNextIfSmall(int position) {
+        if (position >= 0
+                && position + 1 < buckets.size()
+                && buckets.get(position).size + buckets.get(position + 1).size <= BUCKET_CAPACITY / 2) {
+            changeable(position).append(buckets.remove(position + 1), 0);
+            lowerBounds.remove(position + 1);
+        }
+    }
+
+    /** Visits the names from {@code first} on, inclusive and in ascending order, until the visitor returns false. */
+    void scan(String first, BiPredicate<String, V> visitor) {
+        int position = bucketOf(first);
+        int found = buckets.get(position).search(first);
+        for (int slot = found < 0 ? -found - 1 : found; position < buckets.size(); position++, slot = 0) {
+            for (Bucket<V> bucket = buckets.get(position); slot < bucket.size; slot++) {
+                if (!visitor.test(bucket.names[slot], bucket.value(slot))) {
+                    return;
+                }
+            }
         }
     }
 
     long nextDeadlineMs() {
         return deadlines.nextMs();
-    }
-
-    private SortedMap<String, V> changeable(String name) {
-        int bucket = bucket(name);
-        if (shared.get(bucket)) {
-            shared.clear(bucket);
-            buckets.set(bucket, new TreeMap<>(buckets.get(bucket)));
-        }
-        return buckets.get(bucket);
     }
 
     /**
@@ -182,28 +197,28 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
 
     /** Returns a point-in-time view that any thread may use. */
     View<V> view() {
-        shared.set(0, buckets.size());
+        generation++;
         return new View<>(format, List.copyOf(buckets), size);
     }
 
     /** A point-in-time view of the table. */
-    record View<V>(ValueFormat<V> format, List<SortedMap<String, V>> buckets, int size) {
+    record View<V>(ValueFormat<V> format, List<Bucket<V>> buckets, int size) {
 
         /** Writes the values. Equal content produces identical bytes, regardless of insertion order. */
         void writeTo(OutputStream out) throws IOException {
             DataOutputStream data = new DataOutputStream(out);
             data.writeByte(FORMAT);
             Wire.writeNumber(data, size);
-            for (SortedMap<String, V> bucket : buckets) {
-                for (Map.Entry<String, V> entry : bucket.entrySet()) {
-                    Wire.writeText(data, entry.getKey());
-                    format.write(entry.getValue(), data);
+            for (Bucket<V> bucket : buckets) {
+                for (int slot = 0; slot < bucket.size; slot++) {
+                    Wire.writeText(data, bucket.names[slot]);
+                    format.write(bucket.value(slot), data);
                 }
             }
         }
     }
 
-    /** Replaces the content with what a view wrote. */
+    /** Replaces the content with what a view wrote. The names may be in any order. */
     void restore(InputStream in) throws IOException {
         DataInputStream data = new DataInputStream(in);
         int written = data.readUnsignedByte();
@@ -215,6 +230,55 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
         for (long left = Wire.readNumber(data); left > 0; left--) {
             String name = Wire.readText(data);
             put(name, format.read(data));
+        }
+    }
+
+    /** Names in ascending order, with their values. */
+    static final class Bucket<V> {
+        private final long generation;
+        private final String[] names = new String[BUCKET_CAPACITY];
+        private final Object[] values = new Object[BUCKET_CAPACITY];
+        private int size;
+
+        private Bucket(long generation) {
+            this.generation = generation;
+        }
+
+        private int search(String name) {
+            return Arrays.binarySearch(names, 0, size, name);
+        }
+
+        @SuppressWarnings("unchecked") // only values of type V are stored
+        private V value(int slot) {
+            return (V) values[slot];
+        }
+
+        private void insert(int slot, String name, V value) {
+            System.arraycopy(names, slot, names, slot + 1, size - slot);
+            System.arraycopy(values, slot, values, slot + 1, size - slot);
+            names[slot] = name;
+            values[slot] = value;
+            size++;
+        }
+
+        private void delete(int slot) {
+            System.arraycopy(names, slot + 1, names, slot, size - slot - 1);
+            System.arraycopy(values, slot + 1, values, slot, size - slot - 1);
+            truncate(size - 1);
+        }
+
+        /** Appends another bucket's content from a slot on. */
+        private void append(Bucket<V> other, int firstSlot) {
+            int count = other.size - firstSlot;
+            System.arraycopy(other.names, firstSlot, names, size, count);
+            System.arraycopy(other.values, firstSlot, values, size, count);
+            size += count;
+        }
+
+        private void truncate(int newSize) {
+            Arrays.fill(names, newSize, size, null);
+            Arrays.fill(values, newSize, size, null);
+            size = newSize;
         }
     }
 }

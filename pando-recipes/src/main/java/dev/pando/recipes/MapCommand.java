@@ -3,6 +3,7 @@ package dev.pando.recipes;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The commands and queries of a {@link ReplicatedMap}. */
@@ -14,6 +15,11 @@ sealed interface MapCommand {
 
     /** The expected version that matches only an absent key. */
     long ABSENT = 0;
+
+    /** Returns the key of a {@link Put} or {@link Remove}. */
+    static String changedKey(MapCommand change) {
+        return change instanceof Put put ? put.key() : ((Remove) change).key();
+    }
 
     /**
      * Sets a key.
@@ -35,6 +41,33 @@ sealed interface MapCommand {
      */
     record Guarded(MapCommand change, VersionCondition condition, long fingerprint) implements MapCommand {}
 
+    /**
+     * Applies all changes if all conditions hold. Needs protocol level 2. If the result is not done, its number is the
+     * position of the first condition that failed.
+     *
+     * @param changes {@link Put}s and {@link Remove}s that expect {@link #ANY} version
+     */
+    record Transaction(List<KeyCondition> conditions, List<MapCommand> changes) implements MapCommand {}
+
+    /** Makes all later snapshots include the recent history; see {@link MapHistory}. Needs protocol level 2. */
+    record PersistHistory() implements MapCommand {}
+
+    /**
+     * Queries a page of keys.
+     *
+     * @param first the lowest key to return; starts with the prefix
+     * @param version the version of the map to read, or {@link #ANY} for the current one
+     */
+    record Page(String prefix, String first, int limit, long version) implements MapCommand {}
+
+    /**
+     * Queries the changes of a key or prefix after a version.
+     *
+     * @param skip how many changes directly after that version, of any key, earlier results have covered
+     * @param isWaiting whether the result is null while there is nothing to report
+     */
+    record Changes(String key, boolean isPrefix, long after, long skip, boolean isWaiting) implements MapCommand {}
+
     /** Queries a key. */
     record Lookup(String key) implements MapCommand {}
 
@@ -47,10 +80,17 @@ sealed interface MapCommand {
      * @param number the key's version afterwards, or the size of the map
      * @param value the value that a lookup found, otherwise null
      * @param fingerprint that of a {@link Guarded} command, otherwise 0
+     * @param batch the response to a {@link Page} or {@link Changes} query, if the member knows the map's version
      */
-    record Result(boolean done, long number, @Nullable MapValue value, long fingerprint) {
+    record Result(
+            boolean done,
+            long number,
+            @Nullable MapValue value,
+            long fingerprint,
+            @Nullable MapBatch batch) {
         private static final int HAS_VALUE = 1;
         private static final int HAS_FINGERPRINT = 2;
+        private static final int HAS_BATCH = 4;
 
         static final CompactCodec<Result> CODEC = new CompactCodec<>() {
             @Override
@@ -58,12 +98,18 @@ sealed interface MapCommand {
                 out.writeBoolean(result.done);
                 Wire.writeNumber(out, result.number);
                 MapValue value = result.value;
-                out.writeByte((value != null ? HAS_VALUE : 0) | (result.fingerprint != 0 ? HAS_FINGERPRINT : 0));
+                MapBatch batch = result.batch;
+                out.writeByte((value != null ? HAS_VALUE : 0)
+                        | (result.fingerprint != 0 ? HAS_FINGERPRINT : 0)
+                        | (batch != null ? HAS_BATCH : 0));
                 if (value != null) {
                     MapValue.FORMAT.write(value, out);
                 }
                 if (result.fingerprint != 0) {
                     out.writeLong(result.fingerprint);
+                }
+                if (batch != null) {
+                    batch.write(out);
                 }
             }
 
@@ -73,18 +119,38 @@ sealed interface MapCommand {
                 long number = Wire.readNumber(in);
                 int flags = in.readUnsignedByte();
                 MapValue value = (flags & HAS_VALUE) != 0 ? MapValue.FORMAT.read(in) : null;
-                return new Result(done, number, value, (flags & HAS_FINGERPRINT) != 0 ? in.readLong() : 0);
+                long fingerprint = (flags & HAS_FINGERPRINT) != 0 ? in.readLong() : 0;
+                return new Result(
+                        done, number, value, fingerprint, (flags & HAS_BATCH) != 0 ? MapBatch.read(in) : null);
             }
         };
 
         Result(boolean done, long number, @Nullable MapValue value) {
-            this(done, number, value, 0);
+            this(done, number, value, 0, null);
+        }
+
+        Result(boolean done, long number, @Nullable MapValue value, long fingerprint) {
+            this(done, number, value, fingerprint, null);
+        }
+
+        Result(MapBatch batch) {
+            this(true, 0, null, 0, batch);
         }
     }
 
     /** Encodes a command as a type letter followed by its fields. */
     final class Format extends CompactCodec<MapCommand> {
         private Format() {}
+
+        @Override
+        public int requiredProtocolLevel(MapCommand command) {
+            return command instanceof Put
+                            || command instanceof Remove
+                            || command instanceof Lookup
+                            || command instanceof Size
+                    ? 1
+                    : 2;
+        }
 
         @Override
         void write(MapCommand command, DataOutput out) throws IOException {
@@ -103,6 +169,25 @@ sealed interface MapCommand {
                 write(guarded.change(), out);
                 guarded.condition().write(out);
                 out.writeLong(guarded.fingerprint());
+            } else if (command instanceof Transaction transaction) {
+                out.writeByte('t');
+                Wire.writeList(out, transaction.conditions(), KeyCondition::write);
+                Wire.writeList(out, transaction.changes(), this::write);
+            } else if (command instanceof PersistHistory) {
+                out.writeByte('h');
+            } else if (command instanceof Page page) {
+                out.writeByte('k');
+                Wire.writeText(out, page.prefix());
+                Wire.writeText(out, page.first());
+                out.writeInt(page.limit());
+                Wire.writeNumber(out, page.version() + 1);
+            } else if (command instanceof Changes changes) {
+                out.writeByte('w');
+                Wire.writeText(out, changes.key());
+                out.writeBoolean(changes.isPrefix());
+                Wire.writeNumber(out, changes.after());
+                Wire.writeNumber(out, changes.skip());
+                out.writeBoolean(changes.isWaiting());
             } else if (command instanceof Lookup lookup) {
                 out.writeByte('l');
                 Wire.writeText(out, lookup.key());
@@ -116,6 +201,19 @@ sealed interface MapCommand {
             int kind = in.readByte();
             return switch (kind) {
                 case 'g' -> new Guarded(readChange(in.readByte(), in), VersionCondition.read(in), in.readLong());
+                case 't' ->
+                    new Transaction(
+                            Wire.readList(in, KeyCondition::read),
+                            Wire.readList(in, each -> readChange(each.readByte(), each)));
+                case 'h' -> new PersistHistory();
+                case 'k' -> new Page(Wire.readText(in), Wire.readText(in), in.readInt(), Wire.readNumber(in) - 1);
+                case 'w' ->
+                    new Changes(
+                            Wire.readText(in),
+                            in.readBoolean(),
+                            Wire.readNumber(in),
+                            Wire.readNumber(in),
+                            in.readBoolean());
                 case 'l' -> new Lookup(Wire.readText(in));
                 case 's' -> new Size();
                 default -> readChange(kind, in);

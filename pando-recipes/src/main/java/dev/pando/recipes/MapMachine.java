@@ -2,15 +2,27 @@ package dev.pando.recipes;
 
 import dev.pando.CommandContext;
 import dev.pando.StateMachine;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PushbackInputStream;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine behind {@link ReplicatedMap}. */
 final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
+    /** The snapshot format in which the recent history precedes the table. Format 1 is the table alone. */
+    private static final int FORMAT_WITH_HISTORY = 2;
+
+    private static final MapCommand.Result DONE = new MapCommand.Result(true, 0, null);
+    private static final MapCommand.Result NOT_DONE = new MapCommand.Result(false, 0, null);
+
     private final ExpiringTable<MapValue> values = new ExpiringTable<>(MapValue.FORMAT);
+    private final MapHistory history = new MapHistory();
+    private final MapQueries queries = new MapQueries(values, history);
     private final MapWatch watch;
 
     /** @param watch notified of each change as it is applied; must not modify the map or throw */
@@ -21,61 +33,95 @@ final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
     @Override
     public MapCommand.Result apply(CommandContext context, MapCommand command) {
         onDeadline(context); // results must not depend on whether the runtime has called it
-        return command instanceof MapCommand.Guarded guarded ? guarded(context, guarded) : execute(context, command);
+        return execute(context, command);
+    }
+
+    private MapCommand.Result execute(CommandContext context, MapCommand command) {
+        if (command instanceof MapCommand.Put put) {
+            return put(context, put);
+        } else if (command instanceof MapCommand.Remove remove) {
+            return remove(remove);
+        } else if (command instanceof MapCommand.Guarded guarded) {
+            return guarded(context, guarded);
+        } else if (command instanceof MapCommand.Transaction transaction) {
+            return transaction(context, transaction);
+        } else if (command instanceof MapCommand.PersistHistory) {
+            history.persist();
+            return DONE;
+        }
+        return read(command); // never from the history, whose length differs between members
     }
 
     private MapCommand.Result guarded(CommandContext context, MapCommand.Guarded guarded) {
         MapCommand change = guarded.change();
-        String key = change instanceof MapCommand.Put put ? put.key() : ((MapCommand.Remove) change).key();
-        long version = version(values.find(key));
+        long version = MapValue.versionOf(values.find(MapCommand.changedKey(change)));
         MapCommand.Result result = guarded.condition().holdsFor(version)
                 ? execute(context, change)
                 : new MapCommand.Result(false, version, null);
         return new MapCommand.Result(result.done(), result.number(), null, guarded.fingerprint());
     }
 
-    private MapCommand.Result execute(CommandContext context, MapCommand command) {
-        if (command instanceof MapCommand.Put put) {
-            return put(context, put);
+    private MapCommand.Result transaction(CommandContext context, MapCommand.Transaction transaction) {
+        List<KeyCondition> conditions = transaction.conditions();
+        for (int i = 0; i < conditions.size(); i++) {
+            KeyCondition condition = conditions.get(i);
+            if (!condition.holdsFor(values.find(condition.key()))) {
+                return new MapCommand.Result(false, i, null);
+            }
         }
-        return command instanceof MapCommand.Remove remove ? remove(remove) : query(command);
+        for (MapCommand change : transaction.changes()) {
+            execute(context, change);
+        }
+        return new MapCommand.Result(true, context.index(), null);
     }
 
     private MapCommand.Result put(CommandContext context, MapCommand.Put put) {
-        MapValue before = values.find(put.key());
-        if (!isExpected(before, put.expected())) {
-            return new MapCommand.Result(false, version(before), null);
+        if (put.expected() != MapCommand.ANY) {
+            long version = MapValue.versionOf(values.find(put.key()));
+            if (version != put.expected()) {
+                return new MapCommand.Result(false, version, null);
+            }
         }
         long expiresAtMs = put.ttlMs() == 0 ? Deadlines.NEVER : Deadlines.after(context.timeMs(), put.ttlMs());
         MapValue value = new MapValue(put.value(), context.index(), expiresAtMs);
-        values.put(put.key(), value);
-        watch.changed(put.key(), Optional.of(value));
+        changed(put.key(), values.put(put.key(), value), value, false);
         return new MapCommand.Result(true, value.version(), null);
     }
 
     private MapCommand.Result remove(MapCommand.Remove remove) {
         MapValue before = values.find(remove.key());
-        if (before == null || !isExpected(before, remove.expected())) {
-            return new MapCommand.Result(false, version(before), null);
+        if (before == null || (remove.expected() != MapCommand.ANY && remove.expected() != before.version())) {
+            return new MapCommand.Result(false, MapValue.versionOf(before), null);
         }
         values.remove(remove.key());
-        watch.changed(remove.key(), Optional.empty());
+        changed(remove.key(), before, null, false);
         return new MapCommand.Result(true, MapCommand.ABSENT, null);
     }
 
-    private static boolean isExpected(@Nullable MapValue value, long expected) {
-        return expected == MapCommand.ANY || expected == version(value);
-    }
-
-    private static long version(@Nullable MapValue value) {
-        return value == null ? MapCommand.ABSENT : value.version();
+    private void changed(String key, @Nullable MapValue before, @Nullable MapValue after, boolean isExpiry) {
+        history.add(key, before, after, isExpiry);
+        watch.changed(key, Optional.ofNullable(after));
     }
 
     @Override
+    @SuppressWarnings("NullAway") // only a waiting query returns null, which Machine.await expects
     public MapCommand.Result query(MapCommand query) {
+        if (!(query instanceof MapCommand.Page || query instanceof MapCommand.Changes)) {
+            return read(query);
+        }
+        if (!history.isVersionKnown()) {
+            return NOT_DONE;
+        }
+        MapBatch batch = query instanceof MapCommand.Page page
+                ? queries.page(page)
+                : queries.changes((MapCommand.Changes) query);
+        return batch == null ? null : new MapCommand.Result(batch);
+    }
+
+    private MapCommand.Result read(MapCommand query) {
         if (query instanceof MapCommand.Lookup lookup) {
             MapValue value = values.find(lookup.key());
-            return new MapCommand.Result(value != null, version(value), value);
+            return new MapCommand.Result(value != null, MapValue.versionOf(value), value);
         }
         return new MapCommand.Result(true, values.size(), null);
     }
@@ -87,22 +133,48 @@ final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
 
     @Override
     public void onDeadline(CommandContext context) {
-        values.expire(context.timeMs(), (key, value) -> watch.changed(key, Optional.empty()));
+        history.advanceTo(context.index());
+        values.expire(context.timeMs(), (key, value) -> changed(key, value, null, true));
     }
 
     @Override
     public void snapshot(OutputStream out) throws IOException {
-        values.view().writeTo(out);
+        currentView().writeTo(out);
     }
 
     @Override
     public Optional<View> view() {
-        return Optional.of(values.view()::writeTo);
+        return Optional.of(currentView());
+    }
+
+    private View currentView() {
+        ExpiringTable.View<MapValue> table = values.view();
+        if (!history.isPersistent()) {
+            return table::writeTo;
+        }
+        MapHistory.View recent = history.view();
+        return out -> {
+            out.write(FORMAT_WITH_HISTORY);
+            recent.write(new DataOutputStream(out));
+            table.writeTo(out);
+        };
     }
 
     @Override
     public void restore(InputStream in) throws IOException {
-        values.restore(in);
+        PushbackInputStream peeking = new PushbackInputStream(in);
+        DataInputStream data = new DataInputStream(peeking);
+        int format = data.readUnsignedByte();
+        if (format > FORMAT_WITH_HISTORY) {
+            throw new IOException("The snapshot of a map has format " + format
+                    + ", but this version of Pando reads only formats up to " + FORMAT_WITH_HISTORY + ".");
+        } else if (format == FORMAT_WITH_HISTORY) {
+            history.restore(data);
+        } else {
+            peeking.unread(format);
+            history.forget();
+        }
+        values.restore(peeking);
         watch.replaced();
     }
 }

@@ -5,6 +5,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /** An immutable value of a {@link ReplicatedMap}, with its version and expiry. */
 public final class MapValue implements ExpiringTable.Expiring {
@@ -34,6 +35,26 @@ public final class MapValue implements ExpiringTable.Expiring {
         this.bytes = bytes;
         this.version = version;
         this.expiresAtMs = expiresAtMs;
+    }
+
+    static void writeNullable(@Nullable MapValue value, DataOutput out) throws IOException {
+        out.writeBoolean(value != null);
+        if (value != null) {
+            FORMAT.write(value, out);
+        }
+    }
+
+    static @Nullable MapValue readNullable(DataInput in) throws IOException {
+        return in.readBoolean() ? FORMAT.read(in) : null;
+    }
+
+    /** Returns a value's version, or {@link MapCommand#ABSENT} if there is no value. */
+    static long versionOf(@Nullable MapValue value) {
+        return value == null ? MapCommand.ABSENT : value.version;
+    }
+
+    boolean hasBytes(byte[] other) {
+        return Arrays.equals(bytes, other);
     }
 
     /** Returns a copy of the value's bytes. */

@@ -5,7 +5,8 @@ import java.util.Optional;
 /**
  * Receives the changes that a member applies to its {@link ReplicatedMap}, in order. Calls never overlap. An
  * exception from a call is logged and affects nothing else. After a restart, changes are delivered again from the
- * latest snapshot, or from the start of the log if there is none.
+ * latest snapshot, or from the start of the log if there is none. To follow changes from a version, or from a client,
+ * use {@link ReplicatedMap#watchPrefix}.
  */
 public interface MapWatch {
 

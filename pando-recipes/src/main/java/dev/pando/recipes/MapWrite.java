@@ -11,6 +11,7 @@ import dev.pando.OutcomeUnknownException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +51,11 @@ public final class MapWrite {
     }
 
     /** Returns a write that sets a key with a time to live. */
+    public static MapWrite put(String key, byte[] value, Duration ttl) {
+        return put(key, value, Deadlines.duration(ttl));
+    }
+
+    /** Like {@link #put(String, byte[], Duration)}, in milliseconds. */
     public static MapWrite put(String key, byte[] value, long ttlMs) {
         return new MapWrite(
                 text(key, "key"), required(value, "value").clone(), Deadlines.duration(ttlMs), VersionCondition.ALWAYS);

@@ -4,15 +4,19 @@ import static dev.pando.recipes.Arguments.required;
 import static dev.pando.recipes.Arguments.text;
 
 import dev.pando.ClientSession;
+import dev.pando.Codec;
+import dev.pando.CompactedException;
 import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.RaftOptions;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * A replicated key-value map. Each value has a version, for conditional updates, and may have a time to live, after
@@ -22,6 +26,10 @@ import java.util.concurrent.Executor;
  *
  * <p>Keys must not contain unpaired surrogates ({@link IllegalArgumentException}). A time to live is at least 1 ms, in
  * replicated time.
+ *
+ * <p>The map as a whole has a version too: the log index of its latest command or expiry. Each member keeps a history
+ * of the latest 16 MiB of changes, counting 128 bytes, the key, and the old and new value for each. A listing or watch
+ * that falls further behind fails with {@link CompactedException}.
  */
 public final class ReplicatedMap {
     private static final long NO_EXPIRY = 0;
@@ -35,9 +43,15 @@ public final class ReplicatedMap {
     };
 
     private final Machine<MapCommand, MapCommand.Result> machine;
+    private final MapReader reader;
 
     ReplicatedMap(Machine<MapCommand, MapCommand.Result> machine) {
+        this(machine, new MapReader(machine, true));
+    }
+
+    private ReplicatedMap(Machine<MapCommand, MapCommand.Result> machine, MapReader reader) {
         this.machine = machine;
+        this.reader = reader;
     }
 
     static MachineType<MapCommand, MapCommand.Result> type(String name) {
@@ -84,7 +98,14 @@ public final class ReplicatedMap {
      * {@code number}, and each further update the next one. See {@link ClientSession#machine}.
      */
     public static ReplicatedMap of(ClientSession session, long number, String name) {
-        return new ReplicatedMap(required(session, "session").machine(type(name), number));
+        Machine<MapCommand, MapCommand.Result> machine =
+                required(session, "session").machine(type(name), number);
+        return new ReplicatedMap(machine, new MapReader(machine, false));
+    }
+
+    /** Returns a view of this map whose values a codec encodes. */
+    public <T> TypedMap<T> typed(Codec<T> codec) {
+        return new TypedMap<>(this, required(codec, "codec"));
     }
 
     /** Sets a key with no expiry, and returns its new version. */
@@ -93,6 +114,11 @@ public final class ReplicatedMap {
     }
 
     /** Sets a key with a time to live, and returns its new version. */
+    public long put(String key, byte[] value, Duration ttl) {
+        return put(key, value, Deadlines.duration(ttl));
+    }
+
+    /** Like {@link #put(String, byte[], Duration)}, in milliseconds. */
     public long put(String key, byte[] value, long ttlMs) {
         return machine.submit(put(key, value, MapCommand.ANY, Deadlines.duration(ttlMs)))
                 .number();
@@ -103,7 +129,12 @@ public final class ReplicatedMap {
         return Calls.map(machine.submitAsync(put(key, value, MapCommand.ANY, NO_EXPIRY)), MapCommand.Result::number);
     }
 
-    /** Asynchronous form of {@link #put(String, byte[], long)}. */
+    /** Asynchronous form of {@link #put(String, byte[], Duration)}. */
+    public CompletableFuture<Long> putAsync(String key, byte[] value, Duration ttl) {
+        return putAsync(key, value, Deadlines.duration(ttl));
+    }
+
+    /** Like {@link #putAsync(String, byte[], Duration)}, in milliseconds. */
     public CompletableFuture<Long> putAsync(String key, byte[] value, long ttlMs) {
         return Calls.map(
                 machine.submitAsync(put(key, value, MapCommand.ANY, Deadlines.duration(ttlMs))),
@@ -116,6 +147,11 @@ public final class ReplicatedMap {
     }
 
     /** Sets a key with a time to live, if the key is absent. */
+    public MapUpdate putIfAbsent(String key, byte[] value, Duration ttl) {
+        return putIfAbsent(key, value, Deadlines.duration(ttl));
+    }
+
+    /** Like {@link #putIfAbsent(String, byte[], Duration)}, in milliseconds. */
     public MapUpdate putIfAbsent(String key, byte[] value, long ttlMs) {
         return compareAndSet(key, MapCommand.ABSENT, value, ttlMs);
     }
@@ -125,7 +161,12 @@ public final class ReplicatedMap {
         return compareAndSetAsync(key, MapCommand.ABSENT, value);
     }
 
-    /** Asynchronous form of {@link #putIfAbsent(String, byte[], long)}. */
+    /** Asynchronous form of {@link #putIfAbsent(String, byte[], Duration)}. */
+    public CompletableFuture<MapUpdate> putIfAbsentAsync(String key, byte[] value, Duration ttl) {
+        return putIfAbsentAsync(key, value, Deadlines.duration(ttl));
+    }
+
+    /** Like {@link #putIfAbsentAsync(String, byte[], Duration)}, in milliseconds. */
     public CompletableFuture<MapUpdate> putIfAbsentAsync(String key, byte[] value, long ttlMs) {
         return compareAndSetAsync(key, MapCommand.ABSENT, value, ttlMs);
     }
@@ -141,6 +182,11 @@ public final class ReplicatedMap {
     }
 
     /** Like {@link #compareAndSet(String, long, byte[])}, with a time to live. */
+    public MapUpdate compareAndSet(String key, long version, byte[] value, Duration ttl) {
+        return compareAndSet(key, version, value, Deadlines.duration(ttl));
+    }
+
+    /** Like {@link #compareAndSet(String, long, byte[], Duration)}, in milliseconds. */
     public MapUpdate compareAndSet(String key, long version, byte[] value, long ttlMs) {
         return update(machine.submit(put(key, value, expected(version), Deadlines.duration(ttlMs))));
     }
@@ -150,7 +196,12 @@ public final class ReplicatedMap {
         return Calls.map(machine.submitAsync(put(key, value, expected(version), NO_EXPIRY)), ReplicatedMap::update);
     }
 
-    /** Asynchronous form of {@link #compareAndSet(String, long, byte[], long)}. */
+    /** Asynchronous form of {@link #compareAndSet(String, long, byte[], Duration)}. */
+    public CompletableFuture<MapUpdate> compareAndSetAsync(String key, long version, byte[] value, Duration ttl) {
+        return compareAndSetAsync(key, version, value, Deadlines.duration(ttl));
+    }
+
+    /** Like {@link #compareAndSetAsync(String, long, byte[], Duration)}, in milliseconds. */
     public CompletableFuture<MapUpdate> compareAndSetAsync(String key, long version, byte[] value, long ttlMs) {
         return Calls.map(
                 machine.submitAsync(put(key, value, expected(version), Deadlines.duration(ttlMs))),
@@ -217,12 +268,76 @@ public final class ReplicatedMap {
                 MapCommand.Result::number);
     }
 
+    /** Returns an empty transaction, to which conditions and changes can be added. */
+    public MapTransaction<byte[]> transaction() {
+        return transaction(Codec.bytes());
+    }
+
+    <T> MapTransaction<T> transaction(Codec<T> codec) {
+        return new MapTransaction<>(machine, codec);
+    }
+
+    /**
+     * Returns the first page of the keys that start with a prefix, in {@link String#compareTo} order, using a
+     * linearizable read. A page ends early rather than exceed 1 MiB, but holds at least one key if there is any.
+     *
+     * @param limit the most keys in the page, 1 to 10,000
+     */
+    public MapPage<MapValue> list(String prefix, int limit) {
+        return reader.page(MapCursor.firstPage(prefix, limit));
+    }
+
+    /**
+     * Returns a later page of a listing. It shows the map at the same version as the first page, whatever was written
+     * since, and may be requested through any member or client.
+     *
+     * @param cursor the previous page's {@link MapPage#cursor}
+     * @throws CompactedException if the member's history no longer reaches back to that version; start the listing again
+     * @throws IllegalArgumentException if the cursor is not from a listing of this prefix
+     */
+    public MapPage<MapValue> list(String prefix, int limit, String cursor) {
+        return reader.page(MapCursor.nextPage(prefix, limit, cursor));
+    }
+
+    /** Asynchronous form of {@link #list(String, int)}, with no timeout. */
+    public CompletableFuture<MapPage<MapValue>> listAsync(String prefix, int limit) {
+        return reader.pageAsync(MapCursor.firstPage(prefix, limit));
+    }
+
+    /** Asynchronous form of {@link #list(String, int, String)}, with no timeout. */
+    public CompletableFuture<MapPage<MapValue>> listAsync(String prefix, int limit, String cursor) {
+        return reader.pageAsync(MapCursor.nextPage(prefix, limit, cursor));
+    }
+
+    /**
+     * Returns the changes of a key after a version. Nothing is sent until the first event is requested.
+     *
+     * @param afterVersion the version of a {@link MapValue}, {@link MapPage} or {@link MapEvent}, or 0 for all changes
+     *     since the map was created. To watch from now on, pass the version of a listing with limit 1
+     */
+    public MapSubscription<MapValue> watch(String key, long afterVersion) {
+        return watch(text(key, "key"), false, afterVersion, Function.identity());
+    }
+
+    /** Like {@link #watch(String, long)}, for all keys that start with a prefix. */
+    public MapSubscription<MapValue> watchPrefix(String prefix, long afterVersion) {
+        return watch(text(prefix, "prefix"), true, afterVersion, Function.identity());
+    }
+
+    <V> MapSubscription<V> watch(String key, boolean isPrefix, long afterVersion, Function<MapValue, V> decoder) {
+        if (afterVersion < 0) {
+            throw new IllegalArgumentException(
+                    "The version after which a watch starts must be at least 0, but was " + afterVersion + ".");
+        }
+        return new MapSubscription<>(reader, key, isPrefix, afterVersion, decoder);
+    }
+
     private static MapCommand put(String key, byte[] value, long expected, long ttlMs) {
         // The command is encoded immediately, so the caller may modify the bytes afterwards.
         return new MapCommand.Put(text(key, "key"), required(value, "value"), expected, ttlMs);
     }
 
-    private static long expected(long version) {
+    static long expected(long version) {
         if (version < 0) {
             throw new IllegalArgumentException(
                     "The expected version of a key must be at least 0, but was " + version + ".");

@@ -3,7 +3,6 @@ package dev.pando.recipes;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -50,18 +49,10 @@ record VersionCondition(boolean isExcluding, List<Long> versions) {
 
     void write(DataOutput out) throws IOException {
         out.writeBoolean(isExcluding);
-        Wire.writeNumber(out, versions.size());
-        for (long version : versions) {
-            Wire.writeNumber(out, version);
-        }
+        Wire.writeList(out, versions, (version, each) -> Wire.writeNumber(each, version));
     }
 
     static VersionCondition read(DataInput in) throws IOException {
-        boolean isExcluding = in.readBoolean();
-        List<Long> versions = new ArrayList<>(); // grows only as data arrives, whatever count the input claims
-        for (long left = Wire.readNumber(in); left != 0; left--) {
-            versions.add(Wire.readNumber(in));
-        }
-        return new VersionCondition(isExcluding, versions);
+        return new VersionCondition(in.readBoolean(), Wire.readList(in, Wire::readNumber));
     }
 }

@@ -8,7 +8,9 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /** Encodes numbers, strings and byte arrays in the recipes' commands, results and snapshots. */
 final class Wire {
@@ -80,6 +82,32 @@ final class Wire {
             }
         }
         return true;
+    }
+
+    /** Writes an element of a list. */
+    interface ElementWriter<T> {
+        void write(T element, DataOutput out) throws IOException;
+    }
+
+    /** Reads an element of a list. */
+    interface ElementReader<T> {
+        T read(DataInput in) throws IOException;
+    }
+
+    static <T> void writeList(DataOutput out, List<T> list, ElementWriter<T> writer) throws IOException {
+        writeNumber(out, list.size());
+        for (T element : list) {
+            writer.write(element, out);
+        }
+    }
+
+    /** The list grows only as data arrives, whatever count the input claims. */
+    static <T> List<T> readList(DataInput in, ElementReader<T> reader) throws IOException {
+        List<T> list = new ArrayList<>();
+        for (long left = readNumber(in); left != 0; left--) {
+            list.add(reader.read(in));
+        }
+        return list;
     }
 
     static void writeBytes(DataOutput out, byte[] bytes) throws IOException {

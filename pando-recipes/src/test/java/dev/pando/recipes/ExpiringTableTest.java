@@ -70,6 +70,9 @@ final class ExpiringTableTest {
             assertThat(table.size()).isEqualTo(expected.size());
             assertThat(table.find(name)).isEqualTo(expected.get(name));
             if (step % 2_500 == 0) {
+                List<Map.Entry<String, Value>> scanned = new ArrayList<>();
+                table.scan(name, (key, value) -> scanned.add(Map.entry(key, value)));
+                assertThat(scanned).isEqualTo(List.copyOf(expected.tailMap(name).entrySet()));
                 views.add(table.view());
                 seen.add(Map.copyOf(expected));
             }

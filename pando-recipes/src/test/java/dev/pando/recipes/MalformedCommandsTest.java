@@ -76,6 +76,12 @@ final class MalformedCommandsTest {
                         new MapCommand.Put("é", new byte[2], MapCommand.ANY, n),
                         new MapCommand.Remove("é", n),
                         new MapCommand.Lookup("é"),
+                        new MapCommand.Transaction(
+                                List.of(new KeyCondition("a", new VersionCondition(true, List.of(n)), null)),
+                                List.of(new MapCommand.Put("é", new byte[2], MapCommand.ANY, n))),
+                        new MapCommand.PersistHistory(),
+                        new MapCommand.Page("é", "é", 1, n),
+                        new MapCommand.Changes("é", true, n, n, true),
                         new MapCommand.Size()));
     }
 

@@ -160,6 +160,20 @@ final class MapMachineTest {
     }
 
     private static MapCommand random(Random random, int index) {
+        return switch (random.nextInt(100)) {
+            case 0 -> new MapCommand.PersistHistory();
+            case 1 -> new MapCommand.Page("", "", 5, 1);
+            case 2 -> new MapCommand.Changes("", true, 1, 0, true);
+            case 3, 4, 5, 6, 7 ->
+                new MapCommand.Transaction(
+                        List.of(new KeyCondition(
+                                "key 1", new VersionCondition(random.nextBoolean(), List.of(0L)), null)),
+                        List.of(randomChange(random, index), randomChange(random, index)));
+            default -> randomChange(random, index);
+        };
+    }
+
+    private static MapCommand randomChange(Random random, int index) {
         String key = "key " + random.nextInt(20);
         long expected = random.nextInt(3) == 0 ? Math.max(0, index - random.nextInt(20)) : random.nextInt(2) - 1;
         return random.nextInt(4) == 0
@@ -189,7 +203,7 @@ final class MapMachineTest {
 
     @Test
     void whatIsNoSnapshotIsNotTaken() {
-        assertThatThrownBy(() -> Twins.restore(machine, new byte[] {2, 0})).hasMessageContaining("format 2");
+        assertThatThrownBy(() -> Twins.restore(machine, new byte[] {3, 0})).hasMessageContaining("format 3");
         assertThatThrownBy(() -> Twins.restore(machine, new byte[] {1, 1, 1})).hasMessageContaining("EOF");
     }
 }

@@ -6,6 +6,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.pando.Codec;
 import dev.pando.CommandContext;
 import dev.pando.CommandRejectedException;
+import dev.pando.CompactedException;
 import dev.pando.StateMachine;
 import dev.pando.fuzz.Allocation;
 import java.io.ByteArrayInputStream;
@@ -101,9 +102,15 @@ final class MachinesFuzzTest {
         try {
             byte[] result = results.encode(machine.apply(context, command));
             assertThat(results.encode(results.decode(result))).isEqualTo(result);
-            machine.query(command);
         } catch (CommandRejectedException expected) {
-            // a result like any other
+            return; // a result like any other
+        }
+        try {
+            machine.query(command);
+        } catch (CommandRejectedException | CompactedException expected) {
+            // fails only that query
+        } catch (IllegalArgumentException expected) {
+            assertThat(expected).hasMessageStartingWith("The cursor is for version");
         }
     }
 

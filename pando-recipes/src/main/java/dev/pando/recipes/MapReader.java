@@ -1,0 +1,139 @@
+package dev.pando.recipes;
+
+import dev.pando.Consistency;
+import dev.pando.Machine;
+import dev.pando.NotDoneException;
+import dev.pando.OutcomeUnknownException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Sends a map's queries for pages and changes. Thread-safe.
+ *
+ * <p>A member that has restored a snapshot of format 1 does not know the map's version until it applies a command. If
+ * the map is idle, this class submits one that changes nothing, and repeats the query.
+ */
+final class MapReader {
+    /** How often a query is repeated. More than once is needed only if a member restores another snapshot meanwhile. */
+    private static final int MAX_RETRIES = 3;
+
+    private static final MapCommand NO_CHANGE = new MapCommand.Size();
+
+    private final Machine<MapCommand, MapCommand.Result> machine;
+    private final boolean maySubmit;
+
+    /** @param maySubmit false if the caller assigns the sequence numbers, which an extra command would shift */
+    MapReader(Machine<MapCommand, MapCommand.Result> machine, boolean maySubmit) {
+        this.machine = machine;
+        this.maySubmit = maySubmit;
+    }
+
+    MapPage<MapValue> page(MapCommand.Page query) {
+        try {
+            for (int retries = 0; ; retries++) {
+                MapBatch batch = machine.read(query).batch();
+                if (batch != null) {
+                    return page(batch);
+                }
+                checkRetry(retries);
+                machine.submit(NO_CHANGE);
+            }
+        } catch (RuntimeException e) {
+            throw explained(e);
+        }
+    }
+
+    CompletableFuture<MapPage<MapValue>> pageAsync(MapCommand.Page query) {
+        return Calls.map(read(query), MapReader::page);
+    }
+
+    private static MapPage<MapValue> page(MapBatch batch) {
+        SortedMap<String, MapValue> entries = new TreeMap<>();
+        batch.items().forEach(item -> entries.put(item.key(), Objects.requireNonNull(item.value())));
+        return new MapPage<>(
+                entries,
+                batch.version(),
+                batch.more() == 0
+                        ? Optional.empty()
+                        : Optional.of(MapCursor.after(batch.version(), entries.lastKey())));
+    }
+
+    /** Runs a query as a linearizable read. Cancelling the future cancels the read. */
+    CompletableFuture<MapBatch> read(MapCommand query) {
+        CompletableFuture<MapCommand.Result> call = machine.readAsync(query, Consistency.LINEARIZABLE);
+        CompletableFuture<MapBatch> result = call.newIncompleteFuture();
+        follow(call, query, 0, result);
+        return result;
+    }
+
+    private void follow(
+            CompletableFuture<MapCommand.Result> call,
+            MapCommand query,
+            int retries,
+            CompletableFuture<MapBatch> result) {
+        forward(call, result, response -> {
+            MapBatch batch = response.batch();
+            if (batch != null) {
+                result.complete(batch);
+                return;
+            }
+            checkRetry(retries);
+            forward(
+                    machine.submitAsync(NO_CHANGE),
+                    result,
+                    applied -> follow(machine.readAsync(query, Consistency.LINEARIZABLE), query, retries + 1, result));
+        });
+    }
+
+    /** Waits for a query's result. The future is empty if the wait timed out or the query must be {@link #read}. */
+    CompletableFuture<Optional<MapBatch>> await(MapCommand query, Duration timeout) {
+        CompletableFuture<Optional<MapCommand.Result>> call = machine.awaitAsync(query, timeout);
+        CompletableFuture<Optional<MapBatch>> result = call.newIncompleteFuture();
+        forward(call, result, response -> result.complete(response.map(MapCommand.Result::batch)));
+        return result;
+    }
+
+    /** Runs the next step after a call. A failure of either fails the result, and the result's end cancels the call. */
+    private static <T> void forward(CompletableFuture<T> call, CompletableFuture<?> result, Consumer<T> next) {
+        CompletableFuture<?> unused = call.thenAccept(next).whenComplete((done, failure) -> {
+            if (failure != null) {
+                Throwable cause = Calls.cause(failure);
+                result.completeExceptionally(cause instanceof RuntimeException e ? explained(e) : cause);
+            }
+        });
+        unused = result.whenComplete((value, failure) -> call.cancel(false));
+    }
+
+    /** Asks the map to include its history in snapshots. This fails below protocol level 2, which a watch tolerates. */
+    CompletableFuture<?> persistHistory() {
+        return maySubmit
+                ? Calls.start(() -> machine.submitAsync(new MapCommand.PersistHistory()))
+                : CompletableFuture.completedFuture(null);
+    }
+
+    private void checkRetry(int retries) {
+        if (!maySubmit || retries == MAX_RETRIES) {
+            throw new NotDoneException(
+                    "The member has restored the map '" + machine.type().name()
+                            + "' from a snapshot, and does not know its version yet. Retry after the next write to the map.");
+        }
+    }
+
+    /** Rewords the failures that would mislead the caller of a read. */
+    private static RuntimeException explained(RuntimeException failure) {
+        if (failure instanceof OutcomeUnknownException) {
+            return new NotDoneException("The read of the map did not complete in time. Retrying is safe.", failure);
+        }
+        String message = String.valueOf(failure.getMessage());
+        return message.contains("A map has no command") // how the first release rejects a query that it cannot decode
+                ? new NotDoneException(
+                        "The member runs a version of Pando that cannot list or watch a map. Upgrade all members.",
+                        failure)
+                : failure;
+    }
+}
