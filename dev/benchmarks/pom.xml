@@ -26,6 +26,10 @@
       <artifactId>pando</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.pando</groupId>
+      <artifactId>pando-recipes</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
       <version>${jmh.version}</version>

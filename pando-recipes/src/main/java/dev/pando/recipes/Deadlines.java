@@ -1,8 +1,5 @@
 package dev.pando.recipes;
 
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-
 /**
  * Helpers for durations and deadlines, in milliseconds of replicated time ({@link dev.pando.CommandContext#timeMs}).
  */
@@ -18,11 +15,6 @@ final class Deadlines {
             throw new IllegalArgumentException("A lease or time to live must be at least 1 ms, but was " + ms + " ms.");
         }
         return ms;
-    }
-
-    /** Validates a duration supplied by a caller, and returns its milliseconds, at most {@link #NEVER}. */
-    static long duration(Duration duration) {
-        return duration(TimeUnit.MILLISECONDS.convert(Arguments.required(duration, "duration")));
     }
 
     static long after(long timeMs, long durationMs) {

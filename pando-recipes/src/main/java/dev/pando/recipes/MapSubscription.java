@@ -63,6 +63,9 @@ public final class MapSubscription<V> implements AutoCloseable {
     /** The event with which the request is being completed. It stays in {@link #fetched} in case that fails. */
     private @Nullable MapEvent<V> offered;
 
+    /** Whether a request to persist the history is in flight or has succeeded. */
+    private boolean hasRequestedPersistence;
+
     private boolean isClosed;
 
     MapSubscription(MapReader reader, String key, boolean isPrefix, long afterVersion, Function<MapValue, V> decoder) {
@@ -203,7 +206,8 @@ public final class MapSubscription<V> implements AutoCloseable {
         CompletableFuture<Optional<MapBatch>> started;
         boolean shouldPersist;
         synchronized (this) {
-            shouldPersist = batch != null && !batch.isPersistent() && !isWaiting && !isClosed;
+            shouldPersist = batch != null && !batch.isPersistent() && !hasRequestedPersistence && !isClosed;
+            hasRequestedPersistence |= shouldPersist;
             fetch = null;
             isWaiting = batch != null;
             if (batch != null) {
@@ -214,7 +218,11 @@ public final class MapSubscription<V> implements AutoCloseable {
             started = startFetchIfNeeded();
         }
         if (shouldPersist) {
-            CompletableFuture<?> unused = reader.persistHistory();
+            CompletableFuture<?> unused = reader.persistHistory().whenComplete((result, failure) -> {
+                synchronized (this) {
+                    hasRequestedPersistence = failure == null;
+                }
+            });
         }
         follow(started);
         deliver();

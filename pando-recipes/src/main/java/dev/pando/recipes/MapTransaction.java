@@ -85,7 +85,7 @@ public final class MapTransaction<T> {
 
     /** Adds a change that sets a key with a time to live. */
     public MapTransaction<T> put(String key, T value, Duration ttl) {
-        return withChange(key, new MapCommand.Put(key, encoded(value), MapCommand.ANY, Deadlines.duration(ttl)));
+        return withChange(key, new MapCommand.Put(key, encoded(value), MapCommand.ANY, Durations.toMs(ttl, "ttl", 1)));
     }
 
     /** Adds a change that removes a key, if the key is present. */

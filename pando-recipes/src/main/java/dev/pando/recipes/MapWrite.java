@@ -52,7 +52,7 @@ public final class MapWrite {
 
     /** Returns a write that sets a key with a time to live. */
     public static MapWrite put(String key, byte[] value, Duration ttl) {
-        return put(key, value, Deadlines.duration(ttl));
+        return put(key, value, Durations.toMs(ttl, "ttl", 1));
     }
 
     /** Like {@link #put(String, byte[], Duration)}, in milliseconds. */

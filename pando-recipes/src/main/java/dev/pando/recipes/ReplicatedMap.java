@@ -115,7 +115,7 @@ public final class ReplicatedMap {
 
     /** Sets a key with a time to live, and returns its new version. */
     public long put(String key, byte[] value, Duration ttl) {
-        return put(key, value, Deadlines.duration(ttl));
+        return put(key, value, Durations.toMs(ttl, "ttl", 1));
     }
 
     /** Like {@link #put(String, byte[], Duration)}, in milliseconds. */
@@ -131,7 +131,7 @@ public final class ReplicatedMap {
 
     /** Asynchronous form of {@link #put(String, byte[], Duration)}. */
     public CompletableFuture<Long> putAsync(String key, byte[] value, Duration ttl) {
-        return putAsync(key, value, Deadlines.duration(ttl));
+        return putAsync(key, value, Durations.toMs(ttl, "ttl", 1));
     }
 
     /** Like {@link #putAsync(String, byte[], Duration)}, in milliseconds. */
@@ -148,7 +148,7 @@ public final class ReplicatedMap {
 
     /** Sets a key with a time to live, if the key is absent. */
     public MapUpdate putIfAbsent(String key, byte[] value, Duration ttl) {
-        return putIfAbsent(key, value, Deadlines.duration(ttl));
+        return putIfAbsent(key, value, Durations.toMs(ttl, "ttl", 1));
     }
 
     /** Like {@link #putIfAbsent(String, byte[], Duration)}, in milliseconds. */
@@ -163,7 +163,7 @@ public final class ReplicatedMap {
 
     /** Asynchronous form of {@link #putIfAbsent(String, byte[], Duration)}. */
     public CompletableFuture<MapUpdate> putIfAbsentAsync(String key, byte[] value, Duration ttl) {
-        return putIfAbsentAsync(key, value, Deadlines.duration(ttl));
+        return putIfAbsentAsync(key, value, Durations.toMs(ttl, "ttl", 1));
     }
 
     /** Like {@link #putIfAbsentAsync(String, byte[], Duration)}, in milliseconds. */
@@ -183,7 +183,7 @@ public final class ReplicatedMap {
 
     /** Like {@link #compareAndSet(String, long, byte[])}, with a time to live. */
     public MapUpdate compareAndSet(String key, long version, byte[] value, Duration ttl) {
-        return compareAndSet(key, version, value, Deadlines.duration(ttl));
+        return compareAndSet(key, version, value, Durations.toMs(ttl, "ttl", 1));
     }
 
     /** Like {@link #compareAndSet(String, long, byte[], Duration)}, in milliseconds. */
@@ -198,7 +198,7 @@ public final class ReplicatedMap {
 
     /** Asynchronous form of {@link #compareAndSet(String, long, byte[], Duration)}. */
     public CompletableFuture<MapUpdate> compareAndSetAsync(String key, long version, byte[] value, Duration ttl) {
-        return compareAndSetAsync(key, version, value, Deadlines.duration(ttl));
+        return compareAndSetAsync(key, version, value, Durations.toMs(ttl, "ttl", 1));
     }
 
     /** Like {@link #compareAndSetAsync(String, long, byte[], Duration)}, in milliseconds. */

@@ -10,6 +10,7 @@ import dev.pando.Raft;
 import dev.pando.RaftException;
 import dev.pando.Snapshot;
 import dev.pando.StateMachine;
+import dev.pando.client.ThreadlessClient;
 import dev.pando.core.CoreOptions;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.local.LocalMember;
@@ -75,7 +76,8 @@ final class ThreeMembers<C, R> implements Machine.Owner {
     record Submitted<K, T>(K key, CompletableFuture<T> future) {
 
         /** What came of it; null if that is not known, or it was not done. */
-        @Nullable T result() {
+        @Nullable
+        T result() {
             return future.isDone() && !future.isCompletedExceptionally() ? future.join() : null;
         }
 
@@ -137,6 +139,20 @@ final class ThreeMembers<C, R> implements Machine.Owner {
         return all;
     }
 
+    /** Returns a client on a host of its own, which never crashes. */
+    ThreadlessClient startClient() {
+        List<String> via = hosts().stream().map(Machine::address).toList();
+        List<ThreadlessClient> started = new ArrayList<>();
+        world.machine(this)
+                .startClient(
+                        (loop, transport) -> started.add(new ThreadlessClient(loop, transport, random.split(), via)));
+        return started.get(0);
+    }
+
+    private List<Machine> hosts() {
+        return world.machines().subList(0, 3);
+    }
+
     long nowNanos() {
         return world.nowNanos();
     }
@@ -146,13 +162,11 @@ final class ThreeMembers<C, R> implements Machine.Owner {
     }
 
     private List<Machine> running() {
-        return world.machines().stream()
-                .filter(machine -> machine.member() != null)
-                .toList();
+        return hosts().stream().filter(machine -> machine.member() != null).toList();
     }
 
     private void resume() {
-        for (Machine machine : world.machines()) {
+        for (Machine machine : hosts()) {
             if (machine.member() == null) {
                 up(machine, MemberBootstrap.Intent.RESUME);
             }
@@ -172,21 +186,18 @@ final class ThreeMembers<C, R> implements Machine.Owner {
     private void settle() {
         world.time().runFor(40_000_000_000L); // longer than whoever is answered at all waits
         runUntil(
-                () -> world.machines().stream()
+                () -> hosts().stream()
                                 .mapToLong(machine -> member(machine).status().commitIndex())
                                 .max()
                                 .orElseThrow()
-                        == world.machines().stream()
-                                .mapToLong(this::applied)
-                                .min()
-                                .orElseThrow(),
+                        == hosts().stream().mapToLong(this::applied).min().orElseThrow(),
                 "all have applied the same");
     }
 
     /** All have crashed and compacted, and are the same now; what they are. */
     StateMachine<C, R> sameOnAll() {
         assertThat(crashes).isPositive();
-        List<Machine> machines = world.machines();
+        List<Machine> machines = hosts();
         StateMachine<C, R> first = state(machines.get(0));
         for (Machine machine : machines) {
             assertThat(Twins.bytes(state(machine)))

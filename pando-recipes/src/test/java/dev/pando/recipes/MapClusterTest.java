@@ -1,0 +1,114 @@
+package dev.pando.recipes;
+
+import static dev.pando.recipes.DirectMap.bytes;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.ClosedException;
+import dev.pando.CompactedException;
+import dev.pando.Member;
+import dev.pando.NotDoneException;
+import dev.pando.PandoClient;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Listings, transactions and watches with real threads, sockets and disks. */
+final class MapClusterTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String ANY_PORT = "127.0.0.1:0";
+    private static final RaftOptions OPTIONS = ReplicatedMap.register(Raft.options(), "m");
+
+    private final List<Member> members = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        members.forEach(Member::close);
+    }
+
+    private Member started(Member member) {
+        members.add(member);
+        return member;
+    }
+
+    private static String next(MapSubscription<MapValue> watch) {
+        return watch.next(TIMEOUT).orElseThrow().changes().toString();
+    }
+
+    @Test
+    void aClientsWatchAndListingContinueOnAnotherMember() throws Exception {
+        Member first = started(OPTIONS.ephemeral().start(ANY_PORT));
+        List<String> via = List.of(first.self().address());
+        ReplicatedMap other = ReplicatedMap.of(started(OPTIONS.ephemeral().join(ANY_PORT, via)), "m");
+        started(OPTIONS.ephemeral().join(ANY_PORT, via));
+        try (PandoClient client = PandoClient.connect(via)) {
+            ReplicatedMap map = ReplicatedMap.of(client, "m");
+            map.transaction().put("a", bytes("1")).put("b", bytes("2")).commit();
+            MapPage<MapValue> page = map.list("", 1);
+            MapSubscription<MapValue> watch = map.watchPrefix("", page.version());
+            other.transaction().remove("b").put("c", bytes("3")).commit();
+            assertThat(next(watch)).isEqualTo("[b removed, c set]");
+            CompletableFuture<MapEvent<MapValue>> waiting = watch.nextAsync();
+
+            first.close();
+            other.put("d", bytes("4"), Duration.ofMillis(1));
+
+            assertThat(waiting.get(TIMEOUT.toSeconds(), SECONDS).changes()).hasToString("[d set]");
+            assertThat(next(watch)).isEqualTo("[d expired]");
+            assertThat(map.list("", 5, page.cursor().orElseThrow()).entries().keySet())
+                    .containsExactly("b");
+        }
+    }
+
+    @Test
+    void aWatchResumesAfterARestart(@TempDir Path dir) {
+        Member before = started(OPTIONS.dataDir(dir).start(ANY_PORT));
+        ReplicatedMap map = ReplicatedMap.of(before, "m");
+        MapSubscription<MapValue> watch = map.watch("a", 0);
+        map.put("a", bytes("1"));
+        assertThat(next(watch)).isEqualTo("[a set]");
+        long version = map.put("a", bytes("2"));
+        map.remove("a");
+        before.close();
+        assertThatExceptionOfType(ClosedException.class).isThrownBy(() -> next(watch));
+
+        ReplicatedMap restarted = ReplicatedMap.of(started(OPTIONS.dataDir(dir).resume(ANY_PORT)), "m");
+
+        assertThat(next(restarted.watch("a", version))).isEqualTo("[a removed]");
+    }
+
+    @Test
+    void aClientIsToldThatItsWatchHasFallenBehind() {
+        Member member = started(OPTIONS.ephemeral().start(ANY_PORT));
+        try (PandoClient client = PandoClient.connect(List.of(member.self().address()))) {
+            for (int i = 0; i < 12; i++) {
+                ReplicatedMap.of(member, "m").put("a", new byte[1_000_000]);
+            }
+
+            assertThatExceptionOfType(CompactedException.class)
+                    .isThrownBy(() -> next(ReplicatedMap.of(client, "m").watch("a", 0)));
+        }
+    }
+
+    @Test
+    void level1AllowsListingsAndWatchesButNoTransactions() {
+        ReplicatedMap map =
+                ReplicatedMap.of(started(OPTIONS.ephemeral().maxProtocolLevel(1).start(ANY_PORT)), "m");
+        map.put("a", bytes("1"));
+
+        assertThat(map.list("", 5).entries().keySet()).containsExactly("a");
+        assertThat(next(map.watch("a", 0))).isEqualTo("[a set]");
+        assertThatThrownBy(() -> map.transaction().remove("a").commit())
+                .isInstanceOf(NotDoneException.class)
+                .hasMessageContaining("needs protocol level 2");
+    }
+}
