@@ -226,6 +226,7 @@ public final class ReplicatedQueue {
      *
      * @param afterId 0 for the first page, and then the id of the previous page's last item
      * @param limit the most items to return, from 1 to 10,000
+     * @throws dev.pando.QueryFailedException if a client reads from a member whose version has no dead letters
      */
     public List<QueueItem> deadLetters(long afterId, int limit) {
         return machine.read(pageQuery(afterId, limit)).page();

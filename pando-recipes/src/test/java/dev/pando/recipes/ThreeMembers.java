@@ -84,8 +84,7 @@ final class ThreeMembers<C, R> implements Machine.Owner {
     record Submitted<K, T>(K key, CompletableFuture<T> future) {
 
         /** What came of it; null if that is not known, or it was not done. */
-        @Nullable
-        T result() {
+        @Nullable T result() {
             return future.isDone() && !future.isCompletedExceptionally() ? future.join() : null;
         }
 
@@ -146,6 +145,22 @@ final class ThreeMembers<C, R> implements Machine.Owner {
         return all;
     }
 
+    /** Returns a client on a host of its own, which never crashes. */
+    ThreadlessClient startClient() {
+        return startClient(0);
+    }
+
+    private ThreadlessClient startClient(int firstMember) {
+        List<String> via =
+                new ArrayList<>(machines.stream().map(Machine::address).toList());
+        Collections.rotate(via, -firstMember);
+        List<ThreadlessClient> started = new ArrayList<>();
+        world.machine(this)
+                .startClient(
+                        (loop, transport) -> started.add(new ThreadlessClient(loop, transport, random.split(), via)));
+        return started.get(0);
+    }
+
     long nowNanos() {
         return world.nowNanos();
     }
@@ -195,14 +210,7 @@ final class ThreeMembers<C, R> implements Machine.Owner {
         if (route == Route.MEMBER) {
             return member(machines.get(number)).machine(type);
         }
-        List<String> via =
-                new ArrayList<>(machines.stream().map(Machine::address).toList());
-        Collections.rotate(via, -number);
-        List<ThreadlessClient> started = new ArrayList<>();
-        world.machine(this)
-                .startClient((loop, transport) ->
-                        started.add(new ThreadlessClient(loop, transport, new SeededRandom(random.nextLong()), via)));
-        ThreadlessClient client = started.get(0);
+        ThreadlessClient client = startClient(number);
         return (dev.pando.Machine<C, R>) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {dev.pando.Machine.class},
