@@ -3,6 +3,7 @@ package dev.pando.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.Codec;
 import dev.pando.Consistency;
 import dev.pando.EntryTooLargeException;
 import dev.pando.Machine;
@@ -55,12 +56,19 @@ final class CarelessCallsTest {
     private static List<Method> methods(Object recipe) {
         return Arrays.stream(recipe.getClass().getDeclaredMethods())
                 .filter(method -> Modifier.isPublic(method.getModifiers()) && !Modifier.isStatic(method.getModifiers()))
+                .filter(method -> !method.getName().startsWith("list") || method.getParameterCount() < 3) // no cursor
                 .toList();
     }
 
     private static Object[] validArguments(Method method) {
         List<Object> samples = List.of(
-                "text", new byte[1], Consistency.LOCAL, NO_LISTENER, (Executor) Runnable::run, Duration.ofSeconds(1));
+                "text",
+                new byte[1],
+                Consistency.LOCAL,
+                NO_LISTENER,
+                (Executor) Runnable::run,
+                Duration.ofSeconds(1),
+                Codec.longs());
         return Arrays.stream(method.getParameterTypes())
                 .map(type -> type == int.class
                         ? 1
@@ -93,7 +101,7 @@ final class CarelessCallsTest {
                 }
             }
         }
-        assertThat(checked).isEqualTo(34);
+        assertThat(checked).isEqualTo(38);
     }
 
     @Test

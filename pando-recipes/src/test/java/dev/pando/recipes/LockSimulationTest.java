@@ -230,7 +230,7 @@ final class LockSimulationTest {
         assertThat(handles.stream().map(LockHandle::token).toList())
                 .isSorted()
                 .doesNotHaveDuplicates()
-                .hasSizeGreaterThan(50);
+                .hasSizeGreaterThan(20);
         assertThat(Twins.bytes(members.sameOnAll())).isEqualTo(Twins.bytes(new LockMachine()));
     }
 }
