@@ -3,6 +3,7 @@ package dev.pando.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.Codec;
 import dev.pando.Consistency;
 import dev.pando.EntryTooLargeException;
 import dev.pando.Machine;
@@ -14,6 +15,7 @@ import dev.pando.RaftOptions;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -54,14 +56,23 @@ final class CarelessCallsTest {
     private static List<Method> methods(Object recipe) {
         return Arrays.stream(recipe.getClass().getDeclaredMethods())
                 .filter(method -> Modifier.isPublic(method.getModifiers()) && !Modifier.isStatic(method.getModifiers()))
+                .filter(method -> !method.getName().startsWith("list") || method.getParameterCount() < 3) // no cursor
                 .toList();
     }
 
     private static Object[] validArguments(Method method) {
-        List<Object> samples = List.of("text", new byte[1], Consistency.LOCAL, NO_LISTENER, (Executor) Runnable::run);
+        List<Object> samples = List.of(
+                "text",
+                new byte[1],
+                Consistency.LOCAL,
+                NO_LISTENER,
+                (Executor) Runnable::run,
+                Duration.ofSeconds(1),
+                Codec.longs());
         return Arrays.stream(method.getParameterTypes())
-                .map(type ->
-                        samples.stream().filter(type::isInstance).findFirst().orElse(1_000L))
+                .map(type -> type == int.class
+                        ? 1
+                        : samples.stream().filter(type::isInstance).findFirst().orElse(1_000L))
                 .toArray();
     }
 
@@ -79,7 +90,8 @@ final class CarelessCallsTest {
                 new ReplicatedQueue(machine(pending)),
                 new ReplicatedCounter(machine(pending)))) {
             for (Method method : methods(recipe)) {
-                if (method.getReturnType() == CompletableFuture.class) {
+                if (method.getReturnType() == CompletableFuture.class
+                        && !method.getName().equals("acquireAsync")) { // needs its token to undo the call
                     ((CompletableFuture<?>) method.invoke(recipe, validArguments(method))).cancel(false);
                     assertThat(calls.remove()).as("%s", method).isCancelled();
                     ((CompletableFuture<?>) method.invoke(recipe, validArguments(method)))
@@ -89,7 +101,7 @@ final class CarelessCallsTest {
                 }
             }
         }
-        assertThat(checked).isEqualTo(24);
+        assertThat(checked).isEqualTo(38);
     }
 
     @Test

@@ -76,6 +76,12 @@ final class MalformedCommandsTest {
                         new MapCommand.Put("é", new byte[2], MapCommand.ANY, n),
                         new MapCommand.Remove("é", n),
                         new MapCommand.Lookup("é"),
+                        new MapCommand.Transaction(
+                                List.of(new KeyCondition("a", new VersionCondition(true, List.of(n)), null)),
+                                List.of(new MapCommand.Put("é", new byte[2], MapCommand.ANY, n))),
+                        new MapCommand.PersistHistory(),
+                        new MapCommand.Page("é", "é", 1, n),
+                        new MapCommand.Changes("é", true, n, n, true),
                         new MapCommand.Size()));
     }
 
@@ -88,6 +94,8 @@ final class MalformedCommandsTest {
                         new LockCommand.TryLock("é", "ann", n),
                         new LockCommand.Renew("é", n, n),
                         new LockCommand.Unlock("é", n),
+                        new LockCommand.Acquire("é", "ann", n, n),
+                        new LockCommand.Turn("é", n),
                         new LockCommand.Lookup("é")));
     }
 
@@ -102,6 +110,13 @@ final class MalformedCommandsTest {
                         new QueueCommand.Renew(n, n),
                         new QueueCommand.Done(n),
                         new QueueCommand.GiveBack(n),
+                        new QueueCommand.GiveBackLater(n, n),
+                        new QueueCommand.UndoTake(n),
+                        new QueueCommand.LimitDeliveries(n),
+                        new QueueCommand.Requeue(n),
+                        new QueueCommand.Discard(n),
+                        new QueueCommand.DeadLetters(n, n),
+                        new QueueCommand.Available(),
                         new QueueCommand.Size()));
     }
 
