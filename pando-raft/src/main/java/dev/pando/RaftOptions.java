@@ -10,6 +10,8 @@ import dev.pando.internal.Timeouts;
 import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.bootstrap.MemberLauncher;
+import dev.pando.storage.CustomLogStore;
+import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
 import dev.pando.transport.Address;
 import dev.pando.transport.TlsOptions;
@@ -38,7 +40,12 @@ public final class RaftOptions {
     private static final String CONTRADICTION =
             "insecure() (--insecure) disables TLS and tls() (--tls-cert) enables it. Use only one of them.";
 
+    private static final String NOT_EPHEMERAL = "An ephemeral() member keeps its data in memory, so it cannot have a"
+            + " logStore() or a disk(). Use dataDir() instead of ephemeral().";
+
     private final @Nullable Path dataDir;
+    private final CustomLogStore.@Nullable Factory logStore;
+    private final @Nullable Disk disk;
     private final boolean ephemeral;
     private final @Nullable String advertise;
     private final boolean insecure;
@@ -65,6 +72,8 @@ public final class RaftOptions {
 
     private RaftOptions(Builder values) {
         this.dataDir = values.dataDir;
+        this.logStore = values.logStore;
+        this.disk = values.disk;
         this.ephemeral = values.ephemeral;
         this.advertise = values.advertise;
         this.insecure = values.insecure;
@@ -201,7 +210,7 @@ public final class RaftOptions {
         if (directory == null) {
             throw new IllegalStateException("To recover a member, set its data directory with dataDir().");
         }
-        return LocalRecovery.open(directory);
+        return LocalRecovery.open(directory, this);
     }
 
     /**
@@ -215,8 +224,35 @@ public final class RaftOptions {
         });
     }
 
+    /**
+     * Keeps the member's log, term and vote in a store of the application's choice. The member opens and closes the
+     * store, and keeps its lock, identity and snapshots in the {@link #dataDir}. The two belong together: a member
+     * refuses to start without its store, or with an empty, older or foreign one. The offline commands of the CLI
+     * cannot open the store; {@link #restore} and {@link #recovery} can. Default: segment files in the data directory.
+     *
+     * @throws IllegalArgumentException if {@link #ephemeral} is also set
+     */
+    public RaftOptions logStore(CustomLogStore.Factory factory) {
+        Objects.requireNonNull(factory, "factory");
+        require(!ephemeral, NOT_EPHEMERAL);
+        return with(b -> b.logStore = factory);
+    }
+
+    /**
+     * Sets the file system through which the member accesses its {@link #dataDir}, for example to inject faults or to
+     * measure I/O. Default: the host's, as {@link FileDisk}.
+     *
+     * @throws IllegalArgumentException if {@link #ephemeral} is also set
+     */
+    public RaftOptions disk(Disk disk) {
+        Objects.requireNonNull(disk, "disk");
+        require(!ephemeral, NOT_EPHEMERAL);
+        return with(b -> b.disk = disk);
+    }
+
     /** Keeps all data in memory. The member cannot be resumed, and leaves its cluster when it is closed. */
     public RaftOptions ephemeral() {
+        require(logStore == null && disk == null, NOT_EPHEMERAL);
         return with(b -> {
             b.dataDir = null;
             b.ephemeral = true;
@@ -466,6 +502,16 @@ public final class RaftOptions {
         return dataDir;
     }
 
+    /** Returns the factory of the custom log store, or null for the built-in log. */
+    public CustomLogStore.@Nullable Factory logStore() {
+        return logStore;
+    }
+
+    /** Returns the file system that holds the data directory. */
+    public Disk disk() {
+        return disk != null ? disk : new FileDisk();
+    }
+
     public boolean isEphemeral() {
         return ephemeral;
     }
@@ -574,6 +620,8 @@ public final class RaftOptions {
     private RaftOptions with(java.util.function.Consumer<Builder> change) {
         Builder values = new Builder();
         values.dataDir = dataDir;
+        values.logStore = logStore;
+        values.disk = disk;
         values.ephemeral = ephemeral;
         values.advertise = advertise;
         values.insecure = insecure;
@@ -609,6 +657,8 @@ public final class RaftOptions {
 
     private static final class Builder {
         private @Nullable Path dataDir;
+        private CustomLogStore.@Nullable Factory logStore;
+        private @Nullable Disk disk;
         private boolean ephemeral;
         private @Nullable String advertise;
         private boolean insecure;

@@ -8,7 +8,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Durable storage for a Raft group's log, term and vote.
+ * Durable storage for a Raft group's log, term and vote, as the runtime uses it. To supply a store of your own, implement
+ * the smaller {@link CustomLogStore}.
  *
  * <p>{@link #write} is called by one thread at a time, the log writer. Any thread may call {@link #read} and the
  * accessors.

@@ -253,8 +253,8 @@ final class StorageMutants {
                     STORAGE.edit(
                             "directory/DataDirectory",
                             """
-                            file.write(ByteBuffer.wrap(IdentityFile.encode(newIdentity)), 0);
+                            file.write(ByteBuffer.wrap(IdentityFile.encode(newIdentity, custom != null)), 0);
                             file.sync();
                             """,
-                            "file.write(ByteBuffer.wrap(IdentityFile.encode(newIdentity)), 0);")));
+                            "file.write(ByteBuffer.wrap(IdentityFile.encode(newIdentity, custom != null)), 0);")));
 }

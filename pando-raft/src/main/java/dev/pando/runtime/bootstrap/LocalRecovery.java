@@ -2,6 +2,7 @@ package dev.pando.runtime.bootstrap;
 
 import dev.pando.ClosedException;
 import dev.pando.InvalidDataException;
+import dev.pando.RaftOptions;
 import dev.pando.Recovery;
 import dev.pando.StorageFailedException;
 import dev.pando.core.HardState;
@@ -19,8 +20,8 @@ import dev.pando.core.membership.Server;
 import dev.pando.internal.Failures;
 import dev.pando.internal.Interrupts;
 import dev.pando.runtime.context.NodeConfig;
+import dev.pando.storage.CustomLogStore;
 import dev.pando.storage.Disk;
-import dev.pando.storage.FileDisk;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.directory.Admission;
@@ -69,25 +70,30 @@ public final class LocalRecovery implements Recovery {
         this.commitIndex = log.commitIndex();
     }
 
-    /** Opens a member's data directory on this host and reads its whole log. */
-    public static Recovery open(Path path) {
+    /** Opens a member's data directory, with the disk and log store of its options, and reads its whole log. */
+    public static Recovery open(Path path, RaftOptions options) {
         Interrupts.check("the data directory was opened");
-        return open(new FileDisk(), new SecureRandom(), path, ProtocolLevel.HIGHEST);
+        return open(options.disk(), options.logStore(), new SecureRandom(), path, ProtocolLevel.HIGHEST);
     }
 
     /**
-     * Like {@link #open(Path)}, but on the given disk.
+     * Like {@link #open(Path, RaftOptions)}, but with the built-in log on the given disk.
      *
      * @param highestLevel the highest supported protocol level; a log at a higher level is rejected
      * @throws InvalidDataException if the directory holds no member of a cluster, the member is running, or its log is
      *     corrupt
      */
     public static Recovery open(Disk disk, RandomGenerator random, Path path, int highestLevel) {
+        return open(disk, null, random, path, highestLevel);
+    }
+
+    private static Recovery open(
+            Disk disk, CustomLogStore.@Nullable Factory logStore, RandomGenerator random, Path path, int highestLevel) {
         try {
             LogOptions options = LogOptions.defaults().withHighestLevel(highestLevel);
-            DataDirectory directory = DataDirectory.openExisting(disk, path, options);
+            DataDirectory directory = DataDirectory.openExisting(disk, path, options, logStore);
             try {
-                return open(disk, random, directory, options);
+                return open(disk, logStore, random, directory, options);
             } catch (IOException | RuntimeException e) {
                 directory.close();
                 throw e;
@@ -97,7 +103,12 @@ public final class LocalRecovery implements Recovery {
         }
     }
 
-    private static Recovery open(Disk disk, RandomGenerator random, DataDirectory directory, LogOptions options)
+    private static Recovery open(
+            Disk disk,
+            CustomLogStore.@Nullable Factory logStore,
+            RandomGenerator random,
+            DataDirectory directory,
+            LogOptions options)
             throws IOException {
         Identity identity = directory.identity().orElseThrow();
         if (identity.state() != Identity.State.ESTABLISHED) {
@@ -111,7 +122,7 @@ public final class LocalRecovery implements Recovery {
                     + " Run the recovery on another member's data directory instead.");
         }
         directory.checkInPlace();
-        try (DataDirectory overlay = TrialStart.openOverlay(disk, directory.path(), options)) {
+        try (DataDirectory overlay = TrialStart.openOverlay(disk, directory.path(), options, logStore)) {
             LogStore preview = overlay.openGroup(NodeConfig.GROUP);
             readAll(preview);
             return new LocalRecovery(random, directory, identity, preview);

@@ -229,8 +229,8 @@ public final class MemberBootstrap {
                 environment.unfilledFrom(),
                 log);
         return intent == Intent.RESUME
-                ? DataDirectory.openExisting(environment.disk(), path, logOptions)
-                : DataDirectory.open(environment.disk(), path, logOptions);
+                ? DataDirectory.openExisting(environment.disk(), path, logOptions, options.logStore())
+                : DataDirectory.open(environment.disk(), path, logOptions, options.logStore());
     }
 
     /** Starts the node on its event loop. The returned future completes when the member is ready. */

@@ -19,7 +19,6 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.repair.StartupRepair;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
-import dev.pando.storage.FileDisk;
 import dev.pando.storage.UnknownFormatException;
 import dev.pando.transport.Address;
 import dev.pando.transport.Transport;
@@ -157,7 +156,7 @@ public final class MemberLauncher {
     private static Environment environment(RaftOptions options, String listen) {
         ThreadFactory threads = options.threadFactory() != null ? options.threadFactory() : MemberLauncher::daemon;
         Transport transport = transport(options, listen, threads);
-        Disk disk = options.isEphemeral() ? new InMemoryDisk() : new FileDisk();
+        Disk disk = options.isEphemeral() ? new InMemoryDisk() : options.disk();
         return new SystemEnvironment(threads, disk, transport);
     }
 

@@ -1,16 +1,22 @@
 package dev.pando.storage.directory;
 
+import static dev.pando.storage.directory.DirectoryContents.GROUPS;
+import static dev.pando.storage.directory.DirectoryContents.IDENTITY;
+import static dev.pando.storage.directory.DirectoryContents.NEW_IDENTITY;
+
+import dev.pando.storage.CustomLogStore;
 import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.DiskFullException;
 import dev.pando.storage.Finding;
-import dev.pando.storage.JournalBarrier;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogRepair;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.StorageFullException;
 import dev.pando.storage.SurveyedFile;
+import dev.pando.storage.custom.CustomLog;
+import dev.pando.storage.custom.CustomLogOpener;
 import dev.pando.storage.internal.LockFiles;
 import dev.pando.storage.internal.Remedies;
 import dev.pando.storage.wal.SegmentedLog;
@@ -42,6 +48,8 @@ import org.jspecify.annotations.Nullable;
  * groups/GROUP/vote               a group's term and vote; GROUP is 16 hexadecimal digits
  * groups/GROUP/log/SEQUENCE.log   the group's log segments
  * groups/GROUP/snapshots/         the group's snapshots
+ * groups/GROUP/store-version      with a custom log store, instead of the vote and the segments
+ * log-store/                      with a custom log store, for any files that it keeps
  * </pre>
  *
  * <p>An invalid directory is left unchanged and rejected with an error that names the file. In particular, empty
@@ -52,15 +60,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DataDirectory implements AutoCloseable {
     private static final String LOCK = LockFiles.LOCK;
-    private static final String IDENTITY = "identity";
-    private static final String NEW_IDENTITY = "identity.new";
-    private static final String GROUPS = "groups";
-
-    /**
-     * Names allowed in an empty directory: leftovers of an earlier attempt, and what a file system puts in its root.
-     */
-    private static final Set<String> EMPTY =
-            Set.of(LOCK, LockFiles.OWNER, NEW_IDENTITY, JournalBarrier.FILE_NAME, FolderCopy.LOST_AND_FOUND);
 
     private final Disk disk;
     private final Path directory;
@@ -68,9 +67,21 @@ public final class DataDirectory implements AutoCloseable {
     private final Disk.Lock lock;
     private final DirectoryCheck placement;
     private final Map<Long, SegmentedLog> open = new HashMap<>();
+
+    /** Null for a member with the built-in log. */
+    private final @Nullable CustomLogOpener custom;
+
+    private @Nullable CustomLog customLog;
     private @Nullable Identity identity;
 
-    private DataDirectory(Disk disk, Path directory, LogOptions options, Disk.Lock lock, @Nullable Identity identity) {
+    private DataDirectory(
+            Disk disk,
+            Path directory,
+            LogOptions options,
+            Disk.Lock lock,
+            @Nullable Identity identity,
+            @Nullable CustomLogOpener custom) {
+        this.custom = custom;
         this.disk = disk;
         this.directory = directory;
         this.options = options;
@@ -86,11 +97,17 @@ public final class DataDirectory implements AutoCloseable {
      * @throws StorageException if the directory cannot be used; the message says why and what to do
      */
     public static DataDirectory open(Disk disk, Path directory, LogOptions options) throws IOException {
+        return open(disk, directory, options, null);
+    }
+
+    /** Like the method above, for a member whose log is in the given store; null for the built-in log. */
+    public static DataDirectory open(
+            Disk disk, Path directory, LogOptions options, CustomLogStore.@Nullable Factory store) throws IOException {
         List<String> names = list(disk, directory);
-        checkNotForeign(directory, names);
+        DirectoryContents.checkNotForeign(directory, names, store != null);
         try {
             disk.createDirectories(directory);
-            return lockAndRead(disk, directory, options);
+            return lockAndRead(disk, directory, options, store);
         } catch (DiskFullException e) {
             throw new StorageFullException(directory, 1, e);
         } catch (StorageException | DataDirectoryInUseException e) {
@@ -115,23 +132,39 @@ public final class DataDirectory implements AutoCloseable {
      * @throws StorageException if the directory holds no member data, or for the same reasons as {@link #open}
      */
     public static DataDirectory openExisting(Disk disk, Path directory, LogOptions options) throws IOException {
+        return openExisting(disk, directory, options, null);
+    }
+
+    /** Like the method above, for a member whose log is in the given store; null for the built-in log. */
+    public static DataDirectory openExisting(
+            Disk disk, Path directory, LogOptions options, CustomLogStore.@Nullable Factory store) throws IOException {
         if (!holdsMember(disk, directory)) {
-            checkNoLogWithoutIdentity(directory, list(disk, directory));
+            DirectoryContents.checkNoLogWithoutIdentity(directory, list(disk, directory));
             throw new StorageException("There is no member data in " + directory
                     + ". Check that the disk is mounted and the path is correct. To create a new member"
                     + " there, start a cluster or join one.");
         }
-        return open(disk, directory, options);
+        return open(disk, directory, options, store);
     }
 
-    private static DataDirectory lockAndRead(Disk disk, Path directory, LogOptions options) throws IOException {
+    private static DataDirectory lockAndRead(
+            Disk disk, Path directory, LogOptions options, CustomLogStore.@Nullable Factory store) throws IOException {
         Disk.Lock lock = disk.lock(directory.resolve(LOCK));
         try {
             List<String> names = disk.list(directory);
-            checkNotForeign(directory, names); // check again: another process may have held the lock until now
+            DirectoryContents.checkNotForeign(
+                    directory, names, store != null); // again: another process may have held the lock
             disk.syncDirectory(directory); // the process that saved the identity may have died before this fsync
-            Identity identity = names.contains(IDENTITY) ? readIdentity(disk, directory.resolve(IDENTITY)) : null;
-            return new DataDirectory(disk, directory, options, lock, identity);
+            CustomLogOpener custom = store == null ? null : new CustomLogOpener(store, disk, directory, options);
+            Identity identity = null;
+            if (names.contains(IDENTITY)) {
+                byte[] text = IdentityFile.read(disk, directory.resolve(IDENTITY));
+                identity = IdentityFile.decode(text, directory.resolve(IDENTITY));
+                DirectoryContents.checkKindOfLog(directory, IdentityFile.hasCustomLog(text), custom != null);
+            } else if (custom != null) {
+                custom.checkEmpty();
+            }
+            return new DataDirectory(disk, directory, options, lock, identity, custom);
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;
@@ -153,42 +186,23 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static void checkNotForeign(Path directory, List<String> names) throws StorageException {
-        if (names.contains(IDENTITY)) {
-            return;
-        }
-        checkNoLogWithoutIdentity(directory, names);
-        List<String> foreign =
-                names.stream().filter(name -> !EMPTY.contains(name)).toList();
-        if (!foreign.isEmpty()) {
-            throw new StorageException(directory + " contains files that do not belong to Pando, such as '"
-                    + foreign.get(0) + "'. Specify an empty directory, or a path that does not exist yet.");
-        }
-    }
-
-    private static void checkNoLogWithoutIdentity(Path directory, List<String> names) throws StorageException {
-        if (names.contains(GROUPS)) {
-            throw new StorageException(directory.resolve(IDENTITY)
-                    + " is missing, although the directory holds a member's log. " + Remedies.MISSING);
-        }
-    }
-
     private static StorageException unusable(Path directory, IOException e) {
         return new StorageException(
                 directory + " cannot be used: " + e + ". The member needs a directory that it can read and write.", e);
     }
 
-    private static Identity readIdentity(Disk disk, Path path) throws IOException {
-        try (Disk.File file = disk.open(path)) {
-            ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(Math.min(file.size(), 1 << 20)));
-            int length = file.read(bytes, 0);
-            byte[] text = new byte[length];
-            bytes.flip().get(text);
-            return IdentityFile.decode(text, path);
-        }
-    }
-
     // ---- offline inspection ----
+
+    /** @throws StorageException if the member has a custom log store, which offline tools cannot open */
+    public static void checkHasBuiltInLog(Disk disk, Path directory) throws StorageException {
+        byte[] text;
+        try {
+            text = IdentityFile.read(disk, directory.resolve(IDENTITY));
+        } catch (IOException e) {
+            return; // the inspection reports an unreadable identity
+        }
+        DirectoryContents.checkKindOfLog(directory, IdentityFile.hasCustomLog(text), false);
+    }
 
     /** Returns the IDs of the groups that have data in a directory, including corrupt data. */
     public static List<Long> groups(Disk disk, Path directory) throws IOException {
@@ -215,7 +229,7 @@ public final class DataDirectory implements AutoCloseable {
     public static SurveyedFile surveyIdentity(Disk disk, Path directory) throws IOException {
         Path path = directory.resolve(IDENTITY);
         try {
-            Identity found = readIdentity(disk, path);
+            Identity found = IdentityFile.decode(IdentityFile.read(disk, path), path);
             String contents = "member " + found.member() + ", " + found.state();
             return new SurveyedFile(path, IdentityFile.encode(found).length, contents, List.of());
         } catch (NoSuchFileException e) {
@@ -255,7 +269,7 @@ public final class DataDirectory implements AutoCloseable {
         try {
             disk.delete(unfinished);
             try (Disk.File file = disk.create(unfinished)) {
-                file.write(ByteBuffer.wrap(IdentityFile.encode(newIdentity)), 0);
+                file.write(ByteBuffer.wrap(IdentityFile.encode(newIdentity, custom != null)), 0);
                 file.sync();
             }
             disk.rename(unfinished, directory.resolve(IDENTITY));
@@ -276,7 +290,7 @@ public final class DataDirectory implements AutoCloseable {
         if (identity == null || !newIdentity.isOver()) {
             throw new StorageFullException(directory, 1, full);
         }
-        byte[] text = IdentityFile.encode(newIdentity);
+        byte[] text = IdentityFile.encode(newIdentity, custom != null);
         try (Disk.File file = disk.open(directory.resolve(IDENTITY))) {
             file.write(ByteBuffer.wrap(text), 0);
             file.truncate(text.length);
@@ -308,16 +322,20 @@ public final class DataDirectory implements AutoCloseable {
         if (identity == null) {
             throw new IllegalStateException("An identity must be saved before a group is opened.");
         }
-        if (open.containsKey(group)) {
+        if (open.containsKey(group) || customLog != null) {
             throw new IllegalStateException("Group " + group + " is already open.");
         }
         Path folder = groupFolder(directory, group);
         try {
+            if (custom != null) {
+                customLog = custom.open(folder, group, identity.member(), identity.hasHistory(), check);
+                return customLog;
+            }
             SegmentedLog store = SegmentedLog.open(disk, folder, group, options, identity.hasHistory(), check);
             open.put(group, store);
             return store;
         } catch (DiskFullException e) {
-            throw new StorageFullException(directory, options.segmentBytes(), e);
+            throw new StorageFullException(directory, custom == null ? options.segmentBytes() : 1, e);
         } catch (StorageException e) {
             throw e;
         } catch (IOException e) {
@@ -333,6 +351,9 @@ public final class DataDirectory implements AutoCloseable {
     public LogRepair examineGroup(long group) throws IOException {
         if (open.containsKey(group)) {
             throw new IllegalStateException("Group " + group + " cannot be examined while it is open.");
+        }
+        if (custom != null) {
+            throw new StorageException("The data in " + directory + " is corrupt. " + Remedies.CUSTOM_STORE);
         }
         return OfflineLogRepair.scan(disk, groupFolder(directory, group), group, options);
     }
@@ -350,6 +371,9 @@ public final class DataDirectory implements AutoCloseable {
                 held.add(Objects.requireNonNull(file.getParent()));
                 held.add(file);
             }
+        }
+        if (customLog != null) {
+            held.addAll(customLog.heldPaths());
         }
         placement.run(held, identity == null ? List.of() : List.of(directory.resolve(IDENTITY)));
     }
@@ -382,7 +406,7 @@ public final class DataDirectory implements AutoCloseable {
         try {
             copy = unusedPathForCopy(suffix);
             // The identity comes last, so that no member starts in an unfinished copy.
-            List<String> names = Stream.of(GROUPS, IDENTITY)
+            List<String> names = Stream.of(GROUPS, CustomLogOpener.FOLDER, IDENTITY)
                     .filter(disk.list(directory)::contains)
                     .toList();
             new FolderCopy(disk, copiesUnfinished).copy(directory, names, copy);
@@ -415,6 +439,9 @@ public final class DataDirectory implements AutoCloseable {
                 store.close();
             }
             open.clear();
+            if (customLog != null) {
+                customLog.close();
+            }
         } finally {
             lock.close();
         }

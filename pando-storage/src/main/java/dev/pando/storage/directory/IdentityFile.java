@@ -3,10 +3,13 @@ package dev.pando.storage.directory;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.storage.CorruptLogException;
+import dev.pando.storage.Disk;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.UnknownFormatException;
 import dev.pando.storage.internal.Failures;
 import dev.pando.storage.internal.Remedies;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,14 +24,27 @@ import org.jspecify.annotations.Nullable;
 final class IdentityFile {
     private static final int FORMAT = 1;
     private static final String TITLE = "pando-identity ";
+
+    /** The format of a member with a custom log store. Versions without custom stores reject it as unknown. */
+    private static final String CUSTOM_LOG_FORMAT = FORMAT + "-custom-log";
+
     private static final String CRC = "crc ";
     private static final String REPLICA = "replica";
 
     private IdentityFile() {}
 
+    /** Returns whether an identity file, intact or not, is that of a member with a custom log store. */
+    static boolean hasCustomLog(byte[] bytes) {
+        return new String(bytes, StandardCharsets.UTF_8).startsWith(TITLE + CUSTOM_LOG_FORMAT + "\n");
+    }
+
     static byte[] encode(Identity identity) {
+        return encode(identity, false);
+    }
+
+    static byte[] encode(Identity identity, boolean hasCustomLog) {
         StringBuilder text = new StringBuilder();
-        text.append(TITLE).append(FORMAT).append('\n');
+        text.append(TITLE).append(hasCustomLog ? CUSTOM_LOG_FORMAT : FORMAT).append('\n');
         text.append("member ").append(identity.member()).append('\n');
         text.append("cluster ").append(identity.cluster()).append('\n');
         text.append("state ").append(identity.state()).append('\n');
@@ -66,13 +82,24 @@ final class IdentityFile {
         }
         List<String> lines = text.substring(0, crcAt).lines().toList();
         String format = lines.get(0).substring(TITLE.length());
-        if (!format.equals(Integer.toString(FORMAT))) {
+        if (!format.equals(Integer.toString(FORMAT)) && !format.equals(CUSTOM_LOG_FORMAT)) {
             throw new UnknownFormatException(path, format, FORMAT);
         }
         try {
             return parse(lines);
         } catch (IllegalArgumentException e) {
             throw corrupt(path, Failures.messageOf(e));
+        }
+    }
+
+    /** Returns the bytes of an identity file. */
+    static byte[] read(Disk disk, Path path) throws IOException {
+        try (Disk.File file = disk.open(path)) {
+            ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(Math.min(file.size(), 1 << 20)));
+            int length = file.read(bytes, 0);
+            byte[] text = new byte[length];
+            bytes.flip().get(text);
+            return text;
         }
     }
 

@@ -17,6 +17,10 @@ public final class Remedies {
     public static final String BEYOND_REPAIR =
             "Other members cannot repair this file, so " + REPLACE + LAST_RESORTS + NO_COPY;
 
+    /** For corruption on a member with a custom log store. */
+    public static final String CUSTOM_STORE = "Pando cannot repair this with a custom log store. Check the store, or"
+            + " replace the member: join a new one with an empty data directory and an empty store.";
+
     /** For files that are absent. */
     public static final String MISSING =
             "If the data was only moved or is not mounted, put it back and resume the member. Otherwise, " + REPLACE

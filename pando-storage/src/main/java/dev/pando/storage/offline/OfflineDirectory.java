@@ -42,7 +42,7 @@ public final class OfflineDirectory implements AutoCloseable {
      * the directory, but other readers can open it.
      *
      * @throws DataDirectoryInUseException if a member is running in the directory
-     * @throws StorageException if the directory holds no member data
+     * @throws StorageException if the directory holds no member data, or its member has a custom log store
      */
     public static OfflineDirectory open(Path path) throws IOException {
         return open(new FileDiskForReading(), path);
@@ -56,6 +56,7 @@ public final class OfflineDirectory implements AutoCloseable {
                     + ". Specify the data directory that the member was started with; it contains a file named"
                     + " 'identity'.");
         }
+        DataDirectory.checkHasBuiltInLog(disk, path);
         return new OfflineDirectory(disk, path, groups, DataDirectory.lock(disk, path));
     }
 

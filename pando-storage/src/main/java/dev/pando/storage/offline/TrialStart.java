@@ -1,5 +1,6 @@
 package dev.pando.storage.offline;
 
+import dev.pando.storage.CustomLogStore;
 import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
@@ -42,7 +43,13 @@ public record TrialStart(
      * caller must hold the directory's lock until it has closed the result.
      */
     public static DataDirectory openOverlay(Disk disk, Path path, LogOptions options) throws IOException {
-        return DataDirectory.openExisting(new ScratchDisk(disk), path, options.withSegmentBytes(SEGMENT_BYTES));
+        return openOverlay(disk, path, options, null);
+    }
+
+    /** Like the method above, with a custom log store or null. Opening an established member's store only reads it. */
+    public static DataDirectory openOverlay(
+            Disk disk, Path path, LogOptions options, CustomLogStore.@Nullable Factory store) throws IOException {
+        return DataDirectory.openExisting(new ScratchDisk(disk), path, options.withSegmentBytes(SEGMENT_BYTES), store);
     }
 
     /**

@@ -42,6 +42,11 @@ public abstract class SnapshotStoreContract {
     /** Opens the store of group {@link LogStoreContract#GROUP} of a member, with small segments: an empty one first. */
     protected abstract LogStore openStore(String member) throws IOException;
 
+    /** Whether entries that the snapshot covers are still served after a restart, until they are compacted. */
+    protected boolean keepsCoveredEntries() {
+        return true;
+    }
+
     @BeforeEach
     void openFirst() throws IOException {
         log = openStore("a");
@@ -334,6 +339,12 @@ public abstract class SnapshotStoreContract {
         assertThat(log.compact(10)).isEqualTo(base);
         take(store, point(60, 1), content(1, 10));
         reopen();
+        if (!keepsCoveredEntries()) {
+            List<ConfigurationAt> configurations = List.of(new ConfigurationAt(1, ONE));
+            assertThat(log.recoveredLog())
+                    .isEqualTo(new StoredLog(point(60, 1), 60, 1, List.of(), 60, 600, configurations, 60));
+            return;
+        }
         assertThat(log.recoveredLog())
                 .isEqualTo(new StoredLog(
                         point(60, 1),

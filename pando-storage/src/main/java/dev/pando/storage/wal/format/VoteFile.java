@@ -216,7 +216,11 @@ public final class VoteFile implements AutoCloseable {
 
     /** @throws IllegalArgumentException if the state has a lower term, or a different vote in the same term */
     public void checkMaySave(HardState state) {
-        HardState now = current.state();
+        checkMayFollow(current.state(), state);
+    }
+
+    /** @throws IllegalArgumentException if {@code state} would undo the term or vote in {@code now} */
+    public static void checkMayFollow(HardState now, HardState state) {
         boolean changesVote =
                 state.term() == now.term() && now.vote() != null && !now.vote().equals(state.vote());
         if (state.term() < now.term() || changesVote) {

@@ -3,18 +3,16 @@ package dev.pando.storage.wal.verify;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.Scrub;
-import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.snapshot.FileSnapshotStore;
+import dev.pando.storage.snapshot.SnapshotScrub;
 import dev.pando.storage.wal.format.BadFrameException;
 import dev.pando.storage.wal.format.SealedSegment;
 import dev.pando.storage.wal.format.SegmentFile;
 import dev.pando.storage.wal.format.SegmentScanner;
 import dev.pando.storage.wal.segment.SegmentChain;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,15 +32,7 @@ public final class LogScrubber implements Scrub {
     private boolean isSnapshotDone;
 
     /** The file being verified; null between files. */
-    private @Nullable Checked checked;
-
-    private interface Checked extends AutoCloseable {
-        /** Verifies the next chunk and returns its size; 0 at the end. */
-        long verifyNext() throws IOException;
-
-        @Override
-        void close() throws IOException;
-    }
+    private @Nullable Scrub checked;
 
     public LogScrubber(Disk disk, SegmentChain chain, FileSnapshotStore snapshots) {
         this.disk = disk;
@@ -53,7 +43,7 @@ public final class LogScrubber implements Scrub {
     @Override
     public long next() throws IOException {
         while (true) {
-            Checked reading = checked == null ? open() : checked;
+            Scrub reading = checked == null ? open() : checked;
             checked = reading;
             if (reading == null) {
                 sequence = 0;
@@ -62,7 +52,7 @@ public final class LogScrubber implements Scrub {
             }
             long bytes = 0;
             try {
-                bytes = reading.verifyNext();
+                bytes = reading.next();
             } finally {
                 if (bytes == 0) {
                     close();
@@ -74,7 +64,7 @@ public final class LogScrubber implements Scrub {
         }
     }
 
-    private @Nullable Checked open() throws IOException {
+    private @Nullable Scrub open() throws IOException {
         SealedSegment next = chain.sealedAfter(sequence);
         while (next != null) {
             sequence = next.sequence();
@@ -91,20 +81,19 @@ public final class LogScrubber implements Scrub {
             return null;
         }
         isSnapshotDone = true;
-        SnapshotStore.Reader snapshot = snapshots.openToCheck();
-        return snapshot == null ? null : new CheckedSnapshot(snapshot);
+        return SnapshotScrub.open(snapshots);
     }
 
     @Override
     public void close() throws IOException {
-        Checked reading = checked;
+        Scrub reading = checked;
         checked = null;
         if (reading != null) {
             reading.close();
         }
     }
 
-    private final class CheckedSegment implements Checked {
+    private final class CheckedSegment implements Scrub {
         private final SealedSegment segment;
         private final SegmentFile file;
         private final SegmentScanner scan;
@@ -121,7 +110,7 @@ public final class LogScrubber implements Scrub {
         }
 
         @Override
-        public long verifyNext() throws IOException {
+        public long next() throws IOException {
             try {
                 long from = scan.index().endOffset();
                 check(scan.run(from + CHUNK_BYTES));
@@ -151,34 +140,6 @@ public final class LogScrubber implements Scrub {
         @Override
         public void close() throws IOException {
             file.close();
-        }
-    }
-
-    /**
-     * Verifies a snapshot. Stops early if it is superseded, because an open reader keeps the file from being deleted.
-     */
-    private final class CheckedSnapshot implements Checked {
-        private final SnapshotStore.Reader reader;
-        private final ByteBuffer content = ByteBuffer.allocate(64 << 10);
-
-        CheckedSnapshot(SnapshotStore.Reader reader) {
-            this.reader = reader;
-        }
-
-        @Override
-        public long verifyNext() throws IOException {
-            long bytes = 0;
-            int more = 0;
-            while (bytes < CHUNK_BYTES && more >= 0 && Objects.equals(snapshots.current(), reader.snapshot())) {
-                more = reader.read(content.clear());
-                bytes += Math.max(0, more);
-            }
-            return bytes;
-        }
-
-        @Override
-        public void close() throws IOException {
-            reader.close();
         }
     }
 }
