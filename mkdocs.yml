@@ -18,6 +18,7 @@ nav:
       - guide/cluster.md
       - guide/errors.md
       - guide/spring-boot.md
+      - guide/extending.md
   - Operations:
       - operations/running.md
       - operations/deployment.md

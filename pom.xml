@@ -383,6 +383,7 @@
         <module>examples/embedded-map</module>
         <module>examples/leader-scheduler</module>
         <module>examples/spring-service</module>
+        <module>examples/sqlite-log-store</module>
         <module>examples/work-queue</module>
         <module>dev/compatibility</module>
       </modules>
