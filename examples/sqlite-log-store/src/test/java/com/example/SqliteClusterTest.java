@@ -66,7 +66,8 @@ class SqliteClusterTest {
 
     private void startOthers() {
         for (int member = 1; member < 3; member++) {
-            members.add(options(member).join(ANY_PORT, List.of(members.get(0).self().address())));
+            members.add(
+                    options(member).join(ANY_PORT, List.of(members.get(0).self().address())));
         }
     }
 
