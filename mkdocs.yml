@@ -19,6 +19,7 @@ nav:
       - guide/errors.md
       - guide/testing.md
       - guide/spring-boot.md
+      - guide/extending.md
   - Operations:
       - operations/running.md
       - operations/deployment.md
