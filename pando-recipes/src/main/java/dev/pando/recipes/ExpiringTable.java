@@ -121,7 +121,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
             bucket.values[slot] = value;
             deadlines.remove(before.expiresAtMs(), name);
         } else {
-            bucket.insert(-slot - 1, name, value);
+            bucket.insert(bucket.ceiling(name), name, value);
             size++;
             if (bucket.size == BUCKET_CAPACITY) {
                 split(position);
@@ -137,7 +137,8 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
         upper.append(lower, BUCKET_CAPACITY / 2);
         lower.truncate(BUCKET_CAPACITY / 2);
         buckets.add(position + 1, upper);
-        lowerBounds.add(position + 1, upper.names[0]);
+        // A copy, which the garbage collector places near the other bounds rather than in the bucket.
+        lowerBounds.add(position + 1, String.valueOf(upper.names[0].toCharArray()));
     }
 
     void remove(String name) {
@@ -165,8 +166,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
     /** Visits the names from {@code first} on, inclusive and in ascending order, until the visitor returns false. */
     void scan(String first, BiPredicate<String, V> visitor) {
         int position = bucketOf(first);
-        int found = buckets.get(position).search(first);
-        for (int slot = found < 0 ? -found - 1 : found; position < buckets.size(); position++, slot = 0) {
+        for (int slot = buckets.get(position).ceiling(first); position < buckets.size(); position++, slot = 0) {
             for (Bucket<V> bucket = buckets.get(position); slot < bucket.size; slot++) {
                 if (!visitor.test(bucket.names[slot], bucket.value(slot))) {
                     return;
@@ -238,14 +238,31 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
         private final long generation;
         private final String[] names = new String[BUCKET_CAPACITY];
         private final Object[] values = new Object[BUCKET_CAPACITY];
+
+        /** The names' hash codes. Scanning them causes fewer cache misses than a binary search of the names. */
+        private final int[] hashes = new int[BUCKET_CAPACITY];
+
         private int size;
 
         private Bucket(long generation) {
             this.generation = generation;
         }
 
+        /** Returns a name's slot, or -1 if the name is absent. */
         private int search(String name) {
-            return Arrays.binarySearch(names, 0, size, name);
+            int hash = name.hashCode();
+            for (int slot = 0; slot < size; slot++) {
+                if (hashes[slot] == hash && names[slot].equals(name)) {
+                    return slot;
+                }
+            }
+            return -1;
+        }
+
+        /** Returns the slot of the lowest name that is not below this one, or the size if there is none. */
+        private int ceiling(String name) {
+            int found = Arrays.binarySearch(names, 0, size, name);
+            return found < 0 ? -found - 1 : found;
         }
 
         @SuppressWarnings("unchecked") // only values of type V are stored
@@ -256,6 +273,8 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
         private void insert(int slot, String name, V value) {
             System.arraycopy(names, slot, names, slot + 1, size - slot);
             System.arraycopy(values, slot, values, slot + 1, size - slot);
+            System.arraycopy(hashes, slot, hashes, slot + 1, size - slot);
+            hashes[slot] = name.hashCode();
             names[slot] = name;
             values[slot] = value;
             size++;
@@ -264,6 +283,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
         private void delete(int slot) {
             System.arraycopy(names, slot + 1, names, slot, size - slot - 1);
             System.arraycopy(values, slot + 1, values, slot, size - slot - 1);
+            System.arraycopy(hashes, slot + 1, hashes, slot, size - slot - 1);
             truncate(size - 1);
         }
 
@@ -272,6 +292,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
             int count = other.size - firstSlot;
             System.arraycopy(other.names, firstSlot, names, size, count);
             System.arraycopy(other.values, firstSlot, values, size, count);
+            System.arraycopy(other.hashes, firstSlot, hashes, size, count);
             size += count;
         }
 

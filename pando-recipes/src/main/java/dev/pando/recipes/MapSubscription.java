@@ -240,6 +240,7 @@ public final class MapSubscription<V> implements AutoCloseable {
     }
 
     /** Completes the request if an event is ready. */
+    @SuppressWarnings("ReferenceEquality") // a request is identified by its future
     private void deliver() {
         CompletableFuture<MapEvent<V>> waiting;
         List<MapBatch.Item> items = new ArrayList<>();
@@ -261,7 +262,7 @@ public final class MapSubscription<V> implements AutoCloseable {
             return;
         }
         synchronized (this) {
-            if (!waiting.equals(request) || offered != null) {
+            if (waiting != request || offered != null) {
                 return; // the request has ended, or another thread is completing it
             }
             offered = event;

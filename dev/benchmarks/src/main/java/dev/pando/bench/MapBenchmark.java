@@ -33,7 +33,7 @@ public final class MapBenchmark {
     private static final byte[] VALUE = new byte[32];
     private static final int WINDOW = 4_096;
     private static final int ROUNDS = 3;
-    private static final int PUTS_PER_ROUND = 300_000;
+    private static final int MAX_PUTS_PER_ROUND = 300_000;
     private static final int LISTINGS = 2_000;
     private static final int PAGE_KEYS = 100;
 
@@ -53,7 +53,7 @@ public final class MapBenchmark {
             measurePuts("load", map, keys, () -> (int) (next[0]++ * 7_919L % keys));
             SplittableRandom random = new SplittableRandom(1);
             for (int round = 0; round < ROUNDS; round++) {
-                measurePuts("overwrite", map, PUTS_PER_ROUND, () -> random.nextInt(keys));
+                measurePuts("overwrite", map, Math.min(keys, MAX_PUTS_PER_ROUND), () -> random.nextInt(keys));
             }
             members.forEach(member -> ReplicatedMap.of(member, NAME).size()); // waits for the followers
             System.gc();
