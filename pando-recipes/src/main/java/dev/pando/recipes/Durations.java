@@ -23,7 +23,7 @@ final class Durations {
                     "The argument '" + name + "' must be at least " + minimumMs + " ms, but was " + duration + ".");
         }
         long ms = TimeUnit.MILLISECONDS.convert(duration);
-        return ms == Deadlines.NEVER || duration.getNano() % 1_000_000 == 0 ? ms : ms + 1;
+        return ms == Deadlines.NEVER || Duration.ofMillis(ms).equals(duration) ? ms : ms + 1;
     }
 
     static long leaseMs(Duration lease) {
