@@ -147,14 +147,30 @@ public interface PandoClient extends AutoCloseable {
     Listener tail(long fromIndex, boolean follow);
 
     /**
-     * Writes the committed log to a stream while the cluster keeps running. The backup includes every entry
-     * acknowledged before this call. {@link RaftOptions#restore} creates a new cluster from it.
+     * Returns a member's current snapshot and a listener for the entries after it, like {@link Log#listenFromSnapshot}.
+     * The snapshot is downloaded as its events are read. If its member is lost meanwhile, its iterator throws
+     * {@link NotDoneException}; start a new replay then. The caller must close the result.
+     *
+     * @throws NotDoneException if the member is at protocol level 1
+     * @throws NoLeaderException if no member responds within 30 s
+     * @throws ClosedException if the client is closed
+     */
+    default Replay listenFromSnapshot() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement listenFromSnapshot().");
+    }
+
+    /**
+     * Streams a member's snapshot and the log after it, in bounded memory, while the cluster keeps running. The backup
+     * includes every entry acknowledged before this call. The member postpones compacting the entries that the backup
+     * still needs. {@link Backup#verify} checks a backup, and {@link RaftOptions#restore} creates a new cluster from it.
      *
      * @param out the destination, which is flushed but not closed. Its content is a valid backup only once this method
      *     has returned
      * @throws IOException if writing to the stream fails
-     * @throws NoLeaderException if the commit index cannot be obtained within 10 s
-     * @throws ClosedException if the client is closed
+     * @throws NoLeaderException if the commit index cannot be obtained within 10 s, or no member responds for 30 s
+     * @throws NotDoneException if the member was lost, and the next one lacks the same snapshot or the remaining
+     *     entries. Retry with an empty destination
+     * @throws ClosedException if the client is closed, or the member is at protocol level 1 and has compacted its log
      * @throws InterruptedOperationException if the thread is interrupted (its interrupt status stays set)
      */
     Backup backup(OutputStream out) throws IOException;

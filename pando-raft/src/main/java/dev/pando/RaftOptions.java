@@ -10,13 +10,8 @@ import dev.pando.internal.Timeouts;
 import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.bootstrap.MemberLauncher;
-import dev.pando.storage.FileDisk;
 import dev.pando.transport.Address;
 import dev.pando.transport.TlsOptions;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -169,23 +164,23 @@ public final class RaftOptions {
      *     already holds a member or is unusable. If writing to the directory failed, empty it before retrying
      */
     public Member restore(String listen, Path backup) {
-        Objects.requireNonNull(backup, "backup");
-        return MemberLauncher.restore(this, listen, new BackupReader.Source() {
-            @Override
-            public InputStream open() throws IOException {
-                FileDisk.checkPath(backup);
-                try {
-                    return Files.newInputStream(backup);
-                } catch (NoSuchFileException e) {
-                    throw new IOException("The backup " + backup + " does not exist. Check its path.", e);
-                }
-            }
+        return restore(listen, backup, 0);
+    }
 
-            @Override
-            public String name() {
-                return backup.toString();
-            }
-        });
+    /**
+     * Like {@link #restore(String, Path)}, but skips indexes after the backup's last one. Fencing tokens and map
+     * versions are indexes, so the new cluster would otherwise reissue those that the original issued after the backup.
+     * The backup's own entries keep their indexes: they are applied to temporary instances of the registered state
+     * machines, and replaced by a snapshot.
+     *
+     * @param advanceIndexBy the number of indexes to skip, from 0 to 10<sup>15</sup>. Choose more than the original
+     *     cluster can have written since the backup, such as 1,000,000,000; the cost does not depend on it
+     * @throws InvalidDataException also if a state machine is not registered or fails, or if the backup has raw entries
+     *     after its snapshot, because a log cannot have a gap
+     */
+    public Member restore(String listen, Path backup, long advanceIndexBy) {
+        Objects.requireNonNull(backup, "backup");
+        return MemberLauncher.restore(this, listen, BackupReader.Source.of(backup), advanceIndexBy);
     }
 
     /**

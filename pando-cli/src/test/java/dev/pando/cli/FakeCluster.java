@@ -220,8 +220,8 @@ public final class FakeCluster implements PandoFacade {
     }
 
     @Override
-    public Member restore(RaftOptions options, String listen, Path backup) {
-        calls.add("restore " + backup);
+    public Member restore(RaftOptions options, String listen, Path backup, long advanceIndexBy) {
+        calls.add("restore " + backup + (advanceIndexBy == 0 ? "" : " advanced by " + advanceIndexBy));
         return start(options, listen);
     }
 

@@ -1,5 +1,6 @@
 package dev.pando.backup;
 
+import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.InvalidEntryException;
 import dev.pando.core.entry.LogEntry;
@@ -9,24 +10,32 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.Failures;
+import dev.pando.storage.FileDisk;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a backup file entry by entry, verifying its checksums and the order of its entries. Not thread-safe. */
+/** Reads a backup file: its snapshot, if any, and then its entries. Verifies its checksums and the order of its entries. Not thread-safe. */
 public final class BackupReader implements AutoCloseable {
     private final String name;
     private final CheckedInputStream checked;
     private final DataInputStream in;
     private final ClusterId cluster;
+    private final SnapshotContent content = new SnapshotContent();
+    private SnapshotPoint snapshot = SnapshotPoint.NONE;
     private long lastIndex;
     private long lastTerm;
     private long lastTimeMs;
@@ -40,16 +49,37 @@ public final class BackupReader implements AutoCloseable {
 
         /** Returns the backup's name, for error messages. */
         String name();
+
+        static Source of(Path file) {
+            return new Source() {
+                @Override
+                public InputStream open() throws IOException {
+                    FileDisk.checkPath(file);
+                    try {
+                        return Files.newInputStream(file);
+                    } catch (NoSuchFileException e) {
+                        throw new IOException("The backup " + file + " does not exist. Check its path.", e);
+                    }
+                }
+
+                @Override
+                public String name() {
+                    return file.toString();
+                }
+            };
+        }
     }
 
     /**
      * What a backup holds.
      *
+     * @param snapshotIndex the last index that its snapshot covers; 0 if it has none
      * @param level the protocol level that the log reached, which may be needed to read its entries
      * @param machines the latest catalog of state machines
      */
     public record Summary(
             ClusterId cluster,
+            long snapshotIndex,
             long lastIndex,
             long lastTerm,
             long lastTimeMs,
@@ -66,14 +96,93 @@ public final class BackupReader implements AutoCloseable {
         }
         try {
             int format = in.readInt();
-            if (format != BackupFormat.FORMAT) {
-                throw new BackupException(name + " is a backup of format " + format
-                        + "; this version supports only format " + BackupFormat.FORMAT
-                        + ". It was made by a newer version of Pando: restore it with that version.");
+            if (format != BackupFormat.LOG_ONLY && format != BackupFormat.WITH_SNAPSHOT) {
+                String message = name + " is a backup of format " + format
+                        + "; this version supports formats 1 and 2. It was made by a newer version of Pando: restore"
+                        + " it with that version.";
+                throw new BackupException(message, null, true);
             }
             cluster = new ClusterId(in.readLong(), in.readLong());
+            if (format == BackupFormat.WITH_SNAPSHOT) {
+                readSnapshotPoint();
+            }
         } catch (EOFException e) {
-            throw truncated(e);
+            throw truncated("in its header", e);
+        }
+    }
+
+    private void readSnapshotPoint() throws IOException {
+        int length = in.readInt();
+        if (length < 0 || length > BackupFormat.MAX_POINT_BYTES) {
+            throw corrupt("its snapshot's header has an invalid length of " + length + " bytes");
+        }
+        byte[] encoded = in.readNBytes(length);
+        int computed = (int) checked.getChecksum().getValue();
+        if (in.readInt() != computed) {
+            throw corrupt("the checksum of its header is wrong");
+        }
+        try {
+            snapshot = BackupFormat.decodePoint(encoded);
+        } catch (BufferUnderflowException e) {
+            throw corrupt("its snapshot's header is incomplete");
+        } catch (IllegalArgumentException e) {
+            throw tooNew(1, e);
+        }
+        if (snapshot.index() < 1 || snapshot.term() < 1) {
+            throw corrupt("its snapshot covers no entry");
+        }
+        lastIndex = snapshot.index();
+        lastTerm = snapshot.term();
+        lastTimeMs = snapshot.timeMs();
+        adopt(snapshot.configuration().configuration());
+    }
+
+    /** Returns the log prefix that the backup's snapshot covers; {@link SnapshotPoint#NONE} if it has no snapshot. */
+    public SnapshotPoint snapshot() {
+        return snapshot;
+    }
+
+    /** Returns the snapshot's content, which {@link #next} skips. Only the trailer's checksum verifies it. */
+    public InputStream snapshotContent() {
+        return content;
+    }
+
+    private final class SnapshotContent extends InputStream {
+        /** The unread bytes of the current block. */
+        private int remaining;
+
+        private boolean hasEnded;
+
+        boolean isExhausted() {
+            return hasEnded || snapshot.index() == 0;
+        }
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        }
+
+        @Override
+        public int read(byte[] target, int offset, int length) throws IOException {
+            try {
+                if (remaining == 0 && !isExhausted()) {
+                    remaining = in.readInt();
+                    hasEnded = remaining == 0;
+                    if (remaining < 0 || remaining > BackupFormat.MAX_BLOCK_BYTES) {
+                        throw corrupt("a block of its snapshot has an invalid length of " + remaining + " bytes");
+                    }
+                }
+                if (isExhausted()) {
+                    return length == 0 ? 0 : -1;
+                }
+                int count = Math.min(length, remaining);
+                in.readFully(target, offset, count);
+                remaining -= count;
+                return count;
+            } catch (EOFException e) {
+                throw truncated("in its snapshot", e);
+            }
         }
     }
 
@@ -101,6 +210,7 @@ public final class BackupReader implements AutoCloseable {
             }
             return new Summary(
                     reader.cluster,
+                    reader.snapshot.index(),
                     reader.lastIndex,
                     reader.lastTerm,
                     reader.lastTimeMs,
@@ -117,6 +227,9 @@ public final class BackupReader implements AutoCloseable {
     public @Nullable LogEntry next() throws IOException {
         if (isAtEnd) {
             return null;
+        }
+        if (!content.isExhausted()) {
+            content.transferTo(OutputStream.nullOutputStream());
         }
         try {
             int length = in.readInt();
@@ -135,7 +248,7 @@ public final class BackupReader implements AutoCloseable {
             byte[] record = ByteBuffer.allocate(length).putInt(length).put(rest).array();
             return advance(LogEntry.decode(BackupFormat.GROUP, record, 0, length));
         } catch (EOFException e) {
-            throw truncated(e);
+            throw truncated("after entry " + lastIndex, e);
         } catch (UnknownEntryException e) {
             throw tooNew(lastIndex + 1, e);
         } catch (InvalidEntryException e) {
@@ -152,11 +265,14 @@ public final class BackupReader implements AutoCloseable {
         lastTerm = entry.term();
         lastTimeMs = entry.timeMs();
         if (entry.kind() == EntryKind.CONFIG) {
-            Configuration configuration = decode(entry);
-            level = Math.max(level, configuration.level());
-            machines = configuration.machines();
+            adopt(decode(entry));
         }
         return entry;
+    }
+
+    private void adopt(Configuration configuration) {
+        level = Math.max(level, configuration.level());
+        machines = configuration.machines();
     }
 
     private Configuration decode(LogEntry configuration) throws BackupException {
@@ -172,7 +288,8 @@ public final class BackupReader implements AutoCloseable {
         return new BackupException(
                 name + " cannot be read from entry " + index + " on: " + Failures.messageOf(cause)
                         + " Restore it with the version of Pando that wrote it, or a newer one.",
-                cause);
+                cause,
+                true);
     }
 
     private void verifyTrailer() throws IOException {
@@ -190,9 +307,9 @@ public final class BackupReader implements AutoCloseable {
         }
     }
 
-    private BackupException truncated(EOFException cause) {
+    private BackupException truncated(String where, EOFException cause) {
         return new BackupException(
-                name + " is truncated after entry " + lastIndex + ": it was not written or copied completely.", cause);
+                name + " is truncated " + where + ": it was not written or copied completely.", cause, false);
     }
 
     private BackupException corrupt(String how) {

@@ -14,6 +14,7 @@ import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.client.request.LeaveRequest;
 import dev.pando.client.request.PendingRequests;
+import dev.pando.client.tail.ExportConnection;
 import dev.pando.client.tail.TailStream;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.BufferedListener;
@@ -69,6 +70,7 @@ final class ClientEngine implements FailoverConnection.Owner {
     private final AtomicBoolean isDrainScheduled = new AtomicBoolean();
     private final PendingCalls calls = new PendingCalls();
     private final Set<TailStream> tails = ConcurrentHashMap.newKeySet();
+    private final Set<ExportConnection> exports = ConcurrentHashMap.newKeySet();
 
     /** Completes when the loop is closed. */
     private final CompletableFuture<@Nullable Void> terminated = new CompletableFuture<@Nullable Void>();
@@ -168,11 +170,33 @@ final class ClientEngine implements FailoverConnection.Owner {
     }
 
     BufferedListener tail(long from, boolean follow) {
-        TailStream tail = new TailStream(loop, transport, random, addresses, from, follow, tails::remove);
+        return start(new TailStream(loop, transport, random, addresses, from, follow, tails::remove), null);
+    }
+
+    /** Follows the log after a snapshot, on the member that serves the snapshot. */
+    BufferedListener tailAfter(long snapshotIndex, String address) {
+        TailStream tail = new TailStream(loop, transport, random, addresses, snapshotIndex + 1, true, tails::remove);
+        tail.asReplay();
+        return start(tail, address);
+    }
+
+    /** Returns a connection for reading a snapshot or a backup. The caller must close it. */
+    ExportConnection export() {
+        ExportConnection export =
+                new ExportConnection(loop, transport, random, addresses, this::peerAddress, exports::remove);
+        exports.add(export);
+        ClosedException why = closed;
+        if (why != null) {
+            export.close(why);
+        }
+        return export;
+    }
+
+    private BufferedListener start(TailStream tail, @Nullable String address) {
         tails.add(tail);
         loop.execute(() -> {
             if (closed == null) {
-                tail.start(peerAddress());
+                tail.start(address != null ? address : peerAddress());
             }
         });
         ClosedException why = closed;
@@ -308,6 +332,7 @@ final class ClientEngine implements FailoverConnection.Owner {
             List.copyOf(leaveRequests).forEach(request -> request.fail("The client was closed."));
             requests.close(why);
             tails.forEach(tail -> tail.end("the client was closed."));
+            exports.forEach(export -> export.close(why));
             isGraceful = cause == null;
         } finally {
             calls.failAll();

@@ -14,13 +14,15 @@ import dev.pando.OutcomeUnknownException;
 import dev.pando.OverloadedException;
 import dev.pando.PandoClient;
 import dev.pando.RaftException;
+import dev.pando.Replay;
 import dev.pando.Status;
 import dev.pando.admin.AdminOperation;
-import dev.pando.backup.BackupWriter;
 import dev.pando.client.append.ClientAppend;
 import dev.pando.client.append.ClientAppendLimiter;
 import dev.pando.client.append.ClientCommand;
 import dev.pando.client.connection.KnownAddresses;
+import dev.pando.client.tail.BackupDownload;
+import dev.pando.client.tail.RemoteReplay;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
@@ -264,14 +266,15 @@ public final class RemoteClient implements PandoClient {
         Objects.requireNonNull(out, "out");
         ClusterId cluster = status().cluster();
         long last = await(engine.readIndex(STATUS_TIMEOUT_NANOS), "the commit index");
-        BackupWriter writer = new BackupWriter(out, cluster);
-        try (Listener entries = tail(1, true)) {
-            while (writer.lastIndex() < last) {
-                writer.write(entries.next().encoded());
-            }
-        }
-        writer.finish();
-        return new Backup(cluster, writer.lastIndex(), writer.lastTerm(), writer.bytes());
+        return BackupDownload.write(out, cluster, last, engine.export(), () -> tail(1, true));
+    }
+
+    @Override
+    public Replay listenFromSnapshot() {
+        guards.tails.check();
+        checkOpen();
+        return RemoteReplay.open(engine.export(), guards.tails, (index, address) -> engine.tailAfter(index, address)
+                .guardedBy(guards.tails));
     }
 
     @Override

@@ -47,7 +47,7 @@ final class GoldenBackupTest {
     @Test
     void itIsReadAndWouldBeWrittenTheSameToday() throws IOException {
         assertThat(BackupReader.check(source(GOLDEN)))
-                .isEqualTo(new BackupReader.Summary(new ClusterId(1, 2), 2, 1, 20, 1, List.of()));
+                .isEqualTo(new BackupReader.Summary(new ClusterId(1, 2), 0, 2, 1, 20, 1, List.of()));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         BackupWriter writer = new BackupWriter(out, new ClusterId(1, 2));
         writer.write(LogEntry.encode(BackupFormat.GROUP, 1, 1, 10, Proposal.data("a".getBytes(UTF_8))));
@@ -59,10 +59,10 @@ final class GoldenBackupTest {
     @Test
     void aNewerFormatIsRefusedByName() {
         byte[] newer = GOLDEN.clone();
-        newer[11] = 2;
+        newer[11] = 3;
         assertThatThrownBy(() -> BackupReader.check(source(newer)))
                 .isInstanceOf(BackupException.class)
-                .hasMessageContaining("old.backup is a backup of format 2")
+                .hasMessageContaining("old.backup is a backup of format 3")
                 .hasMessageContaining("newer version of Pando");
     }
 

@@ -517,6 +517,42 @@ public sealed interface Packet {
     record SnapshotPiece(long requestId, long snapshot, long position, ByteBuffer bytes) implements Packet {}
 
     /**
+     * Opens the current snapshot for a client, until the connection closes or opens another. Answered by
+     * {@link ExportOpened} or {@link Refused}. Needs protocol level 2.
+     *
+     * @param forBackup whether the client needs the whole content, and the member must keep the log after it. If false,
+     *     the content starts at the application's events
+     */
+    record ExportOpen(long requestId, boolean forBackup) implements Packet {}
+
+    /**
+     * @param point the log prefix that the snapshot covers; {@link SnapshotPoint#NONE} if there is no snapshot
+     * @param snapshot its id, which all copies share
+     */
+    record ExportOpened(long requestId, SnapshotPoint point, long snapshot, boolean hasStateMachines)
+            implements Packet {}
+
+    /** Requests the next chunk of the open snapshot's content. Answered by {@link ExportChunk} or {@link Refused}. */
+    record ExportRead(long requestId) implements Packet {}
+
+    /** @param bytes empty at the end; must not change; read it through a {@linkplain ByteBuffer#duplicate duplicate} */
+    record ExportChunk(long requestId, ByteBuffer bytes) implements Packet {
+        public static final int MAX_BYTES = 1 << 20;
+    }
+
+    /**
+     * Requests committed entries for a backup, and makes the member keep its log from the first of them on. Answered by
+     * one {@link TailEntries}, which may end early, or by {@link Compacted} or {@link Refused}. Needs protocol level 2.
+     */
+    record ExportEntries(long requestId, long fromIndex, long toIndex) implements Packet {}
+
+    /**
+     * Ends a {@link Tail}, or answers {@link ExportEntries}, because the next entry was compacted. At protocol level 1
+     * it is sent as {@link Refused}.
+     */
+    record Compacted(long requestId, long snapshotIndex, String detail) implements Packet {}
+
+    /**
      * Requests stored entries, committed or not, to repair the sender's corrupt log. Answered by {@link Stored} or
      * {@link Refused}.
      *

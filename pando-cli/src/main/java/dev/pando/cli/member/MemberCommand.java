@@ -76,6 +76,14 @@ public abstract class MemberCommand implements Callable<Integer> {
                 description = "Initialize the new cluster from a backup. The data directory must be empty.")
         private @Nullable Path backup;
 
+        @Option(
+                names = "--advance-index",
+                paramLabel = "N",
+                description = "With --restore: skip N indexes after the backup's last one, so that fencing tokens and"
+                        + " map versions never fall. Choose more than the original cluster can have written since"
+                        + " the backup, such as 1000000000.")
+        private @Nullable Long advanceIndexBy;
+
         public Start(CliContext environment) {
             super(environment);
         }
@@ -83,11 +91,15 @@ public abstract class MemberCommand implements Callable<Integer> {
         @Override
         Member open(PandoFacade library, RaftOptions raftOptions, String listen) {
             Path file = backup;
+            long advanceBy = advanceIndexBy == null ? 0 : advanceIndexBy;
+            if (file == null && advanceIndexBy != null) {
+                throw new CommandException(ExitCode.USAGE, "--advance-index needs --restore FILE.");
+            }
             if (file == null) {
                 return library.start(raftOptions, listen);
             }
             return RestoreProgress.during(
-                    environment(), file, data(), () -> library.restore(raftOptions, listen, file));
+                    environment(), file, data(), () -> library.restore(raftOptions, listen, file, advanceBy));
         }
     }
 

@@ -14,6 +14,7 @@ import dev.pando.storage.offline.TrialStart;
 import dev.pando.storage.offline.Verification;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -29,11 +30,14 @@ import picocli.CommandLine.Mixin;
             "With --json: one object with ok, files (file, holds, bytes, findings), start (succeeds,"
                     + " refusal, lastIndex, commitIndex) and problem (what is wrong and what to do, or null)."
                     + " A finding has weight (note, damage or unknown_format),"
-                    + " file, offset, index and what."
+                    + " file, offset, index and what.",
+            "Given a backup file instead of a directory, checks the whole backup. With --json: one object with ok,"
+                    + " file, problem (or null) and, if it is intact, cluster, snapshotIndex, lastIndex, lastTerm and"
+                    + " bytes."
         },
         exitCodeList = {
             " 0:no corruption; crash leftovers that the next start cleans up do not count",
-            " 1:data is corrupt, or the member would not start",
+            " 1:data is corrupt, the member would not start, or the file is not an intact backup",
             " 2:invalid options or arguments, or the directory is in use, unreadable or in a newer format"
         })
 public final class VerifyCommand implements Callable<Integer> {
@@ -48,6 +52,9 @@ public final class VerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (Files.isRegularFile(offline.directory)) {
+            return BackupVerification.run(offline.directory, offline.json, environment.out()).code();
+        }
         try (OfflineDirectory directory = offline.open()) {
             Verification verification = directory.verify();
             if (offline.json) {

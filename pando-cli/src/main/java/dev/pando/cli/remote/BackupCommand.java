@@ -2,8 +2,10 @@ package dev.pando.cli.remote;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Backup;
+import dev.pando.NotDoneException;
 import dev.pando.PandoClient;
 import dev.pando.cli.options.ClientOptions;
+import dev.pando.cli.output.BackupText;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.Progress;
 import dev.pando.cli.support.CliContext;
@@ -30,12 +32,15 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "backup",
         description = {
-            "Backs up a running cluster's log to a file, including every entry acknowledged before the"
-                    + " backup began. `pando start --restore FILE` creates a new cluster from it.",
-            "Writes to FILE.part, and renames it to FILE once it is complete and on disk.",
-            "With --json: one object with file, cluster, lastIndex, lastTerm and bytes."
+            "Backs up a running cluster to a file: a snapshot and the log after it, including every entry"
+                    + " acknowledged before the backup began. `pando verify FILE` checks it, and `pando start"
+                    + " --restore FILE` creates a new cluster from it.",
+            "Writes to FILE.part, and renames it to FILE once it is complete and on disk. Starts over, at most twice, if the member is lost and the next one cannot continue.",
+            "With --json: one object with file, cluster, lastIndex, lastTerm, bytes and snapshotIndex (absent without a snapshot)."
         })
 public final class BackupCommand implements Callable<Integer> {
+    private static final int ATTEMPTS = 3;
+
     private final CliContext environment;
 
     @Mixin
@@ -69,6 +74,38 @@ public final class BackupCommand implements Callable<Integer> {
     private Backup write(PandoClient connected) throws IOException {
         Path part = file.resolveSibling(file.getFileName() + ".part");
         Backup backup;
+        try {
+            backup = downloadWithRetries(connected, part);
+        } catch (IOException | RuntimeException e) {
+            try {
+                if (Files.isRegularFile(part)) {
+                    Files.delete(part);
+                }
+            } catch (IOException notDeleted) {
+                e.addSuppressed(notDeleted);
+            }
+            throw e;
+        }
+        Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+        Path folder = file.toAbsolutePath().getParent();
+        if (folder != null) {
+            new FileDisk().syncDirectory(folder); // makes the rename durable
+        }
+        return backup;
+    }
+
+    private Backup downloadWithRetries(PandoClient connected, Path part) throws IOException {
+        for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
+            try {
+                return download(connected, part);
+            } catch (NotDoneException e) {
+                environment.err().println("pando backup: starting over: " + Failures.messageOf(e));
+            }
+        }
+        return download(connected, part);
+    }
+
+    private Backup download(PandoClient connected, Path part) throws IOException {
         try (FileChannel channel = FileChannel.open(
                         part,
                         StandardOpenOption.CREATE,
@@ -77,16 +114,11 @@ public final class BackupCommand implements Callable<Integer> {
                 Progress progress = Progress.of(environment, "backup", -1, " MB", 1_000_000);
                 OutputStream out =
                         new BufferedOutputStream(counted(Channels.newOutputStream(channel), progress), 1 << 16)) {
-            backup = connected.backup(out);
+            Backup backup = connected.backup(out);
             out.flush();
             channel.force(true);
+            return backup;
         }
-        Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-        Path folder = file.toAbsolutePath().getParent();
-        if (folder != null) {
-            new FileDisk().syncDirectory(folder); // makes the rename durable
-        }
-        return backup;
     }
 
     private static OutputStream counted(OutputStream out, Progress progress) {
@@ -110,12 +142,15 @@ public final class BackupCommand implements Callable<Integer> {
             node.put("lastIndex", backup.lastIndex());
             node.put("lastTerm", backup.lastTerm());
             node.put("bytes", backup.bytes());
+            if (backup.snapshotIndex() > 0) {
+                node.put("snapshotIndex", backup.snapshotIndex());
+            }
             environment.out().println(Json.line(node));
         } else {
             environment
                     .out()
-                    .println("entries 1 to " + backup.lastIndex() + " of cluster " + backup.cluster()
-                            + " were written to " + file
+                    .println(BackupText.contents(backup) + (backup.snapshotIndex() == backup.lastIndex() ? " was" : " were")
+                            + " written to " + file
                             + " (" + backup.bytes() + " bytes); `pando start --restore " + file
                             + "` creates a new cluster from this backup");
         }

@@ -27,8 +27,8 @@ public interface PandoFacade {
         }
 
         @Override
-        public Member restore(RaftOptions options, String listen, Path backup) {
-            return options.restore(listen, backup);
+        public Member restore(RaftOptions options, String listen, Path backup, long advanceIndexBy) {
+            return options.restore(listen, backup, advanceIndexBy);
         }
 
         @Override
@@ -64,7 +64,7 @@ public interface PandoFacade {
 
     Member start(RaftOptions options, String listen);
 
-    Member restore(RaftOptions options, String listen, Path backup);
+    Member restore(RaftOptions options, String listen, Path backup, long advanceIndexBy);
 
     Member resume(RaftOptions options, String listen);
 

@@ -1,6 +1,7 @@
 package dev.pando.client.tail;
 
 import dev.pando.ClosedException;
+import dev.pando.CompactedException;
 import dev.pando.Entry;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
@@ -49,6 +50,9 @@ public final class TailStream implements FailoverConnection.Owner, BufferedListe
     /** Whether the tail request has been sent on the current connection. */
     private boolean isRunning;
 
+    /** Whether compacted entries end the stream with {@link CompactedException} instead of {@link ClosedException}. */
+    private boolean isReplay;
+
     private long requestId;
     private boolean isFinished;
 
@@ -72,6 +76,11 @@ public final class TailStream implements FailoverConnection.Owner, BufferedListe
 
     public BufferedListener listener() {
         return listener;
+    }
+
+    /** Makes this the stream of a {@link dev.pando.Replay}. Call it before {@link #start}. */
+    public void asReplay() {
+        isReplay = true;
     }
 
     /** @param address the address of the member to try first, or null for any */
@@ -132,6 +141,17 @@ public final class TailStream implements FailoverConnection.Owner, BufferedListe
             onEndOfLog(end.lastIndex());
         } else if (packet instanceof Packet.Refused refused && refused.requestId() == requestId) {
             onRejection(refused.refusal());
+        } else if (packet instanceof Packet.Compacted compacted && compacted.requestId() == requestId) {
+            onCompacted(compacted);
+        }
+    }
+
+    private void onCompacted(Packet.Compacted compacted) {
+        if (isReplay) {
+            listener.fail(() -> new CompactedException(compacted.detail(), compacted.snapshotIndex()));
+            finish();
+        } else {
+            onRejection(new Packet.Refusal(Packet.Refusal.Code.INVALID, null, compacted.detail()));
         }
     }
 

@@ -1,4 +1,4 @@
-/** Streams committed entries to the client. */
+/** Streams committed entries, snapshots and backups from members. */
 @NullMarked
 package dev.pando.client.tail;
 

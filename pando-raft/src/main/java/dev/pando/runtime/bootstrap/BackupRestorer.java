@@ -1,9 +1,11 @@
 package dev.pando.runtime.bootstrap;
 
 import dev.pando.InvalidDataException;
+import dev.pando.RaftOptions;
 import dev.pando.backup.BackupReader;
 import dev.pando.core.HardState;
 import dev.pando.core.Ready;
+import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.ClusterId;
@@ -11,24 +13,38 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.NodeConfig;
+import dev.pando.runtime.snapshot.SnapshotCodec;
+import dev.pando.runtime.statemachine.BackupReplay;
 import dev.pando.storage.LogStore;
+import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.directory.Admission;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Restores a backup as the only member of a new cluster. The whole backup is verified before anything is written, and
  * the directory becomes usable only once the restore is complete. Runs on the thread that starts the member.
  */
 public final class BackupRestorer {
+    /** Keeps indexes exact in JSON readers that use doubles, even after several restores. */
+    static final long MAX_ADVANCE = 1_000_000_000_000_000L;
+
     private static final int WRITE_BYTES = 1 << 20;
 
     private final DataDirectory directory;
     private final BackupReader.Source source;
     private final BackupReader.Summary summary;
+
+    /** The number of indexes to skip after the backup's last one. */
+    private long advanceBy;
+
+    /** The state at the backup's last index; null unless indexes are skipped. */
+    private @Nullable BackupReplay replay;
 
     /**
      * Verifies the backup.
@@ -49,31 +65,78 @@ public final class BackupRestorer {
     }
 
     /**
+     * Makes the restore skip indexes after the backup's last one. A log cannot have a gap, so the backup is replayed
+     * now, and its state will be stored as a snapshot that also covers the skipped indexes.
+     *
+     * @throws InvalidDataException if the backup cannot be replayed with these options
+     */
+    public BackupRestorer advancing(long by, RaftOptions options) throws IOException {
+        if (by > 0) {
+            requireEmptyDirectory();
+            replay = BackupReplay.of(source, summary, options);
+            advanceBy = by;
+        }
+        return this;
+    }
+
+    /**
      * Writes the member's data.
      *
      * @throws InvalidDataException if the directory already contains a member's data
      */
     public void run(MemberId member, ClusterId cluster, String advertised) throws IOException {
-        if (directory.identity().isPresent()) {
-            throw new InvalidDataException("The directory " + directory.path()
-                    + " already contains a member's data. Restore the backup into an empty directory, or start the"
-                    + " existing member without the backup.");
-        }
+        requireEmptyDirectory();
         Identity identity = new Identity(member, cluster, Identity.State.RESTORING, advertised, Admission.NONE);
         directory.save(identity);
         LogStore store = directory.openGroup(NodeConfig.GROUP);
         HardState term = new HardState(summary.lastTerm() + 1, member);
         store.write(List.of(new Ready.Persist(term, 0, List.of(), 0)));
+        if (replay == null) {
+            copy(store);
+        } else {
+            try (SnapshotStore.Writer writer = store.snapshots().create(replay.pointAt(lastIndex()))) {
+                replay.writeTo(writer);
+                writer.finish();
+            }
+            beginAfterSnapshot(store);
+        }
+        store.write(List.of(new Ready.Persist(null, 0, List.of(singleMemberEntry(term, identity)), lastIndex())));
+        directory.save(identity.withState(Identity.State.ESTABLISHED));
+    }
+
+    private void requireEmptyDirectory() {
+        if (directory.identity().isPresent()) {
+            throw new InvalidDataException("The directory " + directory.path()
+                    + " already contains a member's data. Restore the backup into an empty directory, or start the"
+                    + " existing member without the backup.");
+        }
+    }
+
+    /** Returns the index before the new cluster's first entry. */
+    private long lastIndex() {
+        return summary.lastIndex() + advanceBy;
+    }
+
+    private void copy(LogStore store) throws IOException {
         try (BackupReader reader = BackupReader.open(source)) {
+            if (reader.snapshot().index() > 0) {
+                try (SnapshotStore.Writer writer = store.snapshots().create(reader.snapshot())) {
+                    reader.snapshotContent().transferTo(SnapshotCodec.stream(writer));
+                    writer.finish();
+                }
+                beginAfterSnapshot(store);
+            }
             List<LogEntry> batch = readBatch(reader);
             while (!batch.isEmpty()) {
                 store.write(List.of(new Ready.Persist(null, 0, batch, store.lastIndex())));
                 batch = readBatch(reader);
             }
         }
-        store.write(
-                List.of(new Ready.Persist(null, 0, List.of(singleMemberEntry(term, identity)), summary.lastIndex())));
-        directory.save(identity.withState(Identity.State.ESTABLISHED));
+    }
+
+    private static void beginAfterSnapshot(LogStore store) throws IOException {
+        SnapshotPoint point = Objects.requireNonNull(store.snapshots().current()).point();
+        store.write(List.of(new Ready.Persist(null, point, 0, List.of(), point.index())));
     }
 
     private static List<LogEntry> readBatch(BackupReader reader) throws IOException {
@@ -97,7 +160,7 @@ public final class BackupRestorer {
                 .withMachines(summary.machines());
         return LogEntry.encode(
                 NodeConfig.GROUP,
-                summary.lastIndex() + 1,
+                lastIndex() + 1,
                 term.term(),
                 summary.lastTimeMs(),
                 Proposal.configuration(alone.encode()));

@@ -88,16 +88,17 @@ public final class MemberBootstrap {
      * @param via the addresses of members to join through
      */
     public Started start(Intent intent, String listen, List<String> via) {
-        return releasingOnFailure(() -> start(intent, listen, via, null));
+        return releasingOnFailure(() -> start(intent, listen, via, null, 0));
     }
 
     /**
      * Starts the first member of a new cluster from a backup, without waiting for it to be ready.
      *
      * @param backup the backup to restore; the data directory must be empty
+     * @param advanceBy the number of indexes to skip after the backup's last one
      */
-    public Started restore(String listen, BackupReader.Source backup) {
-        return releasingOnFailure(() -> start(Intent.RESUME, listen, List.of(), backup));
+    public Started restore(String listen, BackupReader.Source backup, long advanceBy) {
+        return releasingOnFailure(() -> start(Intent.RESUME, listen, List.of(), backup, advanceBy));
     }
 
     /**
@@ -141,7 +142,7 @@ public final class MemberBootstrap {
         }
     }
 
-    private Started start(Intent intent, String listen, List<String> via, BackupReader.@Nullable Source backup)
+    private Started start(Intent intent, String listen, List<String> via, BackupReader.@Nullable Source backup, long advanceBy)
             throws IOException {
         long incarnation = environment.random();
         ConnectionAcceptor acceptor = new ConnectionAcceptor(incarnation, config.highestLevel());
@@ -154,7 +155,7 @@ public final class MemberBootstrap {
         cleanup.push(loops::close);
         try {
             if (backup != null) {
-                restoreInto(path, advertised, backup, loops);
+                restoreInto(path, advertised, backup, advanceBy, loops);
             }
             DataDirectory directory = open(path, intent, loops.preallocator);
             cleanup.push(() -> DataDirectories.close(directory, log));
@@ -211,12 +212,12 @@ public final class MemberBootstrap {
         return path != null ? path : Path.of("pando-data", Integer.toString(port.getAsInt()));
     }
 
-    private void restoreInto(Path path, String advertised, BackupReader.Source backup, MemberLoops loops)
+    private void restoreInto(Path path, String advertised, BackupReader.Source backup, long advanceBy, MemberLoops loops)
             throws IOException {
         try (DataDirectory directory = open(path, Intent.START, loops.preallocator)) {
             MemberId member = new MemberId(environment.random(), environment.random());
             ClusterId cluster = new ClusterId(environment.random(), environment.random());
-            new BackupRestorer(directory, backup, config.highestLevel()).run(member, cluster, advertised);
+            new BackupRestorer(directory, backup, config.highestLevel()).advancing(advanceBy, options).run(member, cluster, advertised);
         }
     }
 

@@ -79,8 +79,12 @@ public final class MemberLauncher {
     }
 
     /** Starts the first member of a new cluster from a backup. */
-    public static Member restore(RaftOptions options, String listen, BackupReader.Source backup) {
-        return start(MemberBootstrap.Intent.START, options, listen, startup -> startup.restore(listen, backup));
+    public static Member restore(RaftOptions options, String listen, BackupReader.Source backup, long advanceBy) {
+        if (advanceBy < 0 || advanceBy > BackupRestorer.MAX_ADVANCE) {
+            throw new IllegalArgumentException(
+                    "The index can be advanced by 0 to " + BackupRestorer.MAX_ADVANCE + ", not by " + advanceBy + ".");
+        }
+        return start(MemberBootstrap.Intent.START, options, listen, startup -> startup.restore(listen, backup, advanceBy));
     }
 
     /** Repairs the member's log from the other members' copies, and waits until the repair is complete. */

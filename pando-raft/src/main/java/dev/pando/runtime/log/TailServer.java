@@ -189,8 +189,7 @@ public final class TailServer {
                 sendOrClose(new Packet.TailEnd(requestId, lastIndex));
             } else if (cause instanceof CompactedException compacted) {
                 String detail = String.valueOf(compacted.getMessage());
-                sendOrClose(
-                        new Packet.Refused(requestId, new Packet.Refusal(Packet.Refusal.Code.INVALID, null, detail)));
+                sendOrClose(new Packet.Compacted(requestId, compacted.snapshotIndex(), detail));
             } else {
                 connection.close();
             }

@@ -33,6 +33,10 @@ final class LevelOneConnection implements Connection {
         if (packet instanceof Packet.CommandResults results) {
             return forward(results, sender);
         }
+        if (packet instanceof Packet.Compacted compacted) {
+            return sender.test(new Packet.Refused(
+                    compacted.requestId(), new Packet.Refusal(Packet.Refusal.Code.INVALID, null, compacted.detail())));
+        }
         return sender.test(packet instanceof Packet.StatusReply status ? status.withoutMachineDetails() : packet);
     }
 

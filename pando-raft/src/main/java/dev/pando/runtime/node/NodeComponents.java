@@ -30,6 +30,7 @@ import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.runtime.peer.ProtocolLevelManager;
 import dev.pando.runtime.repair.RepairCoordinator;
 import dev.pando.runtime.session.SessionTable;
+import dev.pando.runtime.snapshot.ExportServer;
 import dev.pando.runtime.snapshot.LogCompactor;
 import dev.pando.runtime.snapshot.SnapshotInstaller;
 import dev.pando.runtime.snapshot.SnapshotRouter;
@@ -87,6 +88,7 @@ public final class NodeComponents {
     final AppendRouter appends;
     final SnapshotRouter snapshots;
     final SnapshotInstaller installer;
+    final ExportServer exports;
     final StatusPoller poller;
     final ReadinessCheck readiness;
     final PacketRouter packetRouter;
@@ -168,6 +170,7 @@ public final class NodeComponents {
         statusPublisher = new StatusPublisher(node, this, loops.notifier);
         snapshots = new SnapshotRouter(node, resources, repairCoordinator, pipeline, peers::isInTransit);
         installer = new SnapshotInstaller(node, resources, monitor, repairCoordinator, pipeline, applier);
+        exports = new ExportServer(node, resources, repairCoordinator, dispatcher, compactor.backups());
         packetRouter = new PacketRouter(node, resources, this);
         stateChanges = new StateChangeNotifier(node, this);
     }

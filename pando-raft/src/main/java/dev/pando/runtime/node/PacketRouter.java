@@ -61,6 +61,7 @@ final class PacketRouter {
         clients.remove(connection);
         components.appends.connectionClosed(connection);
         tails.connectionClosed(connection);
+        components.exports.connectionClosed(connection);
         queries.connectionClosed(connection);
     }
 
@@ -134,6 +135,8 @@ final class PacketRouter {
             tails.credit(connection, credit);
         } else if (packet instanceof Packet.TailCancel cancel) {
             tails.cancel(connection, cancel);
+        } else if (components.exports.received(connection, packet)) {
+            return;
         } else if (packet instanceof Packet.Query query) {
             queries.fromClient(connection, query);
         } else if (packet instanceof Packet.ReadStored read) {

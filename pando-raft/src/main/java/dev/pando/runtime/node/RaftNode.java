@@ -363,6 +363,7 @@ public final class RaftNode implements NodeContext {
         components.memberSession.close(reason);
         components.requests.close();
         components.snapshots.close();
+        components.exports.close();
         components.repairCoordinator.close();
         components.peers.close();
         stopListener.stopped(reason, cause);

@@ -63,6 +63,9 @@ record RemotePrincipal(Role role, @Nullable MemberId member, long process, int l
                 || packet instanceof Packet.Tail
                 || packet instanceof Packet.TailCredit
                 || packet instanceof Packet.TailCancel
+                || packet instanceof Packet.ExportOpen
+                || packet instanceof Packet.ExportRead
+                || packet instanceof Packet.ExportEntries
                 || packet instanceof Packet.Query
                 || packet instanceof Packet.Skip
                 || packet instanceof Packet.Leave;

@@ -29,6 +29,7 @@ public final class LogCompactor {
     private final NodeResources resources;
     private final LogStore store;
     private final CatchUpRetention retention;
+    private final BackupRetention backups;
 
     /** Whether a compaction is waiting for {@link #retention}. Used only on the node's event loop. */
     private boolean isPostponed;
@@ -78,9 +79,14 @@ public final class LogCompactor {
         this.resources = resources;
         this.store = resources.store();
         this.retention = new CatchUpRetention(node, store::logBytes);
+        this.backups = new BackupRetention(node, store::logBytes);
         SnapshotStore.Snapshot current = store.snapshots().current();
         snapshotIndex = current == null ? 0 : current.point().index();
         previousSnapshotIndex = snapshotIndex;
+    }
+
+    public BackupRetention backups() {
+        return backups;
     }
 
     /** Starts a snapshot of events that the application supplies. Called on the node's event loop. */
@@ -123,6 +129,7 @@ public final class LogCompactor {
     /** Runs a postponed compaction when it is due. Called on the node's event loop. */
     public void tick(boolean isDiskFull) {
         retention.tick(snapshotIndex, isDiskFull);
+        isPostponed |= backups.tick(isDiskFull);
         if (isPostponed && !retention.isHolding()) {
             deleteSegments(() -> {});
         }
@@ -198,7 +205,7 @@ public final class LogCompactor {
     /**
      * Compacts the entries that the current snapshot covers. A leader keeps entries that a responsive follower still
      * needs until the next snapshot, so that a follower that lags slightly does not have to fetch a snapshot. It keeps
-     * more only for {@link CatchUpRetention}.
+     * more only for {@link CatchUpRetention} and {@link BackupRetention}.
      */
     private void compact(CompletableFuture<Void> done) {
         SnapshotStore.Snapshot current = store.snapshots().current();
@@ -222,7 +229,7 @@ public final class LogCompactor {
     /** @param then runs on the writer loop, unless the disk fails */
     private void deleteSegments(Runnable then) {
         isPostponed = false;
-        long upTo = Math.max(previousSnapshotIndex, Math.min(snapshotIndex, minFollowerMatchIndex()));
+        long upTo = backups.limit(Math.max(previousSnapshotIndex, Math.min(snapshotIndex, minFollowerMatchIndex())));
         resources.loops().writer.execute(() -> {
             try {
                 long base = store.compact(upTo);

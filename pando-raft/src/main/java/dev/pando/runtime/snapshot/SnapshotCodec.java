@@ -50,7 +50,7 @@ public final class SnapshotCodec {
      *
      * @param abortCheck runs for every event, and abandons the snapshot by throwing
      */
-    static void write(SnapshotStore.Writer writer, SessionTable sessions, Iterable<byte[]> events, Runnable abortCheck)
+    public static void write(SnapshotStore.Writer writer, SessionTable sessions, Iterable<byte[]> events, Runnable abortCheck)
             throws IOException {
         DataOutputStream out = begin(writer, sessions, TYPE_EVENTS);
         Iterator<byte[]> remaining = Failures.callApplication(events::iterator);
@@ -105,6 +105,15 @@ public final class SnapshotCodec {
             }
             blocks.end();
         }
+        out.flush();
+    }
+
+    /** Writes a complete snapshot with the events of another, which has not been read yet, and with other sessions. */
+    public static void copyEvents(Input from, SnapshotStore.Writer writer, SessionTable sessions) throws IOException {
+        from.sessions();
+        from.hasStateMachines();
+        DataOutputStream out = begin(writer, sessions, TYPE_EVENTS);
+        from.rest().transferTo(out);
         out.flush();
     }
 
@@ -235,11 +244,16 @@ public final class SnapshotCodec {
 
         /** @throws StorageException if this version does not support the snapshot's format */
         public Input(SnapshotStore.Reader reader) throws IOException {
-            in = new DataInputStream(new BufferedInputStream(stream(reader), BUFFER_BYTES));
+            this(stream(reader), reader.snapshot().point().index());
+        }
+
+        /** @param index the last index that the snapshot covers, for error messages */
+        public Input(InputStream content, long index) throws IOException {
+            in = new DataInputStream(new BufferedInputStream(content, BUFFER_BYTES));
             int format = in.readUnsignedByte();
             if (format != FORMAT) {
                 throw new StorageException("The snapshot up to index "
-                        + reader.snapshot().point().index() + " has content format " + format
+                        + index + " has content format " + format
                         + ", but this version supports only format " + FORMAT
                         + ". It was written by a different version of Pando.");
             }
@@ -258,6 +272,11 @@ public final class SnapshotCodec {
                         "The snapshot has content type " + type + ", which this version of Pando does not support.");
             }
             return type == TYPE_MACHINES;
+        }
+
+        /** Returns the bytes that have not been read yet. */
+        InputStream rest() {
+            return in;
         }
 
         /** Reads the cached command results, which come first in a snapshot of state machines. */
@@ -363,7 +382,8 @@ public final class SnapshotCodec {
         }
     }
 
-    private static OutputStream stream(SnapshotStore.Writer writer) {
+    /** Returns a stream that appends to a snapshot's content. */
+    public static OutputStream stream(SnapshotStore.Writer writer) {
         return new OutputStream() {
             @Override
             public void write(int one) throws IOException {
@@ -377,7 +397,7 @@ public final class SnapshotCodec {
         };
     }
 
-    private static InputStream stream(SnapshotStore.Reader reader) {
+    static InputStream stream(SnapshotStore.Reader reader) {
         return new InputStream() {
             @Override
             public int read() throws IOException {

@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  * it has missed. New entries wait for a replay, so a skip request always finds each state machine at its halt.
  */
 final class EntryApplier {
-    private static final CommandOutcome<String> SKIPPED =
+    static final CommandOutcome<String> SKIPPED =
             new CommandOutcome<>(null, "This command was skipped by an operator.");
 
-    private static final CommandOutcome<String> SKIP_DONE = new CommandOutcome<>("skipped", null);
+    static final CommandOutcome<String> SKIP_DONE = new CommandOutcome<>("skipped", null);
 
     private final MemberLogger log;
     private final LogStore store;

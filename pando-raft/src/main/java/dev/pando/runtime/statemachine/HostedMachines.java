@@ -180,7 +180,7 @@ final class HostedMachines {
         publishInstances();
     }
 
-    private static <C, R> HostedMachine<C, R> instantiate(RegisteredMachine<C, R> spec) {
+    static <C, R> HostedMachine<C, R> instantiate(RegisteredMachine<C, R> spec) {
         StateMachine<C, R> machine = Failures.callApplication(spec.factory());
         Objects.requireNonNull(machine, "The factory of " + spec.type() + " returned null instead of a state machine.");
         HostedMachine<C, R> hosted = new HostedMachine<>(spec.type(), machine);

@@ -39,6 +39,12 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     /** A corrupt snapshot, newer than the current one, that was found when the store was opened; null if none. */
     private final @Nullable CorruptSnapshot corruptAtOpen;
 
+    /**
+     * The point of the current snapshot if that is the group's first and was written here; otherwise null. A restore
+     * resets its empty log to this snapshot. Guarded by the directory's monitor.
+     */
+    private @Nullable SnapshotPoint written;
+
     private record CorruptSnapshot(long index, CorruptLogException cause) {}
 
     private FileSnapshotStore(SnapshotDirectory directory) throws IOException {
@@ -108,14 +114,19 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
      */
     public void checkMayInstall(SnapshotPoint point) {
         synchronized (directory) {
-            transfers.installable(point);
+            if (!point.equals(written)) {
+                transfers.installable(point);
+            }
         }
     }
 
     /** Durably makes the completely received snapshot the current one. */
     public void install(SnapshotPoint point) throws IOException {
         synchronized (directory) {
-            makeCurrent(transfers.install(point));
+            if (!point.equals(written)) {
+                makeCurrent(transfers.install(point));
+            }
+            written = null;
         }
     }
 
@@ -168,7 +179,13 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
             throw new IllegalArgumentException("A snapshot must cover at least one entry: " + point);
         }
         directory.create();
-        return new FileSnapshotWriter(directory, current, this::makeCurrent, point);
+        return new FileSnapshotWriter(directory, current, this::makeWrittenCurrent, point);
+    }
+
+    private void makeWrittenCurrent(Snapshot snapshot) {
+        boolean isFirst = current.get() == null;
+        makeCurrent(snapshot);
+        written = isFirst ? snapshot.point() : null;
     }
 
     @Override
@@ -232,6 +249,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     /** Makes a snapshot current once it is durable under its final name. The caller holds the directory lock. */
     private void makeCurrent(Snapshot snapshot) {
         current.set(snapshot);
+        written = null;
         try {
             deleteStale();
         } catch (IOException e) { // harmless: the next start deletes them

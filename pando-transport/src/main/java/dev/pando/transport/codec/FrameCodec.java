@@ -42,6 +42,7 @@ public final class FrameCodec {
                     QueryFrames.TYPES,
                     StoredFrames.TYPES,
                     SnapshotFrames.TYPES,
+                    ExportFrames.TYPES,
                     MachineFrames.TYPES)
             .flatMap(List::stream)
             .toList();

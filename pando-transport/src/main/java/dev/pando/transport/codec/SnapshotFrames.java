@@ -31,8 +31,13 @@ final class SnapshotFrames {
     }
 
     private static void write(Packet.SnapshotOffer offer, Output out) throws IOException {
-        SnapshotPoint point = offer.point();
         out.u64(offer.requestId());
+        writePoint(offer.point(), out);
+        out.u64(offer.snapshot());
+        out.u64(offer.fileBytes());
+    }
+
+    static void writePoint(SnapshotPoint point, Output out) throws IOException {
         out.u64(point.index());
         out.u64(point.term());
         out.u64(point.timeMs());
@@ -42,15 +47,13 @@ final class SnapshotFrames {
         for (MemberId removed : point.removed()) {
             out.member(removed);
         }
-        out.u64(offer.snapshot());
-        out.u64(offer.fileBytes());
     }
 
     private static Packet.SnapshotOffer offer(Input in) throws WireFormatException {
         return new Packet.SnapshotOffer(in.i64(), point(in), in.i64(), in.u63());
     }
 
-    private static SnapshotPoint point(Input in) throws WireFormatException {
+    static SnapshotPoint point(Input in) throws WireFormatException {
         long index = in.u63();
         long term = in.u63();
         long timeMs = in.u63();

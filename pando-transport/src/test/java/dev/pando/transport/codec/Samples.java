@@ -84,6 +84,14 @@ final class Samples {
         samples.put("Retire", new Packet.Retire(21, "users", true));
         samples.put("Done", new Packet.Done(21));
         samples.put("CloseSession", new Packet.CloseSession(SESSION, 8, true));
+        SnapshotPoint exported = offer(Configuration.of(new Server(A, "a:1"))).point();
+        samples.put("ExportOpen", new Packet.ExportOpen(21, true));
+        samples.put("ExportOpened", new Packet.ExportOpened(21, exported, 0x0405060708090a0bL, true));
+        samples.put("ExportOpened-none", new Packet.ExportOpened(21, SnapshotPoint.NONE, 0, false));
+        samples.put("ExportRead", new Packet.ExportRead(21));
+        samples.put("ExportChunk", new Packet.ExportChunk(21, ByteBuffer.wrap(utf8("part"))));
+        samples.put("ExportEntries", new Packet.ExportEntries(21, 11, 13));
+        samples.put("Compacted", new Packet.Compacted(21, 14, "gone"));
         samples.put("ResultChunk", new Packet.ResultChunk(SESSION, 9, 70_000, 65_536, utf8("part")));
         samples.put("QueryChunk", new Packet.QueryChunk(21, 70_000, 32_768, ByteBuffer.wrap(utf8("part"))));
         samples.put("QueryNull", new Packet.QueryNull(21));

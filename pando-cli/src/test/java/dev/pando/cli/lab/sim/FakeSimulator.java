@@ -99,7 +99,7 @@ final class FakeSimulator implements PandoFacade {
     }
 
     @Override
-    public Member restore(RaftOptions options, String listen, Path backup) {
+    public Member restore(RaftOptions options, String listen, Path backup, long advanceIndexBy) {
         throw new AssertionError("no member is needed");
     }
 

@@ -1,0 +1,84 @@
+package dev.pando.client.tail;
+
+import dev.pando.Backup;
+import dev.pando.ClosedException;
+import dev.pando.Listener;
+import dev.pando.NotDoneException;
+import dev.pando.backup.BackupWriter;
+import dev.pando.client.tail.ExportConnection.Response;
+import dev.pando.core.SnapshotPoint;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.transport.Packet;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Writes a backup from a member's snapshot and the entries after it. Runs on the caller's thread. */
+public final class BackupDownload {
+    private BackupDownload() {}
+
+    /**
+     * @param last an index that is committed, and that the backup must cover
+     * @param wholeLog follows the log from index 1, which is all that a member at protocol level 1 can send
+     */
+    public static Backup write(
+            OutputStream out, ClusterId cluster, long last, ExportConnection export, Supplier<Listener> wholeLog)
+            throws IOException {
+        BackupWriter writer;
+        SnapshotPoint point = SnapshotPoint.NONE;
+        try {
+            SnapshotDownload snapshot = SnapshotDownload.open(export, true);
+            if (snapshot == null) {
+                writer = new BackupWriter(out, cluster);
+                copyWholeLog(wholeLog, writer, last);
+            } else {
+                point = snapshot.snapshot().point();
+                writer = new BackupWriter(out, cluster, point, snapshot);
+                copyEntries(export, writer, last);
+            }
+        } finally {
+            export.close();
+        }
+        writer.finish();
+        return new Backup(cluster, writer.lastIndex(), writer.lastTerm(), writer.bytes(), point.index());
+    }
+
+    private static void copyEntries(ExportConnection export, BackupWriter writer, long last) throws IOException {
+        CompletableFuture<Response> ahead = null;
+        while (writer.lastIndex() < last) {
+            long from = writer.lastIndex() + 1;
+            Response response = SnapshotDownload.await(ahead != null ? ahead : request(export, from, last));
+            if (!(response.packet() instanceof Packet.TailEntries batch)) {
+                throw new NotDoneException("The member at " + response.peer().address() + " no longer has entry " + from
+                        + ": the backup has moved there from another member, or the member had to compact its log."
+                        + " Discard the incomplete backup, and start a new one.");
+            }
+            List<LogEntry> entries = batch.entries();
+            long next = from + entries.size();
+            ahead = next <= last ? request(export, next, last) : null;
+            for (LogEntry entry : entries) {
+                writer.write(entry);
+            }
+        }
+    }
+
+    private static CompletableFuture<Response> request(ExportConnection export, long from, long to) {
+        return export.call(id -> new Packet.ExportEntries(id, from, to), 0);
+    }
+
+    private static void copyWholeLog(Supplier<Listener> wholeLog, BackupWriter writer, long last) throws IOException {
+        try (Listener entries = wholeLog.get()) {
+            while (writer.lastIndex() < last) {
+                writer.write(entries.next().encoded());
+            }
+        } catch (ClosedException e) {
+            throw new ClosedException(
+                    "The member is at protocol level 1, where a backup needs the whole log. To back up a compacted"
+                            + " log, upgrade the members and unset maxProtocolLevel. " + e.getMessage(),
+                    e);
+        }
+    }
+}

@@ -1,0 +1,236 @@
+package dev.pando.runtime.statemachine;
+
+import dev.pando.InvalidDataException;
+import dev.pando.RaftOptions;
+import dev.pando.RegisteredMachine;
+import dev.pando.backup.BackupReader;
+import dev.pando.core.SnapshotPoint;
+import dev.pando.core.entry.Entries;
+import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.core.membership.CatalogEntry;
+import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.MachineIds;
+import dev.pando.runtime.context.MachineRegistry;
+import dev.pando.runtime.context.OperatorEntries;
+import dev.pando.runtime.session.ResultCache;
+import dev.pando.runtime.snapshot.AppliedState;
+import dev.pando.runtime.snapshot.SnapshotCodec;
+import dev.pando.storage.SnapshotStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Computes the state at the end of a backup without running a member: restores the backup's snapshot into new instances
+ * of the state machines, and applies its entries at their original indexes. Where a member would halt, the replay
+ * fails. Runs on the thread that starts the member.
+ */
+public final class BackupReplay {
+    private final BackupReader.Source source;
+    private final RaftOptions options;
+    private final boolean ignoresRawEntries;
+    private final Map<Integer, CatalogEntry> catalog = new TreeMap<>();
+    private final Map<Integer, HostedMachine<?, ?>> machines = new TreeMap<>();
+    private final SkipRegistry skips = new SkipRegistry();
+    private final Set<Long> skipRequests = new HashSet<>();
+    private AppliedState state = AppliedState.beginning();
+    private ResultCache results = new ResultCache();
+    private boolean hasEventSnapshot;
+
+    private BackupReplay(BackupReader.Source source, BackupReader.Summary summary, RaftOptions options) {
+        this.source = source;
+        this.options = options;
+        this.ignoresRawEntries = !summary.machines().isEmpty() && !options.machines().isEmpty();
+        summary.machines().forEach(entry -> catalog.put(MachineIds.of(entry.name()), entry));
+    }
+
+    /** @throws InvalidDataException if the backup's state cannot be computed, or cannot be stored as a snapshot */
+    public static BackupReplay of(BackupReader.Source source, BackupReader.Summary summary, RaftOptions options)
+            throws IOException {
+        BackupReplay replay = new BackupReplay(source, summary, options);
+        replay.findSkips();
+        try (BackupReader reader = BackupReader.open(source)) {
+            if (reader.snapshot().index() > 0) {
+                replay.restore(reader);
+            }
+            for (LogEntry entry = reader.next(); entry != null; entry = reader.next()) {
+                replay.apply(entry);
+            }
+        }
+        return replay;
+    }
+
+    /** Reads the skip requests ahead, because each follows the entry that it skips, which may be another request. */
+    private void findSkips() throws IOException {
+        TreeMap<Long, Long> targets = new TreeMap<>();
+        try (BackupReader reader = BackupReader.open(source)) {
+            for (LogEntry entry = reader.next(); entry != null; entry = reader.next()) {
+                long target = entry.machine() == OperatorEntries.MACHINE
+                        ? OperatorEntries.skippedIndex(ByteBuffer.wrap(entry.payload()))
+                        : 0;
+                if (target != 0) {
+                    targets.put(entry.index(), target);
+                }
+            }
+        }
+        targets.descendingMap().forEach((request, target) -> {
+            if (!skips.isSkipped(request)) {
+                skips.skip(target);
+            }
+        });
+        skipRequests.addAll(targets.keySet());
+    }
+
+    private void restore(BackupReader reader) throws IOException {
+        long index = reader.snapshot().index();
+        SnapshotCodec.Input in = new SnapshotCodec.Input(reader.snapshotContent(), index);
+        state = AppliedState.of(reader.snapshot(), in.sessions());
+        hasEventSnapshot = !in.hasStateMachines();
+        if (hasEventSnapshot) {
+            if (!options.machines().isEmpty()) {
+                throw failure("its snapshot is of a raw log. Restore it without state machines.");
+            }
+            return;
+        }
+        results = in.results();
+        for (String name = in.machine(); name != null; name = in.machine()) {
+            int id = MachineIds.of(name);
+            InputStream content = in.content();
+            if (id == OperatorEntries.MACHINE) {
+                skips.restore(content);
+            } else if (!isRetired(id)) {
+                HostedMachine<?, ?> machine = create(id, "'" + name + "'");
+                try {
+                    machine.restore(content);
+                } catch (Exception | Error e) {
+                    throw machineFailed(machine, "restore the snapshot up to index " + index, e);
+                }
+            }
+            content.transferTo(OutputStream.nullOutputStream());
+        }
+    }
+
+    private void apply(LogEntry entry) {
+        int id = entry.machine();
+        if (skips.isSkipped(entry.index())) {
+            record(entry, EntryApplier.SKIPPED.encode(SkipRegistry.TYPE.results()));
+        } else if (id == OperatorEntries.MACHINE) {
+            CommandOutcome<String> outcome = skipRequests.contains(entry.index())
+                    ? EntryApplier.SKIP_DONE
+                    : CommandOutcome.notDone(OperatorEntries.reason(ByteBuffer.wrap(entry.payload())));
+            record(entry, outcome.encode(SkipRegistry.TYPE.results()));
+        } else if (id != 0 && !isRetired(id)) {
+            HostedMachine<?, ?> machine = machines.get(id);
+            if (machine == null) {
+machine = create(id, "with id " + id);
+}
+applyTo(machine, entry);
+        } else if (id != 0) { // keeps the session's results consecutive
+            CommandOutcome<String> outcome = new CommandOutcome<>(null, "The state machine was retired.");
+            record(entry, outcome.encode(SkipRegistry.TYPE.results()));
+        } else if (entry.kind() == EntryKind.DATA && !ignoresRawEntries) {
+            throw failure("entry " + entry.index() + " is a raw entry, and a log cannot have a gap after it."
+                    + " Restore the backup without advancing the index.");
+        }
+        state.apply(Entries.runsOf(List.of(entry))[0]);
+        if (entry.kind() == EntryKind.SESSION) {
+            results.forget(entry.session());
+        }
+        if (entry.kind() == EntryKind.SESSION || entry.kind() == EntryKind.CONFIG) {
+            results.retain(session -> state.sessions().get(session) != null);
+        }
+    }
+
+    private <C, R> void applyTo(HostedMachine<C, R> machine, LogEntry entry) {
+        try {
+            if (entry.kind() == EntryKind.DATA) {
+                CommandOutcome<R> outcome = machine.apply(entry.index(), entry, ByteBuffer.wrap(entry.payload()));
+                record(entry, outcome.encode(machine.type().results()));
+            } else {
+                machine.applyTimer(entry);
+            }
+        } catch (Exception | Error e) {
+            throw machineFailed(machine, "apply entry " + entry.index(), e);
+        }
+    }
+
+    private void record(LogEntry entry, byte[] outcome) {
+        if (entry.session() != 0) {
+            results.add(entry.session(), entry.sequence(), outcome);
+        }
+    }
+
+    private boolean isRetired(int id) {
+        CatalogEntry entry = catalog.get(id);
+        return entry != null && entry.isRetired();
+    }
+
+    private HostedMachine<?, ?> create(int id, String description) {
+        CatalogEntry entry = catalog.get(id);
+        for (RegisteredMachine<?, ?> spec : options.machines()) {
+            boolean fits = entry == null
+                    || (entry.name().equals(spec.type().name())
+                            && MachineRegistry.areCompatible(entry.kind(), spec.type().kind()));
+            if (spec.type().id() == id && fits) {
+                HostedMachine<?, ?> machine = HostedMachines.instantiate(spec);
+                machines.put(id, machine);
+                return machine;
+            }
+        }
+        throw failure("it uses the state machine " + (entry == null ? description : "'" + entry.name() + "'")
+                + ". Register the same state machines as in the original cluster (in the CLI, --map NAME).");
+    }
+
+    private InvalidDataException machineFailed(HostedMachine<?, ?> machine, String task, Throwable cause) {
+        HostedMachine.rethrowFatal(cause);
+        String reason = "state machine " + machine.type().name() + " failed to " + task + ": "
+                + cause + ". Correct the state machine. To skip an entry instead, restore the backup without advancing"
+                + " the index, skip the entry, and make a new backup.";
+        return new InvalidDataException(message(reason), cause);
+    }
+
+    private InvalidDataException failure(String reason) {
+        return new InvalidDataException(message(reason));
+    }
+
+    private String message(String reason) {
+        return source.name() + " cannot be restored with an advanced index, because " + reason;
+    }
+
+    /** Returns the point of a snapshot that holds this state and covers the log up to a later index. */
+    public SnapshotPoint pointAt(long index) {
+        SnapshotPoint last = state.point();
+        return new SnapshotPoint(index, last.term(), last.timeMs(), last.configuration(), last.removed());
+    }
+
+    /** Writes the state as a snapshot's content. */
+    public void writeTo(SnapshotStore.Writer writer) throws IOException {
+        if (hasEventSnapshot) {
+            copyEvents(writer);
+        } else if (options.machines().isEmpty()) {
+            SnapshotCodec.write(writer, state.sessions(), List.of(), () -> {});
+        } else {
+            List<SnapshotCodec.Content> contents = new ArrayList<>();
+            contents.add(new SnapshotCodec.Content(SkipRegistry.TYPE.name(), skips::snapshot));
+            for (HostedMachine<?, ?> machine : machines.values()) {
+                contents.add(new SnapshotCodec.Content(machine.type().name(), machine.machine()::snapshot));
+            }
+            SnapshotCodec.write(writer, state.sessions(), results.all(), contents, () -> {});
+        }
+    }
+
+    private void copyEvents(SnapshotStore.Writer writer) throws IOException {
+        try (BackupReader reader = BackupReader.open(source)) {
+            SnapshotCodec.Input in = new SnapshotCodec.Input(reader.snapshotContent(), reader.snapshot().index());
+            SnapshotCodec.copyEvents(in, writer, state.sessions());
+        }
+    }
+}

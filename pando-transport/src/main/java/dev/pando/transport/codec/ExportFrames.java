@@ -1,0 +1,75 @@
+package dev.pando.transport.codec;
+
+import dev.pando.transport.Packet;
+import java.io.IOException;
+import java.util.List;
+
+/** Encodes and decodes the frames with which a client reads a snapshot or a backup: frame types 192 to 199. */
+final class ExportFrames {
+    static final List<FrameType<?>> TYPES = List.of(
+            new FrameType<>(192, Packet.ExportOpen.class, ExportFrames::write, ExportFrames::open),
+            new FrameType<>(193, Packet.ExportOpened.class, ExportFrames::write, ExportFrames::opened),
+            new FrameType<>(194, Packet.ExportRead.class, ExportFrames::write, ExportFrames::read),
+            new FrameType<>(195, Packet.ExportChunk.class, ExportFrames::write, ExportFrames::chunk),
+            new FrameType<>(196, Packet.ExportEntries.class, ExportFrames::write, ExportFrames::entries),
+            new FrameType<>(197, Packet.Compacted.class, ExportFrames::write, ExportFrames::compacted));
+
+    private ExportFrames() {}
+
+    private static void write(Packet.ExportOpen open, Output out) throws IOException {
+        out.u64(open.requestId());
+        out.flag(open.forBackup());
+    }
+
+    private static Packet.ExportOpen open(Input in) throws WireFormatException {
+        return new Packet.ExportOpen(in.i64(), in.flag());
+    }
+
+    private static void write(Packet.ExportOpened opened, Output out) throws IOException {
+        out.u64(opened.requestId());
+        SnapshotFrames.writePoint(opened.point(), out);
+        out.u64(opened.snapshot());
+        out.flag(opened.hasStateMachines());
+    }
+
+    private static Packet.ExportOpened opened(Input in) throws WireFormatException {
+        return new Packet.ExportOpened(in.i64(), SnapshotFrames.point(in), in.i64(), in.flag());
+    }
+
+    private static void write(Packet.ExportRead read, Output out) throws IOException {
+        out.u64(read.requestId());
+    }
+
+    private static Packet.ExportRead read(Input in) throws WireFormatException {
+        return new Packet.ExportRead(in.i64());
+    }
+
+    private static void write(Packet.ExportChunk chunk, Output out) throws IOException {
+        out.u64(chunk.requestId());
+        out.blob(chunk.bytes());
+    }
+
+    private static Packet.ExportChunk chunk(Input in) throws WireFormatException {
+        return new Packet.ExportChunk(in.i64(), in.slice());
+    }
+
+    private static void write(Packet.ExportEntries entries, Output out) throws IOException {
+        out.u64(entries.requestId());
+        out.u64(entries.fromIndex());
+        out.u64(entries.toIndex());
+    }
+
+    private static Packet.ExportEntries entries(Input in) throws WireFormatException {
+        return new Packet.ExportEntries(in.i64(), in.u63(), in.u63());
+    }
+
+    private static void write(Packet.Compacted compacted, Output out) throws IOException {
+        out.u64(compacted.requestId());
+        out.u64(compacted.snapshotIndex());
+        out.message(compacted.detail());
+    }
+
+    private static Packet.Compacted compacted(Input in) throws WireFormatException {
+        return new Packet.Compacted(in.i64(), in.u63(), in.text());
+    }
+}
