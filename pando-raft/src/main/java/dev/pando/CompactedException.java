@@ -2,7 +2,7 @@ package dev.pando;
 
 /**
  * The requested entries were compacted and replaced by a snapshot. No data is lost: start from the snapshot with
- * {@link Log#listenFromSnapshot}.
+ * {@link Log#listenFromSnapshot} or {@link PandoClient#listenFromSnapshot}.
  */
 public final class CompactedException extends RaftException {
     private static final long serialVersionUID = 1L;

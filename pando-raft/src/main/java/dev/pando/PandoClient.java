@@ -162,7 +162,7 @@ public interface PandoClient extends AutoCloseable {
     /**
      * Streams a member's snapshot and the log after it, in bounded memory, while the cluster keeps running. The backup
      * includes every entry acknowledged before this call. The member postpones compacting the entries that the backup
-     * still needs. {@link Backup#verify} checks a backup, and {@link RaftOptions#restore} creates a new cluster from it.
+     * still needs. {@link Backup#verify} checks a backup, and {@link RaftOptions#restore} creates a cluster from it.
      *
      * @param out the destination, which is flushed but not closed. Its content is a valid backup only once this method
      *     has returned

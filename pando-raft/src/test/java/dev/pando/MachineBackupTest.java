@@ -65,10 +65,7 @@ final class MachineBackupTest {
     }
 
     private RaftOptions wordsOnly(String name) {
-        return Raft.options()
-                .dataDir(dir.resolve(name))
-                .segmentBytes(64 << 10)
-                .machine(WordCount.TYPE, WordCount::new);
+        return Raft.options().dataDir(dir.resolve(name)).segmentBytes(64 << 10).machine(WordCount.TYPE, WordCount::new);
     }
 
     private RaftOptions options(String name) {
@@ -103,7 +100,9 @@ final class MachineBackupTest {
     }
 
     private static long halt(Member member) {
-        return catchThrowableOfType(MachineHaltedException.class, () -> member.machine(WordCount.TYPE).submit("?")).index();
+        return catchThrowableOfType(MachineHaltedException.class, () -> member.machine(WordCount.TYPE)
+                        .submit("?"))
+                .index();
     }
 
     @ParameterizedTest
@@ -128,7 +127,8 @@ final class MachineBackupTest {
         try (PandoClient client = PandoClient.connect(List.of(restored.self().address()))) {
             client.skip(skipped); // fails unless the entry is known to be skipped
         }
-        assertThatThrownBy(() -> wordsOnly("lacking").join(LISTEN, List.of(restored.self().address())))
+        assertThatThrownBy(() -> wordsOnly("lacking")
+                        .join(LISTEN, List.of(restored.self().address())))
                 .isInstanceOf(JoinException.class)
                 .hasMessageContaining("tokens");
         long next = restored.machine(TOKENS).submit("");
@@ -136,7 +136,8 @@ final class MachineBackupTest {
 
         restored.close();
         Member resumed = keep(options("new").resume(LISTEN));
-        Member joined = keep(options("joined").join(LISTEN, List.of(resumed.self().address())));
+        Member joined =
+                keep(options("joined").join(LISTEN, List.of(resumed.self().address())));
         assertThat(joined.machine(TOKENS).read("")).isEqualTo(next);
         assertThat(joined.machine(WordCount.TYPE).submit("word")).isEqualTo(4);
     }
@@ -157,6 +158,7 @@ final class MachineBackupTest {
                 .machine(TOKENS, Tokens::new)
                 .start(LISTEN));
         old.machine(TOKENS).submit("");
+        old.machine(WordCount.TYPE).submit("other");
         long failing = halt(old);
         backUp(old);
         assertThatThrownBy(() -> options("new").restore(LISTEN, file(), 1_000))

@@ -39,10 +39,7 @@ final class SnapshotBackupTest {
     }
 
     private RaftOptions options(String name) {
-        return Raft.options()
-                .dataDir(dir.resolve(name))
-                .segmentBytes(64 << 10)
-                .electionTimeout(Duration.ofSeconds(3));
+        return Raft.options().dataDir(dir.resolve(name)).segmentBytes(64 << 10).electionTimeout(Duration.ofSeconds(3));
     }
 
     private Member keep(Member member) {
@@ -145,21 +142,29 @@ final class SnapshotBackupTest {
     @Test
     void aClientWithACertificateBacksUpAndReplays() throws IOException {
         TestAuthority authority = new TestAuthority("authority");
-        Member member = keep(options("old").tls(authority.member().in(dir, "member", authority)).start(LISTEN));
+        Member member = keep(options("old")
+                .tls(authority.member().in(dir, "member", authority))
+                .start(LISTEN));
         long snapshotIndex = appendAndCompact(member);
         long last = append(member, 1);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (PandoClient client = PandoClient.connect(
-                List.of(member.self().address()), Duration.ofSeconds(30), authority.client().in(dir, "client", authority))) {
+                List.of(member.self().address()),
+                Duration.ofSeconds(30),
+                authority.client().in(dir, "client", authority))) {
             assertThat(client.backup(out)).isEqualTo(Backup.verify(save(out)));
-            assertReplays(client.listenFromSnapshot(), snapshotIndex, take(member.log().listen(last), last));
+            assertReplays(
+                    client.listenFromSnapshot(),
+                    snapshotIndex,
+                    take(member.log().listen(last), last));
         }
     }
 
     private List<Member> threeMembers() {
         Member first = keep(options("1").start(LISTEN));
         List<String> via = List.of(first.self().address());
-        return List.of(first, keep(options("2").join(LISTEN, via)), keep(options("3").join(LISTEN, via)));
+        return List.of(
+                first, keep(options("2").join(LISTEN, via)), keep(options("3").join(LISTEN, via)));
     }
 
     @Test
@@ -230,8 +235,8 @@ final class SnapshotBackupTest {
             append(member, 30); // more than the listener buffers
             long snapshotIndex = appendAndCompact(member);
             assertThatThrownBy(() -> take(replay.entries(), snapshotIndex))
-                    .isInstanceOfSatisfying(
-                            CompactedException.class, e -> assertThat(e.snapshotIndex()).isEqualTo(snapshotIndex));
+                    .isInstanceOfSatisfying(CompactedException.class, e -> assertThat(e.snapshotIndex())
+                            .isEqualTo(snapshotIndex));
             assertThatThrownBy(() -> take(client.tail(1, true), snapshotIndex))
                     .isInstanceOf(ClosedException.class)
                     .hasMessageContaining("Entry 1 was compacted");

@@ -56,7 +56,39 @@ final class BackupCommandTest {
         cluster.brokenBackup = new IOException("no room");
         assertThat(cli.run("backup", "--via", "a:1", file())).isEqualTo(1);
         assertThat(cli.err()).isEqualTo("pando backup: The backup could not be written to " + file() + ": no room\n");
-        assertThat(dir.resolve("b")).doesNotExist();
+        assertThat(dir).isEmptyDirectory();
+    }
+
+    @Test
+    void aBackupStartsOverTwiceAfterLosingItsMember() {
+        cluster.lostBackups = 3;
+        assertThat(cli.run("backup", "--via", "a:1", file())).isEqualTo(1);
+        assertThat(dir).isEmptyDirectory();
+
+        cluster.lostBackups = 2;
+        assertThat(cli.run("backup", "--via", "a:1", file())).isZero();
+        assertThat(dir.resolve("b")).hasContent("a backup");
+    }
+
+    @Test
+    void theIndexIsAdvancedOnlyByARestore() {
+        String data = dir.toString();
+        assertThat(cli.run("start", "--listen", ":0", "--data", data, "--advance-index", "5", "--exit-with-stdin"))
+                .isEqualTo(2);
+        assertThat(cli.err()).contains("--advance-index needs --restore FILE.");
+        assertThat(cli.run(
+                        "start",
+                        "--listen",
+                        ":0",
+                        "--data",
+                        data,
+                        "--restore",
+                        file(),
+                        "--advance-index",
+                        "5",
+                        "--exit-with-stdin"))
+                .isZero();
+        assertThat(cluster.calls).contains("restore " + file() + " advanced by 5");
     }
 
     @Test

@@ -10,6 +10,7 @@ import dev.pando.Listener;
 import dev.pando.Machine;
 import dev.pando.MachineType;
 import dev.pando.Members;
+import dev.pando.NotDoneException;
 import dev.pando.PandoClient;
 import dev.pando.Status;
 import dev.pando.core.entry.EntryKind;
@@ -67,6 +68,9 @@ final class FakeClient implements PandoClient {
     @Override
     public Backup backup(OutputStream out) throws IOException {
         out.write("a backup".getBytes(StandardCharsets.US_ASCII));
+        if (cluster.lostBackups-- > 0) {
+            throw new NotDoneException("The member was lost.");
+        }
         if (cluster.brokenBackup != null) {
             throw cluster.brokenBackup;
         }

@@ -57,6 +57,9 @@ public final class FakeCluster implements PandoFacade {
     /** Where a backup breaks off; null if it is made. */
     @Nullable IOException brokenBackup;
 
+    /** How many more backups lose their member. */
+    int lostBackups;
+
     /** Why neither membership nor leadership changes. */
     @Nullable RuntimeException failure;
 

@@ -28,7 +28,10 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a backup file: its snapshot, if any, and then its entries. Verifies its checksums and the order of its entries. Not thread-safe. */
+/**
+ * Reads a backup file: its snapshot, if any, and then its entries. Verifies its checksums and the order of its entries.
+ * Not thread-safe.
+ */
 public final class BackupReader implements AutoCloseable {
     private final String name;
     private final CheckedInputStream checked;

@@ -12,12 +12,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** A backup of format 1, byte by byte as {@code docs/reference/storage-format.md} has it: whatever comes later reads it. */
+/** Backups of formats 1 and 2, byte for byte as in {@code docs/reference/storage-format.md}. */
 final class GoldenBackupTest {
     private static final byte[] GOLDEN = HexFormat.of().parseHex("""
             50414e444f42414b
@@ -28,6 +29,21 @@ final class GoldenBackupTest {
             00000036077182d5
             00000000000000020000000000000001000000000000001400000000000000000000000000000000020000006263
             0000000000000000000000020000000000000001da6313af
+            """.replaceAll("\\s", ""));
+
+    private static final byte[] WITH_SNAPSHOT = HexFormat.of().parseHex("""
+            50414e444f42414b
+            00000002
+            00000000000000010000000000000002
+            00000050
+            00000000000000010000000000000001000000000000000a000000000000000100000001000000000000000500000000
+            00000006010001a1a2a3a4a5a6a7a8a9aaabacadaeafa00003613a3100000000
+            b3fe2b2e
+            000000057374617465
+            00000000
+            00000036077182d5
+            00000000000000020000000000000001000000000000001400000000000000000000000000000000020000006263
+            0000000000000000000000020000000000000001ced64ec9
             """.replaceAll("\\s", ""));
 
     private static BackupReader.Source source(byte[] bytes) {
@@ -54,6 +70,36 @@ final class GoldenBackupTest {
         writer.write(LogEntry.encode(BackupFormat.GROUP, 2, 1, 20, Proposal.data("bc".getBytes(UTF_8))));
         writer.finish();
         assertThat(out.toByteArray()).isEqualTo(GOLDEN);
+    }
+
+    @Test
+    void formatTwoIsReadAndWrittenUnchanged() throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try (BackupReader reader = BackupReader.open(source(WITH_SNAPSHOT))) {
+            BackupWriter writer =
+                    new BackupWriter(out, new ClusterId(1, 2), reader.snapshot(), reader.snapshotContent());
+            writer.write(LogEntry.encode(BackupFormat.GROUP, 2, 1, 20, Proposal.data("bc".getBytes(UTF_8))));
+            writer.finish();
+            assertThat(writer.bytes()).isEqualTo(WITH_SNAPSHOT.length);
+        }
+        assertThat(out.toByteArray()).isEqualTo(WITH_SNAPSHOT);
+        assertThat(BackupReader.check(source(WITH_SNAPSHOT)))
+                .isEqualTo(new BackupReader.Summary(new ClusterId(1, 2), 1, 2, 1, 20, 1, List.of()));
+    }
+
+    @Test
+    void everyTruncationAndFlippedBitOfFormatTwoIsRejected() {
+        for (int at = 0; at < WITH_SNAPSHOT.length; at++) {
+            byte[] truncated = Arrays.copyOf(WITH_SNAPSHOT, at);
+            assertThatThrownBy(() -> BackupReader.check(source(truncated)))
+                    .isInstanceOf(BackupException.class)
+                    .hasMessageStartingWith(at < 8 ? "old.backup is not a Pando backup" : "old.backup is truncated");
+            for (int bit = 0; bit < Byte.SIZE; bit++) {
+                byte[] flipped = WITH_SNAPSHOT.clone();
+                flipped[at] ^= (byte) (1 << bit);
+                assertThatThrownBy(() -> BackupReader.check(source(flipped))).isInstanceOf(BackupException.class);
+            }
+        }
     }
 
     @Test

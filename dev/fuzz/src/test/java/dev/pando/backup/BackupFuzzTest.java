@@ -3,6 +3,8 @@ package dev.pando.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import dev.pando.core.SnapshotPoint;
+import dev.pando.core.StoredLog.ConfigurationAt;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
@@ -48,6 +50,9 @@ final class BackupFuzzTest {
     /** What was written comes back; and nothing that was changed since passes for it. */
     @FuzzTest
     void whatWasWrittenComesBack(byte[] bytes) throws Exception {
+        SnapshotPoint point = bytes.length % 2 == 0
+                ? SnapshotPoint.NONE
+                : new SnapshotPoint(bytes.length, 1, 0, ConfigurationAt.NONE, List.of(new MemberId(1, bytes[0])));
         List<LogEntry> entries = new ArrayList<>();
         for (int at = 0; at < bytes.length && entries.size() < 100; at += 20) {
             byte[] payload = Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + 20));
@@ -57,13 +62,19 @@ final class BackupFuzzTest {
                         .encode();
             }
             entries.add(LogEntry.encode(
-                    BackupFormat.GROUP, entries.size() + 1L, 1, at, new Proposal(kind, at, at, 0, payload)));
+                    BackupFormat.GROUP,
+                    point.index() + entries.size() + 1,
+                    1,
+                    at,
+                    new Proposal(kind, at, at, 0, payload)));
         }
-        byte[] backup = write(entries);
+        byte[] backup = write(point, bytes, entries);
         if (entries.isEmpty()) {
             return;
         }
         try (BackupReader reader = BackupReader.open(new Bytes(backup))) {
+            assertThat(reader.snapshot()).isEqualTo(point);
+            assertThat(reader.snapshotContent().readAllBytes()).isEqualTo(point.index() == 0 ? new byte[0] : bytes);
             List<LogEntry> read = new ArrayList<>();
             for (LogEntry entry = reader.next(); entry != null; entry = reader.next()) {
                 read.add(entry);
@@ -80,9 +91,9 @@ final class BackupFuzzTest {
         throw new AssertionError("A flipped bit at " + at % backup.length + " was not noticed.");
     }
 
-    private static byte[] write(List<LogEntry> entries) throws IOException {
+    private static byte[] write(SnapshotPoint point, byte[] content, List<LogEntry> entries) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        BackupWriter writer = new BackupWriter(out, new ClusterId(1, 2));
+        BackupWriter writer = new BackupWriter(out, new ClusterId(1, 2), point, new ByteArrayInputStream(content));
         for (LogEntry entry : entries) {
             writer.write(entry);
         }

@@ -53,7 +53,8 @@ public final class VerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (Files.isRegularFile(offline.directory)) {
-            return BackupVerification.run(offline.directory, offline.json, environment.out()).code();
+            return BackupVerification.run(offline.directory, offline.json, environment.out())
+                    .code();
         }
         try (OfflineDirectory directory = offline.open()) {
             Verification verification = directory.verify();

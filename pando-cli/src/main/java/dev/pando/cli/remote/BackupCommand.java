@@ -35,8 +35,10 @@ import picocli.CommandLine.Parameters;
             "Backs up a running cluster to a file: a snapshot and the log after it, including every entry"
                     + " acknowledged before the backup began. `pando verify FILE` checks it, and `pando start"
                     + " --restore FILE` creates a new cluster from it.",
-            "Writes to FILE.part, and renames it to FILE once it is complete and on disk. Starts over, at most twice, if the member is lost and the next one cannot continue.",
-            "With --json: one object with file, cluster, lastIndex, lastTerm, bytes and snapshotIndex (absent without a snapshot)."
+            "Writes to FILE.part, and renames it to FILE once it is complete and on disk. Starts over, at most twice,"
+                    + " if the member is lost and the next one cannot continue.",
+            "With --json: one object with file, cluster, lastIndex, lastTerm, bytes and snapshotIndex (absent without"
+                    + " a snapshot)."
         })
 public final class BackupCommand implements Callable<Integer> {
     private static final int ATTEMPTS = 3;
@@ -149,7 +151,8 @@ public final class BackupCommand implements Callable<Integer> {
         } else {
             environment
                     .out()
-                    .println(BackupText.contents(backup) + (backup.snapshotIndex() == backup.lastIndex() ? " was" : " were")
+                    .println(BackupText.contents(backup)
+                            + (backup.snapshotIndex() == backup.lastIndex() ? " was" : " were")
                             + " written to " + file
                             + " (" + backup.bytes() + " bytes); `pando start --restore " + file
                             + "` creates a new cluster from this backup");

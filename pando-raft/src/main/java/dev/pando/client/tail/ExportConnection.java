@@ -138,8 +138,8 @@ public final class ExportConnection implements FailoverConnection.Owner {
             if (loop.nanoTime() - waitingSinceNanos < timeoutNanos || connection.hasTransferredWithin(timeoutNanos)) {
                 checkTimeoutLater();
             } else {
-                close(new NoLeaderException("No member sent its snapshot or entries for " + TIMEOUT_SECONDS + " s."
-                        + addresses.errors()));
+                close(new NoLeaderException(
+                        "No member sent its snapshot or entries for " + TIMEOUT_SECONDS + " s." + addresses.errors()));
             }
         });
     }

@@ -33,7 +33,8 @@ public final class SnapshotDownload extends InputStream {
 
     private boolean isAtEnd;
 
-    private SnapshotDownload(ExportConnection export, boolean forBackup, Packet.ExportOpened snapshot, Response opened) {
+    private SnapshotDownload(
+            ExportConnection export, boolean forBackup, Packet.ExportOpened snapshot, Response opened) {
         this.export = export;
         this.forBackup = forBackup;
         this.snapshot = snapshot;
@@ -123,7 +124,8 @@ public final class SnapshotDownload extends InputStream {
         if (again == null
                 || again.snapshot.snapshot() != snapshot.snapshot()
                 || !again.snapshot.point().equals(snapshot.point())) {
-            NotDoneException failure = new NotDoneException("The member at " + address + " stopped sending its snapshot up to index "
+            NotDoneException failure = new NotDoneException("The member at " + address
+                    + " stopped sending its snapshot up to index "
                     + snapshot.point().index() + ", and the download could not continue on another connection. "
                     + (forBackup ? "Discard the incomplete backup, and start a new one." : "Start a new replay."));
             export.close(failure);

@@ -135,7 +135,8 @@ public final class BackupRestorer {
     }
 
     private static void beginAfterSnapshot(LogStore store) throws IOException {
-        SnapshotPoint point = Objects.requireNonNull(store.snapshots().current()).point();
+        SnapshotPoint point =
+                Objects.requireNonNull(store.snapshots().current()).point();
         store.write(List.of(new Ready.Persist(null, point, 0, List.of(), point.index())));
     }
 

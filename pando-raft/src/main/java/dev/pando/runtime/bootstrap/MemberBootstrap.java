@@ -142,7 +142,8 @@ public final class MemberBootstrap {
         }
     }
 
-    private Started start(Intent intent, String listen, List<String> via, BackupReader.@Nullable Source backup, long advanceBy)
+    private Started start(
+            Intent intent, String listen, List<String> via, BackupReader.@Nullable Source backup, long advanceBy)
             throws IOException {
         long incarnation = environment.random();
         ConnectionAcceptor acceptor = new ConnectionAcceptor(incarnation, config.highestLevel());
@@ -212,12 +213,15 @@ public final class MemberBootstrap {
         return path != null ? path : Path.of("pando-data", Integer.toString(port.getAsInt()));
     }
 
-    private void restoreInto(Path path, String advertised, BackupReader.Source backup, long advanceBy, MemberLoops loops)
+    private void restoreInto(
+            Path path, String advertised, BackupReader.Source backup, long advanceBy, MemberLoops loops)
             throws IOException {
         try (DataDirectory directory = open(path, Intent.START, loops.preallocator)) {
             MemberId member = new MemberId(environment.random(), environment.random());
             ClusterId cluster = new ClusterId(environment.random(), environment.random());
-            new BackupRestorer(directory, backup, config.highestLevel()).advancing(advanceBy, options).run(member, cluster, advertised);
+            new BackupRestorer(directory, backup, config.highestLevel())
+                    .advancing(advanceBy, options)
+                    .run(member, cluster, advertised);
         }
     }
 

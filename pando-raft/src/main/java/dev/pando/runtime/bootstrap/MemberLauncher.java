@@ -84,7 +84,8 @@ public final class MemberLauncher {
             throw new IllegalArgumentException(
                     "The index can be advanced by 0 to " + BackupRestorer.MAX_ADVANCE + ", not by " + advanceBy + ".");
         }
-        return start(MemberBootstrap.Intent.START, options, listen, startup -> startup.restore(listen, backup, advanceBy));
+        return start(
+                MemberBootstrap.Intent.START, options, listen, startup -> startup.restore(listen, backup, advanceBy));
     }
 
     /** Repairs the member's log from the other members' copies, and waits until the repair is complete. */

@@ -50,7 +50,8 @@ public final class SnapshotCodec {
      *
      * @param abortCheck runs for every event, and abandons the snapshot by throwing
      */
-    public static void write(SnapshotStore.Writer writer, SessionTable sessions, Iterable<byte[]> events, Runnable abortCheck)
+    public static void write(
+            SnapshotStore.Writer writer, SessionTable sessions, Iterable<byte[]> events, Runnable abortCheck)
             throws IOException {
         DataOutputStream out = begin(writer, sessions, TYPE_EVENTS);
         Iterator<byte[]> remaining = Failures.callApplication(events::iterator);

@@ -48,7 +48,8 @@ public final class BackupReplay {
     private BackupReplay(BackupReader.Source source, BackupReader.Summary summary, RaftOptions options) {
         this.source = source;
         this.options = options;
-        this.ignoresRawEntries = !summary.machines().isEmpty() && !options.machines().isEmpty();
+        this.ignoresRawEntries =
+                !summary.machines().isEmpty() && !options.machines().isEmpty();
         summary.machines().forEach(entry -> catalog.put(MachineIds.of(entry.name()), entry));
     }
 
@@ -130,9 +131,9 @@ public final class BackupReplay {
         } else if (id != 0 && !isRetired(id)) {
             HostedMachine<?, ?> machine = machines.get(id);
             if (machine == null) {
-machine = create(id, "with id " + id);
-}
-applyTo(machine, entry);
+                machine = create(id, "with id " + id);
+            }
+            applyTo(machine, entry);
         } else if (id != 0) { // keeps the session's results consecutive
             CommandOutcome<String> outcome = new CommandOutcome<>(null, "The state machine was retired.");
             record(entry, outcome.encode(SkipRegistry.TYPE.results()));
@@ -178,7 +179,8 @@ applyTo(machine, entry);
         for (RegisteredMachine<?, ?> spec : options.machines()) {
             boolean fits = entry == null
                     || (entry.name().equals(spec.type().name())
-                            && MachineRegistry.areCompatible(entry.kind(), spec.type().kind()));
+                            && MachineRegistry.areCompatible(
+                                    entry.kind(), spec.type().kind()));
             if (spec.type().id() == id && fits) {
                 HostedMachine<?, ?> machine = HostedMachines.instantiate(spec);
                 machines.put(id, machine);
@@ -229,7 +231,8 @@ applyTo(machine, entry);
 
     private void copyEvents(SnapshotStore.Writer writer) throws IOException {
         try (BackupReader reader = BackupReader.open(source)) {
-            SnapshotCodec.Input in = new SnapshotCodec.Input(reader.snapshotContent(), reader.snapshot().index());
+            SnapshotCodec.Input in = new SnapshotCodec.Input(
+                    reader.snapshotContent(), reader.snapshot().index());
             SnapshotCodec.copyEvents(in, writer, state.sessions());
         }
     }

@@ -5,12 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Entry;
 import dev.pando.InvalidDataException;
+import dev.pando.Raft;
 import dev.pando.RaftException;
+import dev.pando.Snapshot;
 import dev.pando.backup.BackupReader;
 import dev.pando.backup.BackupWriter;
+import dev.pando.core.SnapshotPoint;
+import dev.pando.core.StoredLog.ConfigurationAt;
+import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.membership.Server;
 import dev.pando.runtime.bootstrap.BackupRestorer;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.storage.LogOptions;
@@ -20,24 +29,43 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A new cluster is made of a backup, with a crash at every step of it: all of it is there, or nobody takes it for a member. */
 @Tag("slow")
 final class RestorationCrashTest {
+    private static final long SNAPSHOT_INDEX = 40;
+
+    /** Content format 2, no sessions, and the event "kept". */
+    private static final byte[] SNAPSHOT_CONTENT = HexFormat.of().parseHex("020000000000000000046b657074ffffffff");
+
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
     private final Machine machine = cluster.machine();
 
-    private BackupReader.Source backup() throws IOException {
+    /** Returns a backup with the entry "kept", either in its log or as the one event of its snapshot. */
+    private BackupReader.Source backup(boolean withSnapshot) throws IOException {
         Machine first = cluster.leader();
         cluster.await(SimulatedCluster.append(first, "kept"));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        BackupWriter writer =
-                new BackupWriter(out, SimulatedCluster.member(first).status().cluster());
-        for (Entry entry : cluster.readAll(first)) {
-            writer.write(entry.encoded());
+        ClusterId id = SimulatedCluster.member(first).status().cluster();
+        BackupWriter writer;
+        if (withSnapshot) {
+            Configuration old = Configuration.of(new Server(new MemberId(1, 2), "old:1"));
+            SnapshotPoint point = new SnapshotPoint(SNAPSHOT_INDEX, 3, 0, new ConfigurationAt(1, old), List.of());
+            writer = new BackupWriter(out, id, point, new ByteArrayInputStream(SNAPSHOT_CONTENT));
+            writer.write(
+                    LogEntry.encode(0, SNAPSHOT_INDEX + 1, 3, 0, new Proposal(EntryKind.NOOP, 0, 0, 0, new byte[0])));
+        } else {
+            writer = new BackupWriter(out, id);
+            for (Entry entry : cluster.readAll(first)) {
+                writer.write(entry.encoded());
+            }
         }
         writer.finish();
         return new BackupReader.Source() {
@@ -54,10 +82,12 @@ final class RestorationCrashTest {
     }
 
     /** @return whether it came to its end */
-    private boolean restore(BackupReader.Source backup) {
+    private boolean restore(BackupReader.Source backup, long advanceBy) {
         Path path = Path.of("/" + machine.host());
-        try (DataDirectory directory = DataDirectory.open(machine.disk(), path, LogOptions.defaults())) {
+        LogOptions options = LogOptions.defaults().withSegmentBytes(64 << 10);
+        try (DataDirectory directory = DataDirectory.open(machine.disk(), path, options)) {
             new BackupRestorer(directory, backup, ProtocolLevel.HIGHEST)
+                    .advancing(advanceBy, Raft.options())
                     .run(new MemberId(7, 8), new ClusterId(9, 10), machine.address());
         } catch (IOException | RaftException e) {
             assertThat(machine.disk().isDead()).as(e.getMessage()).isTrue();
@@ -65,14 +95,13 @@ final class RestorationCrashTest {
         return !machine.disk().isDead();
     }
 
-    @Test
-    void itIsWholeOrNoMember() throws IOException {
-        BackupReader.Source backup = backup();
+    /** Leaves the member running after a complete restore. */
+    private void crashAtEveryStep(BackupReader.Source backup, long advanceBy) {
         int crashes = 0;
         int halves = 0;
         while (true) {
             machine.disk().dieAtOperation(crashes + 1L);
-            boolean isDone = restore(backup);
+            boolean isDone = restore(backup, advanceBy);
             machine.disk().crash(crashes);
             crashes++;
             RaftException refusal = machine.start(MemberBootstrap.Intent.RESUME, List.of());
@@ -92,6 +121,28 @@ final class RestorationCrashTest {
         assertThat(halves).isGreaterThan(5);
 
         cluster.runUntil(machine::isReady, 10_000, "it is resumed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1_000_000_000})
+    void aSnapshotIsRestoredCompletelyOrNotAtAll(long advanceBy) throws IOException {
+        crashAtEveryStep(backup(true), advanceBy);
+
+        assertThat(cluster.await(SimulatedCluster.append(machine, "after that")).index() - advanceBy)
+                .isBetween(SNAPSHOT_INDEX + 2, SNAPSHOT_INDEX + 10);
+        try (Snapshot snapshot =
+                SimulatedCluster.member(machine).log().snapshot().orElseThrow()) {
+            assertThat(snapshot.index()).isEqualTo(advanceBy == 0 ? SNAPSHOT_INDEX : SNAPSHOT_INDEX + 1 + advanceBy);
+            List<String> events = new ArrayList<>();
+            snapshot.forEach(event -> events.add(new String(event, UTF_8)));
+            assertThat(events).containsExactly("kept");
+        }
+    }
+
+    @Test
+    void itIsWholeOrNoMember() throws IOException {
+        crashAtEveryStep(backup(false), 0);
+
         cluster.await(SimulatedCluster.append(machine, "after that"));
         assertThat(cluster.readAll(machine).stream()
                         .filter(entry -> entry.kind() == Entry.Kind.DATA)

@@ -87,7 +87,6 @@ final class Samples {
         SnapshotPoint exported = offer(Configuration.of(new Server(A, "a:1"))).point();
         samples.put("ExportOpen", new Packet.ExportOpen(21, true));
         samples.put("ExportOpened", new Packet.ExportOpened(21, exported, 0x0405060708090a0bL, true));
-        samples.put("ExportOpened-none", new Packet.ExportOpened(21, SnapshotPoint.NONE, 0, false));
         samples.put("ExportRead", new Packet.ExportRead(21));
         samples.put("ExportChunk", new Packet.ExportChunk(21, ByteBuffer.wrap(utf8("part"))));
         samples.put("ExportEntries", new Packet.ExportEntries(21, 11, 13));
