@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +27,7 @@ public final class BackupBenchmark {
     private BackupBenchmark() {}
 
     public static void main(String[] args) throws IOException {
+        new SplittableRandom(1).nextBytes(BLOCK); // snapshots are stored compressed
         Path dir = Files.createTempDirectory(Path.of(args[0]), "pando-backup-");
         try {
             run(dir, Integer.parseInt(args[1]) * 2);
