@@ -229,7 +229,8 @@ public final class LogCompactor {
     /** @param then runs on the writer loop, unless the disk fails */
     private void deleteSegments(Runnable then) {
         isPostponed = false;
-        long upTo = backups.limit(Math.max(previousSnapshotIndex, Math.min(snapshotIndex, minFollowerMatchIndex())));
+        long wanted = Math.max(previousSnapshotIndex, Math.min(snapshotIndex, minFollowerMatchIndex()));
+        long upTo = backups.limit(wanted);
         resources.loops().writer.execute(() -> {
             try {
                 long base = store.compact(upTo);
