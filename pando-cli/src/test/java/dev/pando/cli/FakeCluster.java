@@ -58,6 +58,9 @@ public final class FakeCluster implements PandoFacade {
     @Nullable
     IOException brokenBackup;
 
+    /** How many more backups lose their member. */
+    int lostBackups;
+
     /** Why neither membership nor leadership changes. */
     @Nullable
     RuntimeException failure;
@@ -225,8 +228,8 @@ public final class FakeCluster implements PandoFacade {
     }
 
     @Override
-    public Member restore(RaftOptions options, String listen, Path backup) {
-        calls.add("restore " + backup);
+    public Member restore(RaftOptions options, String listen, Path backup, long advanceIndexBy) {
+        calls.add("restore " + backup + (advanceIndexBy == 0 ? "" : " advanced by " + advanceIndexBy));
         return start(options, listen);
     }
 
