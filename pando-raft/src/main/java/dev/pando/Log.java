@@ -125,7 +125,8 @@ public interface Log {
      * entry that was processed. If an entry is compacted before the listener reaches it, the listener ends with a
      * {@link CompactedException} that identifies the snapshot.
      *
-     * @param fromIndex the first index to deliver, 1 or more; may be beyond the end of the log
+     * @param fromIndex the first index to deliver; may be beyond the end of the log. 0 means the beginning, like 1, and
+     *     never skips compacted entries: use {@link #listenFromSnapshot} for a log that may be compacted
      * @param bufferBytes how many bytes of entries to buffer for a slow consumer, 1 or more. A full buffer delays only
      *     this listener
      */

@@ -268,10 +268,11 @@ public interface Member extends AutoCloseable {
     CompletableFuture<Void> transferLeadershipAsync(MemberId target);
 
     /**
-     * Stops this member. A durable member stays in the cluster and can be resumed from its data. A leader first
-     * transfers leadership, waiting at most one election timeout. An ephemeral member cannot be resumed, so it also
-     * tries to leave the cluster, for up to about two election timeouts. This method is idempotent. An interrupt does
-     * not end the wait, and the interrupt status stays set.
+     * Stops this member. A durable member stays in the cluster and can be resumed from its data, unless
+     * {@link RaftOptions#leaveOnClose} is set. A leader first transfers leadership, waiting at most one election
+     * timeout. An ephemeral member cannot be resumed, so it also tries to leave the cluster, for up to about two
+     * election timeouts. A failure to leave is logged, not thrown; call {@link #leave} to learn the outcome. This method
+     * is idempotent. An interrupt does not end the wait, and the interrupt status stays set.
      *
      * <p>A snapshot that is being written or restored is abandoned: the state machine's next call on its stream throws
      * {@link ClosedException}. No data is lost, because the log and the previous snapshot remain.

@@ -139,7 +139,7 @@ public interface PandoClient extends AutoCloseable {
      * Streams committed entries from one member, starting at an index. If that member is lost, unresponsive or cut off
      * from the leader, the stream fails over to another one, with no timeout.
      *
-     * @param fromIndex the first index to deliver, 1 or more
+     * @param fromIndex the first index to deliver. 0 means the beginning, like 1, and never skips compacted entries
      * @param follow whether to wait for more entries at the end of the log. If false, at the end of the log
      *     {@link Listener#iterator} ends, {@link Listener#poll} returns empty and {@link Listener#next} throws
      *     {@link ClosedException}

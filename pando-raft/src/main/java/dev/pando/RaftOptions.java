@@ -40,6 +40,7 @@ public final class RaftOptions {
 
     private final @Nullable Path dataDir;
     private final boolean ephemeral;
+    private final boolean leaveOnClose;
     private final @Nullable String advertise;
     private final boolean insecure;
     private final @Nullable TlsOptions tls;
@@ -66,6 +67,7 @@ public final class RaftOptions {
     private RaftOptions(Builder values) {
         this.dataDir = values.dataDir;
         this.ephemeral = values.ephemeral;
+        this.leaveOnClose = values.leaveOnClose;
         this.advertise = values.advertise;
         this.insecure = values.insecure;
         this.tls = values.tls;
@@ -221,6 +223,16 @@ public final class RaftOptions {
             b.dataDir = null;
             b.ephemeral = true;
         });
+    }
+
+    /**
+     * Makes {@link Member#close} leave the cluster first, waiting up to {@link #joinTimeout}. A member that cannot leave,
+     * because it is the last voter or there is no quorum, closes anyway and can be resumed. With this option,
+     * {@link #join} deletes the data of a member that has left or was removed, and joins as a new member. Do not use it
+     * with rolling restarts, because each restart shrinks the cluster.
+     */
+    public RaftOptions leaveOnClose() {
+        return with(b -> b.leaveOnClose = true);
     }
 
     /**
@@ -470,6 +482,11 @@ public final class RaftOptions {
         return ephemeral;
     }
 
+    /** Returns whether {@link #leaveOnClose} is set. */
+    public boolean leavesOnClose() {
+        return leaveOnClose;
+    }
+
     /** Returns the advertised address, or null if it is derived from the bound address. */
     public @Nullable String advertise() {
         return advertise;
@@ -575,6 +592,7 @@ public final class RaftOptions {
         Builder values = new Builder();
         values.dataDir = dataDir;
         values.ephemeral = ephemeral;
+        values.leaveOnClose = leaveOnClose;
         values.advertise = advertise;
         values.insecure = insecure;
         values.tls = tls;
@@ -610,6 +628,7 @@ public final class RaftOptions {
     private static final class Builder {
         private @Nullable Path dataDir;
         private boolean ephemeral;
+        private boolean leaveOnClose;
         private @Nullable String advertise;
         private boolean insecure;
         private @Nullable TlsOptions tls;

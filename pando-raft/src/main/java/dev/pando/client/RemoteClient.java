@@ -26,6 +26,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.internal.Interrupts;
 import dev.pando.internal.QueryOutcome;
+import dev.pando.internal.StartIndex;
 import dev.pando.internal.ThreadEventLoop;
 import dev.pando.internal.Timeouts;
 import dev.pando.status.StatusPackets;
@@ -245,11 +246,9 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public Listener tail(long fromIndex, boolean follow) {
-        if (fromIndex < 1) {
-            throw new IllegalArgumentException("The start index must be at least 1, not " + fromIndex + ".");
-        }
+        long first = StartIndex.of(fromIndex);
         checkOpen();
-        return engine.tail(fromIndex, follow).guardedBy(guards.tails);
+        return engine.tail(first, follow).guardedBy(guards.tails);
     }
 
     @Override

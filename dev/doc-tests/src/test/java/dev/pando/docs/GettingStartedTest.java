@@ -11,13 +11,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the application from the getting-started guide as two processes and checks that they replicate. */
+/** Runs the application from the getting-started guide as two processes, twice, and checks that they replicate. */
 final class GettingStartedTest {
     private static final int LINES_AT_MOST = 10;
 
@@ -26,23 +25,41 @@ final class GettingStartedTest {
     private Path folder;
 
     @Test
-    @Timeout(60)
-    void tenLinesMakeAClusterThatReplicates() throws Exception {
+    @Timeout(120)
+    void tenLinesMakeAClusterThatReplicatesAndRunsAgainInTheSameDirectory() throws Exception {
         String program = program();
         assertThat(program.lines().filter(line -> !line.isBlank())).hasSizeLessThanOrEqualTo(LINES_AT_MOST);
         Path source = Files.writeString(folder.resolve("App.java"), program);
         assertThat(ToolProvider.getSystemJavaCompiler()
                         .run(null, null, null, "-proc:none", "-d", folder.toString(), source.toString()))
                 .isZero();
+        int port = Scene.freePort();
+        String one = ":" + port;
+        String two = ":" + Scene.freePort(port);
 
-        try (App first = new App("127.0.0.1:0")) {
-            String hello = first.line();
-            assertThat(hello).endsWith(": hello from 127.0.0.1:0");
-            try (App second = new App("127.0.0.1:0", first.address())) {
-                assertThat(second.line()).isEqualTo(hello);
-                assertThat(second.line()).isEqualTo(first.line()).isNotEqualTo(hello);
+        List<String> firstRun = new ArrayList<>();
+        try (App first = new App(one)) {
+            firstRun.add(first.line());
+            try (App second = new App(two, "localhost" + one)) {
+                firstRun.add(first.line());
+                assertThat(List.of(second.line(), second.line())).isEqualTo(firstRun);
             }
         }
+        assertThat(withoutIndexes(firstRun)).containsExactly("hello from " + one, "hello from " + two);
+
+        try (App first = new App(one);
+                App second = new App(two, "localhost" + one)) {
+            List<String> secondRun = List.of(first.line(), first.line(), first.line(), first.line());
+            assertThat(secondRun.subList(0, 2)).isEqualTo(firstRun);
+            assertThat(withoutIndexes(secondRun.subList(2, 4)))
+                    .containsExactlyInAnyOrder("hello from " + one, "hello from " + two);
+            assertThat(List.of(second.line(), second.line(), second.line(), second.line()))
+                    .isEqualTo(secondRun);
+        }
+    }
+
+    private static List<String> withoutIndexes(List<String> lines) {
+        return lines.stream().map(line -> line.replaceFirst("^\\d+: ", "")).toList();
     }
 
     private static String program() {
@@ -55,9 +72,8 @@ final class GettingStartedTest {
                 .text();
     }
 
-    /** One process of the application, with its own working directory. */
+    /** One process of the application. All processes share a working directory. */
     private final class App implements AutoCloseable {
-        private final Path home = Files.createTempDirectory(folder, "app");
         private final Process process;
         private final BufferedReader out;
 
@@ -70,7 +86,7 @@ final class GettingStartedTest {
                     "App"));
             command.addAll(List.of(arguments));
             process = new ProcessBuilder(command)
-                    .directory(home.toFile())
+                    .directory(folder.toFile())
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
             out = process.inputReader(StandardCharsets.UTF_8);
@@ -78,13 +94,6 @@ final class GettingStartedTest {
 
         String line() throws IOException {
             return String.valueOf(out.readLine());
-        }
-
-        /** Returns the member's address. The data directory is named after the port. */
-        String address() throws IOException {
-            try (Stream<Path> data = Files.list(home.resolve("pando-data"))) {
-                return "127.0.0.1:" + data.findFirst().orElseThrow().getFileName();
-            }
         }
 
         @Override

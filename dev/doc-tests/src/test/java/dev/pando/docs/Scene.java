@@ -23,7 +23,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +59,6 @@ public abstract class Scene implements AutoCloseable {
     private final Map<String, Member> members = new LinkedHashMap<>();
     private final Map<String, Integer> ports = new LinkedHashMap<>();
     private final List<Runnable> opened = new ArrayList<>();
-    private final Random random = new Random();
     private @Nullable Path folder;
     private int applied;
 
@@ -188,7 +187,7 @@ public abstract class Scene implements AutoCloseable {
     public static String here(String address) {
         Scene scene = scene();
         String number = address.substring(address.lastIndexOf(':'));
-        return "127.0.0.1:" + scene.ports.computeIfAbsent(number, each -> scene.freePort());
+        return "127.0.0.1:" + scene.ports.computeIfAbsent(number, each -> freePort());
     }
 
     /**
@@ -238,15 +237,21 @@ public abstract class Scene implements AutoCloseable {
     }
 
     /** Picks a port below the ephemeral range, so that no outgoing connection takes it before it is used. */
-    private int freePort() {
+    static int freePort() {
         while (true) {
-            int port = FIRST_PORT + random.nextInt(PORTS);
+            int port = FIRST_PORT + ThreadLocalRandom.current().nextInt(PORTS);
             try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 return socket.getLocalPort();
             } catch (IOException e) {
                 // The port is in use. Try another.
             }
         }
+    }
+
+    /** Picks a port like {@link #freePort()}, other than one that was picked and is not bound yet. */
+    static int freePort(int taken) {
+        int port = freePort();
+        return port == taken ? freePort(taken) : port;
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.env.Environment;
+import dev.pando.runtime.env.MemberLogger;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.directory.Admission;
 import dev.pando.storage.directory.DataDirectory;
@@ -23,16 +24,22 @@ import org.jspecify.annotations.Nullable;
 final class IdentityResolver {
     private final Environment environment;
     private final RaftOptions options;
+    private final MemberLogger log;
 
-    IdentityResolver(Environment environment, RaftOptions options) {
+    IdentityResolver(Environment environment, RaftOptions options, MemberLogger log) {
         this.environment = environment;
         this.options = options;
+        this.log = log;
     }
 
     /** Returns the member's identity: a new one, already synced, or the stored one updated with the current options. */
     Identity identify(DataDirectory directory, Intent intent, String advertised, List<String> via) throws IOException {
         Identity found = directory.identity().orElse(null);
         if (found == null) {
+            return createIdentity(directory, intent, advertised, via);
+        }
+        if (found.state() == Identity.State.REMOVED && options.leavesOnClose()) {
+            discardRemoved(directory, found, intent);
             return createIdentity(directory, intent, advertised, via);
         }
         String refusal = found.refusal(directory.path());
@@ -42,6 +49,20 @@ final class IdentityResolver {
         boolean isRejoining = found.state() == Identity.State.JOINING && intent == Intent.JOIN;
         return found.withAdvertised(advertised)
                 .withAdmission(isRejoining ? admission(via, found.admission()) : found.admission());
+    }
+
+    /** Makes way for a new member. Only a join may: a start would bootstrap a second cluster beside the first. */
+    private void discardRemoved(DataDirectory directory, Identity removed, Intent intent) throws IOException {
+        if (intent != Intent.JOIN) {
+            throw new InvalidDataException("Member " + removed.member() + " was removed from its cluster, or left it,"
+                    + " so it can't be resumed from " + directory.path() + ". Join the cluster through a running"
+                    + " member instead, which replaces the data.");
+        }
+        log.info(
+                "Member {} no longer belongs to its cluster. Deleting its data in {} to join as a new member.",
+                removed.member(),
+                directory.path());
+        directory.discardRemovedMember();
     }
 
     private Identity createIdentity(DataDirectory directory, Intent intent, String advertised, List<String> via)

@@ -158,7 +158,8 @@ public final class MemberBootstrap {
             }
             DataDirectory directory = open(path, intent, loops.preallocator);
             cleanup.push(() -> DataDirectories.close(directory, log));
-            Identity identity = new IdentityResolver(environment, options).identify(directory, intent, advertised, via);
+            Identity identity =
+                    new IdentityResolver(environment, options, log).identify(directory, intent, advertised, via);
             log.setMember(identity.member());
             LogStore store = directory.openGroup(NodeConfig.GROUP, found -> checkMachines(found, path));
             log.setTerm(store.recoveredHardState().term());

@@ -17,6 +17,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.BufferedListener;
 import dev.pando.internal.Failures;
 import dev.pando.internal.Futures;
+import dev.pando.internal.StartIndex;
 import dev.pando.internal.Timeouts;
 import dev.pando.runtime.append.PendingAppend;
 import dev.pando.runtime.append.PendingBytesLimiter;
@@ -339,14 +340,14 @@ public final class LocalLog implements Log {
 
     @Override
     public Listener listen(long fromIndex, int bufferBytes) {
-        if (fromIndex < 1 || bufferBytes < 1) {
+        long first = StartIndex.of(fromIndex);
+        if (bufferBytes < 1) {
             throw new IllegalArgumentException(
-                    "A listener needs a start index of at least 1 and a buffer of at least 1 byte, but got index "
-                            + fromIndex + " and " + bufferBytes + " bytes.");
+                    "A listener needs a buffer of at least 1 byte, but got " + bufferBytes + " bytes.");
         }
         FeedSource source = new FeedSource();
         BufferedListener listener = new BufferedListener(bufferBytes, source).guardedBy(loops.guard);
-        source.feed = dispatcher.feed(fromIndex, Long.MAX_VALUE, new EntryDispatcher.Sink() {
+        source.feed = dispatcher.feed(first, Long.MAX_VALUE, new EntryDispatcher.Sink() {
             @Override
             public void accept(List<LogEntry> entries) {
                 listener.accept(entries.stream().map(Entry::new).toList());
@@ -364,10 +365,7 @@ public final class LocalLog implements Log {
     @Override
     public Flow.Publisher<Entry> publisher(long fromIndex, Executor executor) {
         Objects.requireNonNull(executor, "executor");
-        if (fromIndex < 1) {
-            throw new IllegalArgumentException("The start index must be at least 1, not " + fromIndex + ".");
-        }
-        return new EntryPublisher(dispatcher, fromIndex, executor);
+        return new EntryPublisher(dispatcher, StartIndex.of(fromIndex), executor);
     }
 
     private static final class FeedSource implements BufferedListener.Source {

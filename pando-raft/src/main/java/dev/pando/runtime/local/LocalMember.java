@@ -12,6 +12,7 @@ import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.Peer;
 import dev.pando.RaftException;
+import dev.pando.RaftOptions;
 import dev.pando.Readiness;
 import dev.pando.Roster;
 import dev.pando.Status;
@@ -45,6 +46,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 
 /** The {@link Member} in this process: the application's handle for a {@link RaftNode}. Called by any thread. */
 public final class LocalMember implements Member {
@@ -230,7 +232,8 @@ public final class LocalMember implements Member {
     }
 
     /** Returns the error for a payload that is too large, or null if the size is allowed. */
-    @Nullable EntryTooLargeException checkSize(int bytes) {
+    @Nullable
+    EntryTooLargeException checkSize(int bytes) {
         return bytes <= node.config().maxEntryBytes()
                 ? null
                 : new EntryTooLargeException("A payload is " + bytes
@@ -240,7 +243,8 @@ public final class LocalMember implements Member {
     }
 
     /** Returns why a command is invalid, if the leader could not replace it by a rejection entry; otherwise null. */
-    @Nullable NotDoneException checkCommand(MachineType<?, ?> type, byte[] command) {
+    @Nullable
+    NotDoneException checkCommand(MachineType<?, ?> type, byte[] command) {
         String problem = components.level.committed() >= ProtocolLevel.MACHINE_CATALOG
                 ? null
                 : components.validator.checkPayload(type.id(), command);
@@ -418,8 +422,9 @@ public final class LocalMember implements Member {
     @Override
     public void close() {
         checkMayAwaitStop();
-        if (node.config().options().isEphemeral() && !closed.isDone()) {
-            tryToLeave();
+        RaftOptions options = node.config().options();
+        if ((options.leavesOnClose() || options.isEphemeral()) && !closed.isDone()) {
+            tryToLeave(options.leavesOnClose() ? timeoutMs : 2L * node.config().electionTimeoutMs());
         }
         node.loop().execute(components.lifecycle::stopGracefully);
         awaitStop();
@@ -457,18 +462,20 @@ public final class LocalMember implements Member {
         return components.lifecycle.lastJoinErrors();
     }
 
-    private void tryToLeave() {
+    private void tryToLeave(long limitMs) {
         try {
             CompletableFuture<Void> left = leaveAsync();
-            Interrupts.runUninterruptibly(
-                    () -> await(left, 2L * node.config().electionTimeoutMs(), "Leaving the cluster timed out."));
+            Interrupts.runUninterruptibly(() -> await(left, limitMs, "Leaving the cluster timed out."));
         } catch (RaftException e) {
             // The cluster is unreachable, or this is its last member and there is nothing to leave.
-            node.log()
-                    .info(
-                            "This ephemeral member could not leave its cluster before closing. If other members are"
-                                    + " running, remove it through one of them. Cause: {}",
-                            e.getMessage());
+            boolean isExpected =
+                    e instanceof NotDoneException || !node.config().options().leavesOnClose();
+            node.log().log(
+                    isExpected ? Level.INFO : Level.WARN,
+                    null,
+                    "This member could not leave its cluster before closing. If other members are running,"
+                            + " remove it through one of them. Cause: {}",
+                    e.getMessage());
         }
     }
 

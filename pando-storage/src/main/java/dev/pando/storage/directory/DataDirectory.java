@@ -289,6 +289,29 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
+     * Durably deletes the data of a removed member, so that a new member can use the directory. The identity goes last,
+     * so after a crash the directory is empty or still belongs to the removed member.
+     *
+     * @throws IllegalStateException if the member is not {@linkplain Identity.State#REMOVED removed}, or a group is open
+     * @throws StorageException if a file cannot be deleted
+     */
+    public void discardRemovedMember() throws IOException {
+        if (identity == null || identity.state() != Identity.State.REMOVED || !open.isEmpty()) {
+            throw new IllegalStateException("The data in " + directory
+                    + " can only be discarded after its member was removed and has stopped.");
+        }
+        try {
+            new FolderCopy(disk, true).deleteDurably(directory.resolve(GROUPS));
+            disk.syncDirectory(directory);
+            disk.delete(directory.resolve(IDENTITY));
+            disk.syncDirectory(directory);
+        } catch (IOException e) {
+            throw unusable(directory, e);
+        }
+        identity = null;
+    }
+
+    /**
      * Opens a group's storage. Creates it if absent, unless the member {@linkplain Identity#hasHistory has run before}.
      *
      * @throws IllegalStateException if the group is already open, or no identity has been saved yet

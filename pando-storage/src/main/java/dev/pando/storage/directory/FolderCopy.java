@@ -7,7 +7,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Copies files and directories recursively and durably. Not thread-safe. */
+/** Copies and deletes files and directories, recursively and durably. Not thread-safe. */
 final class FolderCopy {
     /** The directory that a file system keeps in its root, usually readable only by root. */
     static final String LOST_AND_FOUND = "lost+found";
@@ -59,6 +59,17 @@ final class FolderCopy {
         List<String> names = isFolder(path) ? disk.list(path) : List.of();
         for (int i = names.size() - 1; i >= 0; i--) {
             delete(path.resolve(names.get(i)));
+        }
+        disk.delete(path);
+    }
+
+    /** Deletes a file or a directory tree, if it exists. The caller must fsync the parent directory. */
+    void deleteDurably(Path path) throws IOException {
+        if (disk.exists(path) && isFolder(path)) {
+            for (String name : disk.list(path)) {
+                deleteDurably(path.resolve(name));
+            }
+            disk.syncDirectory(path);
         }
         disk.delete(path);
     }

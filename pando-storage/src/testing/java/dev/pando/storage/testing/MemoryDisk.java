@@ -383,6 +383,7 @@ public final class MemoryDisk implements Disk {
         if (folders.contains(path) && !list(path).isEmpty()) {
             throw new DirectoryNotEmptyException(path.toString());
         }
+        folders.remove(path);
         handles.checkNotDeletePending(path);
         if (!handles.postponeDeletion(path, names.get(path))) {
             removeName(path);
