@@ -52,6 +52,7 @@
     <jspecify.version>1.0.0</jspecify.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.21.9</jackson.version>
+    <jackson3.version>3.1.8</jackson3.version>
     <jetty.version>12.1.15</jetty.version>
     <progressbar.version>0.10.1</progressbar.version>
     <micrometer.version>1.16.9</micrometer.version>
@@ -61,6 +62,7 @@
     <uplot.version>1.6.30</uplot.version>
     <jmh.version>1.37</jmh.version>
     <spring-boot.version>3.5.16</spring-boot.version>
+    <spring-boot-4.version>4.2.0</spring-boot-4.version>
     <commonmark.version>0.33.0</commonmark.version>
 
     <junit.version>5.14.1</junit.version>
@@ -182,6 +184,11 @@
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-databind</artifactId>
         <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>tools.jackson.core</groupId>
+        <artifactId>jackson-databind</artifactId>
+        <version>${jackson3.version}</version>
       </dependency>
       <dependency>
         <groupId>org.eclipse.jetty</groupId>
@@ -385,6 +392,8 @@
         <module>examples/spring-service</module>
         <module>examples/work-queue</module>
         <module>dev/compatibility</module>
+        <module>dev/spring-boot-3</module>
+        <module>dev/spring-boot-4</module>
       </modules>
       <properties>
         <pando.excludedTags/>

@@ -68,6 +68,19 @@
       <artifactId>spring-boot-actuator-autoconfigure</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- For Spring Boot 4's health indicator. Everything else compiles against Spring Boot 3 and runs on both. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-health</artifactId>
+      <version>${spring-boot-4.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Spring's classes are annotated with these; the compiler warns where they are missing. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -105,6 +118,13 @@
               <version>${spring-boot.version}</version>
             </path>
           </annotationProcessorPaths>
+        </configuration>
+      </plugin>
+      <!-- The tests run on Spring Boot 3 here, and on Spring Boot 4 in dev/spring-boot-4. -->
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <classpathDependencyExcludes>org.springframework.boot:spring-boot-health</classpathDependencyExcludes>
         </configuration>
       </plugin>
       <!-- Spring Boot is not modular, so this jar only declares an automatic module name. -->

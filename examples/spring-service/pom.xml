@@ -6,7 +6,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>3.5.16</version>
+    <version>4.2.0</version> <!-- or 3.5.x -->
     <relativePath/>
   </parent>
 
@@ -19,13 +19,6 @@
   <properties>
     <java.version>17</java.version>
     <maven.deploy.skip>true</maven.deploy.skip>
-
-    <!-- The versions that Spring Boot 3.5.16 selects have published security advisories. -->
-    <jackson-bom.version>2.21.9</jackson-bom.version>
-    <log4j2.version>2.25.5</log4j2.version>
-    <logback.version>1.5.38</logback.version>
-    <micrometer.version>1.16.9</micrometer.version>
-    <tomcat.version>10.1.59</tomcat.version>
   </properties>
 
   <dependencies>

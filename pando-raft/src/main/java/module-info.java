@@ -3,6 +3,7 @@
 module dev.pando {
     requires static com.fasterxml.jackson.databind;
     requires static jdk.jfr;
+    requires static tools.jackson.databind;
     requires static transitive org.jspecify;
     requires transitive dev.pando.core;
     requires transitive dev.pando.storage;

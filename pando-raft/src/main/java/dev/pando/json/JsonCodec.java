@@ -1,76 +1,76 @@
 package dev.pando.json;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.ObjectWriter;
 import dev.pando.Codec;
-import dev.pando.internal.Failures;
-import java.io.IOException;
 
 /**
- * A codec that encodes values as JSON with Jackson. The application must add {@code jackson-databind} itself; Pando
- * does not pull it in. Encoded values stay in the log, so evolve types compatibly: only add properties, and give
+ * A codec that encodes values as JSON with Jackson. The application must add {@code jackson-databind} 2 or 3 itself;
+ * Pando does not pull it in. Encoded values stay in the log, so evolve types compatibly: only add properties, and give
  * them defaults. The default mapper ignores unknown properties; configure your own mapper to do the same.
  *
  * @param <T> a type that Jackson can serialize and deserialize, such as a record
  */
 public final class JsonCodec<T> implements Codec<T> {
-    private static final ObjectMapper MAPPER =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    // This class must load without either Jackson: only the factories that take a mapper may use Jackson's types.
+    private final Codec<T> codec;
 
-    private final String what;
-    private final ObjectWriter writer;
-    private final ObjectReader reader;
-
-    private JsonCodec(ObjectMapper mapper, JavaType type) {
-        this.what = type.toCanonical();
-        this.writer = mapper.writerFor(type);
-        this.reader = mapper.readerFor(type);
+    private JsonCodec(Codec<T> codec) {
+        this.codec = codec;
     }
 
-    /** Returns a codec that uses a default {@code ObjectMapper}, which ignores unknown properties. */
+    /**
+     * Returns a codec that uses a default mapper, which ignores unknown properties. It uses Jackson 2 if the application
+     * has it, and otherwise Jackson 3, configured to read and write the same JSON. On both, {@code java.time} values
+     * and {@code Optional} need your own mapper, and so do Jackson 3's own annotations if Jackson 2 may be present.
+     *
+     * @throws IllegalStateException if the application has neither Jackson 2 nor Jackson 3
+     */
     public static <T> JsonCodec<T> of(Class<T> type) {
-        return of(type, MAPPER);
+        if (isAvailable("com.fasterxml.jackson.databind.ObjectMapper")) {
+            return new JsonCodec<>(Jackson2Codec.withDefaults(type));
+        }
+        if (isAvailable("tools.jackson.databind.ObjectMapper")) {
+            return new JsonCodec<>(Jackson3Codec.withDefaults(type));
+        }
+        throw new IllegalStateException("JsonCodec needs Jackson, which was not found. Add the dependency"
+                + " tools.jackson.core:jackson-databind (Jackson 3) or com.fasterxml.jackson.core:jackson-databind"
+                + " (Jackson 2). On the module path, also require its module.");
     }
 
-    /** Returns a codec that uses the given mapper, which must not be reconfigured afterwards. */
+    /**
+     * Returns a codec that uses the given Jackson 2 mapper, which must not be reconfigured afterwards. For a Jackson 3
+     * mapper, use {@link Jackson3Codec}.
+     */
     @SuppressWarnings("exports") // only callers that have Jackson use this
     public static <T> JsonCodec<T> of(Class<T> type, ObjectMapper mapper) {
-        return new JsonCodec<>(mapper, mapper.constructType(type));
+        return new JsonCodec<>(Jackson2Codec.of(mapper, mapper.constructType(type)));
     }
 
     /** Returns a codec for a generic type, such as {@code new TypeReference<List<String>>() {}}. */
     @SuppressWarnings("exports") // only callers that have Jackson use this
     public static <T> JsonCodec<T> of(TypeReference<T> type, ObjectMapper mapper) {
-        return new JsonCodec<>(mapper, mapper.constructType(type));
+        return new JsonCodec<>(Jackson2Codec.of(mapper, mapper.constructType(type)));
+    }
+
+    /** Returns whether this module can use a class. A named module cannot use one that is on the class path. */
+    private static boolean isAvailable(String className) {
+        try {
+            Class<?> found = Class.forName(className, false, JsonCodec.class.getClassLoader());
+            return JsonCodec.class.getModule().canRead(found.getModule());
+        } catch (ClassNotFoundException e) {
+            return false;
+        }
     }
 
     /** @throws IllegalArgumentException if Jackson cannot serialize the value */
     @Override
     public byte[] encode(T value) {
-        try {
-            return writer.writeValueAsBytes(value);
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("Cannot encode " + what + " as JSON: " + Failures.messageOf(e), e);
-        }
+        return codec.encode(value);
     }
 
     @Override
     public T decode(byte[] bytes) {
-        T value;
-        try {
-            value = reader.readValue(bytes);
-        } catch (IOException | NullPointerException e) {
-            throw new IllegalArgumentException("Cannot decode " + what + " from JSON: " + Failures.messageOf(e), e);
-        }
-        if (value == null) {
-            throw new IllegalArgumentException(
-                    "Cannot decode " + what + " from JSON: the document is a JSON null, but a value is required.");
-        }
-        return value;
+        return codec.decode(bytes);
     }
 }

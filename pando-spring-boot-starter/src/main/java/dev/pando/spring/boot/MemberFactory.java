@@ -1,7 +1,6 @@
 package dev.pando.spring.boot;
 
 import dev.pando.Member;
-import dev.pando.NotDoneException;
 import dev.pando.RaftOptions;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +28,7 @@ final class MemberFactory implements FactoryBean<Member>, InitializingBean, Disp
 
     MemberFactory(PandoProperties properties, RaftOptions options, ApplicationEventPublisher events) {
         this.properties = properties;
-        this.options = options;
+        this.options = properties.leaveOnStop() ? options.leaveOnClose() : options;
         this.events = events;
     }
 
@@ -77,26 +76,8 @@ final class MemberFactory implements FactoryBean<Member>, InitializingBean, Disp
     @Override
     public void destroy() {
         Member running = member;
-        if (running == null || running.closed().isDone()) {
-            return;
-        }
-        try {
-            if (properties.leaveOnStop()) {
-                leave(running);
-            }
-        } finally {
+        if (running != null) {
             running.close();
-        }
-    }
-
-    private static void leave(Member member) {
-        try {
-            member.leave();
-        } catch (NotDoneException e) {
-            log.warn(
-                    "Pando member {} could not leave the cluster and is shutting down anyway: {}",
-                    member.self(),
-                    e.getMessage());
         }
     }
 }

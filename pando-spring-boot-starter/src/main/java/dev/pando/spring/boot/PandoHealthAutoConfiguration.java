@@ -9,7 +9,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** Adds the {@code pando} health indicator if the application uses Spring Boot Actuator. */
+/** Adds the {@code pando} health indicator if the application uses the Actuator of Spring Boot 3. */
 @AutoConfiguration(after = PandoAutoConfiguration.class)
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnBean(Member.class)

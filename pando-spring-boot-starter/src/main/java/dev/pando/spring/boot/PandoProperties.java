@@ -28,8 +28,8 @@ import org.springframework.util.unit.DataSize;
  * @param insecure Whether to allow non-loopback addresses without TLS. Anyone who can reach the port has full access.
  * @param readReplica Whether to join as a read replica, which does not vote.
  * @param priority Leader priority, 0 to 100; higher is preferred.
- * @param leaveOnStop Whether to leave the cluster permanently when the application stops. Do not use with rolling
- *     restarts, because each restart would shrink the cluster.
+ * @param leaveOnStop Whether to leave the cluster when the application stops, and to join as a new member at the next
+ *     start. Do not use with rolling restarts, because each restart would shrink the cluster.
  * @param electionTimeout Time without leader contact before an election, 50 ms to 1 min. Must be the same on all
  *     members.
  * @param joinTimeout Timeout for joining and leaving.

@@ -20,8 +20,8 @@ import org.springframework.context.ApplicationContext;
 
 /** Starts members with key stores, SSL bundles and SPIFFE certificates, and connects to them. */
 final class ConfiguredTlsTest {
-    private static final Path CERTIFICATES = Path.of(
-                    "../pando-transport/src/test/resources/dev/pando/transport/testing/certificates")
+    private static final Path CERTIFICATES = Path.of(System.getProperty("pando.root", ".."))
+            .resolve("pando-transport/src/test/resources/dev/pando/transport/testing/certificates")
             .toAbsolutePath()
             .normalize();
 

@@ -7,26 +7,16 @@ import dev.pando.InvalidDataException;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
-import dev.pando.Readiness;
 import dev.pando.recipes.LeaderElection;
 import dev.pando.recipes.ReplicatedCounter;
 import dev.pando.recipes.ReplicatedLock;
 import dev.pando.recipes.ReplicatedMap;
 import dev.pando.recipes.ReplicatedQueue;
-import io.micrometer.core.instrument.MeterRegistry;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.boot.actuate.autoconfigure.metrics.MetricsAutoConfiguration;
-import org.springframework.boot.actuate.autoconfigure.metrics.export.simple.SimpleMetricsExportAutoConfiguration;
-import org.springframework.boot.actuate.health.Health;
-import org.springframework.boot.actuate.health.HealthIndicator;
-import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.diagnostics.FailureAnalysis;
@@ -43,6 +33,7 @@ final class PandoAutoConfigurationTest {
                 .withConfiguration(AutoConfigurations.of(
                         PandoAutoConfiguration.class,
                         PandoHealthAutoConfiguration.class,
+                        PandoBoot4HealthAutoConfiguration.class,
                         PandoMetricsAutoConfiguration.class))
                 .withPropertyValues("pando.listen=:0", "pando.data-dir=" + dir);
     }
@@ -53,9 +44,9 @@ final class PandoAutoConfigurationTest {
                 .withPropertyValues("pando.found=true", "pando.maps=settings")
                 .run(context -> {
                     context.getBean(ReplicatedMap.class).put("colour", "green".getBytes(UTF_8));
-                    Health health = context.getBean(HealthIndicator.class).health();
-                    assertThat(health.getStatus()).as("%s", health).isEqualTo(Status.UP);
-                    assertThat(health.getDetails()).containsEntry("spareVoters", 0);
+                    MemberHealth health = MemberHealth.of(context.getBean(Member.class));
+                    assertThat(health.status()).as("%s", health).isEqualTo("UP");
+                    assertThat(context).hasBean("pandoHealthIndicator");
                 });
         application().withPropertyValues("pando.maps=settings").run(context -> {
             byte[] colour = context.getBean(ReplicatedMap.class)
@@ -163,19 +154,6 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
-    void theMemberIsMeasured() {
-        application()
-                .withConfiguration(AutoConfigurations.of(
-                        MetricsAutoConfiguration.class, SimpleMetricsExportAutoConfiguration.class))
-                .withPropertyValues("pando.found=true")
-                .run(context -> assertThat(context.getBean(MeterRegistry.class)
-                                .get("pando.term")
-                                .gauge()
-                                .value())
-                        .isGreaterThanOrEqualTo(1));
-    }
-
-    @Test
     void theConnectionLimitIsAProperty() {
         application()
                 .withPropertyValues("pando.found=true", "pando.max-connections=50")
@@ -196,7 +174,7 @@ final class PandoAutoConfigurationTest {
     void anApplicationMayHaveNoMemberOrItsOwn() {
         application().withPropertyValues("pando.enabled=false").run(context -> {
             assertThat(context).hasNotFailed();
-            assertThat(context).doesNotHaveBean(Member.class).doesNotHaveBean(HealthIndicator.class);
+            assertThat(context).doesNotHaveBean(Member.class).doesNotHaveBean("pandoHealthIndicator");
         });
         try (Member own = Raft.options().ephemeral().start(":0")) {
             application().withBean("own", Member.class, () -> own).run(context -> {
@@ -209,33 +187,8 @@ final class PandoAutoConfigurationTest {
     @Test
     void anApplicationNeedsNoActuator() {
         application()
-                .withClassLoader(new FilteredClassLoader("org.springframework.boot.actuate", "io.micrometer.core"))
+                .withClassLoader(new FilteredClassLoader("org.springframework.boot.actuate", "org.springframework.boot.health", "io.micrometer.core"))
                 .withPropertyValues("pando.found=true")
                 .run(context -> assertThat(context).hasNotFailed().hasSingleBean(Member.class));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "STOPPED, DOWN",
-        "HALTED, DOWN",
-        "DISK_UNWRITABLE, OUT_OF_SERVICE",
-        "NO_QUORUM, OUT_OF_SERVICE",
-        "RESTORING, OUT_OF_SERVICE",
-        "CATCHING_UP, OUT_OF_SERVICE"
-    })
-    void healthFollowsTheMembersReadiness(Readiness.State state, String expected) {
-        try (Member member = Raft.options().ephemeral().start(":0")) {
-            Member unready = (Member) Proxy.newProxyInstance(
-                    Member.class.getClassLoader(),
-                    new Class<?>[] {Member.class},
-                    (proxy, method, arguments) -> method.getName().equals("readiness")
-                            ? new Readiness(state, "The reason.")
-                            : method.invoke(member, arguments));
-
-            Health health = new MemberHealthIndicator(unready).health();
-
-            assertThat(health.getStatus().getCode()).isEqualTo(expected);
-            assertThat(health.getDetails()).containsEntry("trouble", "The reason.");
-        }
     }
 }

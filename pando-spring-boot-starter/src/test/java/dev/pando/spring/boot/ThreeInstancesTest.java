@@ -102,6 +102,22 @@ final class ThreeInstancesTest {
         assertThat(changes.next.get(1, TimeUnit.MINUTES)).isEqualTo(LivenessState.BROKEN);
     }
 
+    @Test
+    void anInstanceThatLeftJoinsAgainAtItsNextStart() {
+        ConfigurableApplicationContext first = run("one", "--pando.listen=:0", "--pando.found=true");
+        String[] guest = {
+            "--pando.listen=:0", "--pando.join=" + member(first).self().address(), "--pando.leave-on-stop=true"
+        };
+        run("guest", guest).close();
+        settings(first).put("colour", "green".getBytes(UTF_8));
+
+        ConfigurableApplicationContext again = run("guest", guest);
+        assertThat(colour(again)).isEqualTo("green");
+        assertThat(member(again).roster().voters())
+                .containsExactlyInAnyOrder(member(first).self(), member(again).self());
+        again.close(); // while it has a quorum to leave through
+    }
+
     private static final class Changes implements ApplicationListener<AvailabilityChangeEvent<?>> {
         private final CompletableFuture<AvailabilityState> next = new CompletableFuture<>();
 

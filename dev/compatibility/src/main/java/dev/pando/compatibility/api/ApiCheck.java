@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 
 /** Runs japicmp on the published jars and reports source and binary incompatibilities in the release's exported API. */
 public final class ApiCheck implements Check {
-    /** The dependencies of the Spring Boot starter, which the CLI's jar does not contain. */
-    private static final Pattern UNAVAILABLE_CLASSES = Pattern.compile("org\\.springframework\\..*");
+    /** The Spring Boot starter's dependencies and Jackson 3, which the CLI's jar does not contain. */
+    private static final Pattern UNAVAILABLE_CLASSES = Pattern.compile("(org\\.springframework|tools\\.jackson)\\..*");
 
     @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException {

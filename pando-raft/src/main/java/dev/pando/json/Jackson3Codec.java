@@ -1,0 +1,65 @@
+package dev.pando.json;
+
+import dev.pando.Codec;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
+
+/**
+ * A codec that encodes values as JSON with the application's own Jackson 3 mapper. For the default mapper, or a
+ * Jackson 2 mapper, use {@link JsonCodec}. This is a separate class so that each compiles without the other Jackson.
+ *
+ * <p>The mapper decides the stored format, and Jackson 3's defaults differ from Jackson 2's. Before changing
+ * the mapper, check that the new one reads the existing log.
+ *
+ * @param <T> a type that the mapper can serialize and deserialize
+ */
+public final class Jackson3Codec<T> implements Codec<T> {
+    private final String typeName;
+    private final ObjectWriter writer;
+    private final ObjectReader reader;
+
+    private Jackson3Codec(ObjectMapper mapper, JavaType type) {
+        this.typeName = type.toCanonical();
+        this.writer = mapper.writerFor(type);
+        this.reader = mapper.readerFor(type);
+    }
+
+    /** Returns a codec that uses the given mapper. */
+    @SuppressWarnings("exports") // only callers that have Jackson 3 use this
+    public static <T> Jackson3Codec<T> of(Class<T> type, ObjectMapper mapper) {
+        return new Jackson3Codec<>(mapper, mapper.constructType(type));
+    }
+
+    /** Returns a codec for a generic type, such as {@code new TypeReference<List<String>>() {}}. */
+    @SuppressWarnings("exports") // only callers that have Jackson 3 use this
+    public static <T> Jackson3Codec<T> of(TypeReference<T> type, ObjectMapper mapper) {
+        return new Jackson3Codec<>(mapper, mapper.constructType(type.getType()));
+    }
+
+    static <T> Codec<T> withDefaults(Class<T> type) {
+        return of(type, Jackson3Defaults.MAPPER);
+    }
+
+    /** @throws IllegalArgumentException if Jackson cannot serialize the value */
+    @Override
+    public byte[] encode(T value) {
+        try {
+            return writer.writeValueAsBytes(value);
+        } catch (JacksonException e) {
+            throw JsonFailures.encoding(typeName, e);
+        }
+    }
+
+    @Override
+    public T decode(byte[] bytes) {
+        try {
+            return JsonFailures.requireValue(typeName, reader.<T>readValue(bytes));
+        } catch (JacksonException | NullPointerException e) {
+            throw JsonFailures.decoding(typeName, e);
+        }
+    }
+}
