@@ -62,6 +62,12 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
     </dependency>
+    <!-- javac needs it to resolve JsonCodec.of, even in a Spring Boot 4 application that uses only Jackson 3. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+      <version>${jackson.version}</version>
+    </dependency>
     <!-- For the health indicator, if the application has health support. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -9,11 +9,10 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 
 /**
- * A codec that encodes values as JSON with the application's own Jackson 3 mapper. For the default mapper, or a
- * Jackson 2 mapper, use {@link JsonCodec}. This is a separate class so that each compiles without the other Jackson.
+ * Like {@link JsonCodec}, for Jackson 3. This is a separate class so that each compiles without the other Jackson.
  *
- * <p>The mapper decides the stored format, and Jackson 3's defaults differ from Jackson 2's. Before changing
- * the mapper, check that the new one reads the existing log.
+ * <p>The mapper decides the stored format, and Jackson 3's own defaults differ from Jackson 2's. Before passing your
+ * own mapper, check that it reads the existing log.
  *
  * @param <T> a type that the mapper can serialize and deserialize
  */
@@ -28,6 +27,14 @@ public final class Jackson3Codec<T> implements Codec<T> {
         this.reader = mapper.readerFor(type);
     }
 
+    /**
+     * Returns a codec that reads and writes the same JSON as {@link JsonCodec#of(Class)} with Jackson 2. Like that, it
+     * ignores unknown properties, and rejects {@code java.time} values and {@code Optional}, which need your own mapper.
+     */
+    public static <T> Jackson3Codec<T> of(Class<T> type) {
+        return of(type, Jackson3Defaults.MAPPER);
+    }
+
     /** Returns a codec that uses the given mapper. */
     @SuppressWarnings("exports") // only callers that have Jackson 3 use this
     public static <T> Jackson3Codec<T> of(Class<T> type, ObjectMapper mapper) {
@@ -38,10 +45,6 @@ public final class Jackson3Codec<T> implements Codec<T> {
     @SuppressWarnings("exports") // only callers that have Jackson 3 use this
     public static <T> Jackson3Codec<T> of(TypeReference<T> type, ObjectMapper mapper) {
         return new Jackson3Codec<>(mapper, mapper.constructType(type.getType()));
-    }
-
-    static <T> Codec<T> withDefaults(Class<T> type) {
-        return of(type, Jackson3Defaults.MAPPER);
     }
 
     /** @throws IllegalArgumentException if Jackson cannot serialize the value */

@@ -9,6 +9,9 @@ import dev.pando.Codec;
  * Pando does not pull it in. Encoded values stay in the log, so evolve types compatibly: only add properties, and give
  * them defaults. The default mapper ignores unknown properties; configure your own mapper to do the same.
  *
+ * <p>This class runs with either Jackson, but compiling a call to it needs Jackson 2's {@code jackson-core}, which the
+ * Spring Boot starter brings. Other applications that have only Jackson 3 use {@link Jackson3Codec}.
+ *
  * @param <T> a type that Jackson can serialize and deserialize, such as a record
  */
 public final class JsonCodec<T> implements Codec<T> {
@@ -31,7 +34,7 @@ public final class JsonCodec<T> implements Codec<T> {
             return new JsonCodec<>(Jackson2Codec.withDefaults(type));
         }
         if (isAvailable("tools.jackson.databind.ObjectMapper")) {
-            return new JsonCodec<>(Jackson3Codec.withDefaults(type));
+            return new JsonCodec<>(Jackson3Codec.of(type));
         }
         throw new IllegalStateException("JsonCodec needs Jackson, which was not found. Add the dependency"
                 + " tools.jackson.core:jackson-databind (Jackson 3) or com.fasterxml.jackson.core:jackson-databind"

@@ -55,7 +55,9 @@ final class DefaultFormatTest {
 
     record Keys(Map<Colour, Integer> colours, Map<Month, Integer> months, Map<Date, Integer> dates) {}
 
-    record Timed(Instant at, Optional<String> note, Map<LocalDate, Integer> days) {}
+    record Timed(Instant at, Optional<String> note) {}
+
+    record Days(Map<LocalDate, Integer> days) {}
 
     record Holder(Object value) {}
 
@@ -108,7 +110,7 @@ final class DefaultFormatTest {
     }
 
     private <T> Codec<T> codec(Class<T> type) {
-        return line == 2 ? Jackson2Codec.withDefaults(type) : Jackson3Codec.withDefaults(type);
+        return line == 2 ? Jackson2Codec.withDefaults(type) : Jackson3Codec.of(type);
     }
 
     /** The JSON in this class has single quotes, for readability. */
@@ -205,11 +207,13 @@ final class DefaultFormatTest {
                     .isThrownBy(() -> codec(Holder.class).encode(new Holder(value)))
                     .withMessageStartingWith("Cannot encode " + Holder.class.getName() + " as JSON: ");
         }
-        for (String text : List.of("{'at':1}", "{'note':'a'}", "{'days':{'1970-01-01':1}}")) {
+        for (String text : List.of("{'at':1}", "{'note':'a'}")) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> codec(Timed.class).decode(json(text)));
         }
-        assertFormat(Timed.class, new Timed(null, null, null), "{'at':null,'note':null,'days':null}");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> codec(Days.class).decode(json("{'days':{'1970-01-01':1}}")));
+        assertWrites(Timed.class, codec(Timed.class).decode(json("{'at':null}")), "{'at':null,'note':null}");
     }
 
     @Test

@@ -23,6 +23,7 @@ final class JacksonLinesTest {
 
         import dev.pando.Codec;
         import dev.pando.json.*;
+        import java.lang.invoke.*;
         import java.util.List;
 
         public class Main {
@@ -32,10 +33,10 @@ final class JacksonLinesTest {
                 System.out.println(new String(codec.encode(codec.decode(codec.encode(value)))));
             }
 
-            public static void main(String[] args) {
+            public static void main(String[] args) throws Throwable {
                 Order order = new Order("tree", 3);
                 try {
-                    print(JsonCodec.of(Order.class), order);
+                    print(%s, order);
                 } catch (IllegalStateException e) {
                     System.out.println(e.getMessage());
                 }
@@ -44,12 +45,20 @@ final class JacksonLinesTest {
         }
         """;
 
+    /** Links like a class that was compiled with Jackson 2, without which javac cannot resolve the overloads. */
+    private static final String COMPILED_CALL = """
+        (Codec<Order>) MethodHandles.lookup()
+                .findStatic(JsonCodec.class, "of", MethodType.methodType(JsonCodec.class, Class.class))
+                .invoke(Order.class)
+        """;
+
     /** Takes the codec's class and Jackson's base package. */
     private static final String OWN_MAPPER = """
         {
             var mapper = %2$s.databind.json.JsonMapper.builder()
                     .propertyNamingStrategy(%2$s.databind.PropertyNamingStrategies.UPPER_CAMEL_CASE)
                     .build();
+            print(%1$s.of(Order.class), order);
             print(%1$s.of(Order.class, mapper), order);
             print(%1$s.of(new %2$s.core.type.TypeReference<List<Order>>() {}, mapper), List.of(order));
         }
@@ -97,13 +106,13 @@ final class JacksonLinesTest {
                 classes.add("com.fasterxml.jackson.annotation.JsonProperty");
                 requires.append("requires ").append(jackson).append(".databind; ");
                 statements.append(OWN_MAPPER.formatted(is3 ? "Jackson3Codec" : "JsonCodec", jackson));
-                expected.addAll(List.of(OWN_JSON, "[" + OWN_JSON + "]"));
+                expected.addAll(List.of(DEFAULT_JSON, OWN_JSON, "[" + OWN_JSON + "]"));
             }
         }
         String path = pathOf(classes);
         Path out = dir.resolve("classes");
         List<String> javac = new ArrayList<>(List.of("-proc:none", option, path, "-d", out.toString()));
-        javac.add(write("Main.java", PROGRAM.formatted(statements)));
+        javac.add(write("Main.java", PROGRAM.formatted(has2 ? "JsonCodec.of(Order.class)" : COMPILED_CALL, statements)));
         boolean isModular = option.equals("--module-path");
         if (isModular) {
             javac.add(write("module-info.java", "open module app { requires dev.pando; " + requires + "}"));
