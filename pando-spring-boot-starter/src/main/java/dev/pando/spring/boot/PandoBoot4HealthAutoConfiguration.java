@@ -11,7 +11,7 @@ import org.springframework.context.annotation.Bean;
 
 /** Like {@link PandoHealthAutoConfiguration}, for Spring Boot 4, which has its health types in other packages. */
 @AutoConfiguration(after = PandoAutoConfiguration.class)
-@ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
+@ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
 @ConditionalOnBean(Member.class)
 public class PandoBoot4HealthAutoConfiguration {
 

@@ -11,7 +11,11 @@ import org.springframework.context.annotation.Bean;
 
 /** Adds the {@code pando} health indicator if the application uses the Actuator of Spring Boot 3. */
 @AutoConfiguration(after = PandoAutoConfiguration.class)
-@ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
+@ConditionalOnClass(
+        name = { // by name: Spring ignores an annotation that it reads by reflection and that has a missing class
+            "org.springframework.boot.actuate.health.HealthIndicator",
+            "org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator"
+        })
 @ConditionalOnBean(Member.class)
 public class PandoHealthAutoConfiguration {
 
