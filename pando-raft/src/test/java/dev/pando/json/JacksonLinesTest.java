@@ -112,7 +112,8 @@ final class JacksonLinesTest {
         String path = pathOf(classes);
         Path out = dir.resolve("classes");
         List<String> javac = new ArrayList<>(List.of("-proc:none", option, path, "-d", out.toString()));
-        javac.add(write("Main.java", PROGRAM.formatted(has2 ? "JsonCodec.of(Order.class)" : COMPILED_CALL, statements)));
+        javac.add(
+                write("Main.java", PROGRAM.formatted(has2 ? "JsonCodec.of(Order.class)" : COMPILED_CALL, statements)));
         boolean isModular = option.equals("--module-path");
         if (isModular) {
             javac.add(write("module-info.java", "open module app { requires dev.pando; " + requires + "}"));
@@ -120,7 +121,8 @@ final class JacksonLinesTest {
 
         StringWriter errors = new StringWriter();
         PrintWriter messages = new PrintWriter(errors, true);
-        int status = ToolProvider.findFirst("javac").orElseThrow().run(messages, messages, javac.toArray(String[]::new));
+        int status =
+                ToolProvider.findFirst("javac").orElseThrow().run(messages, messages, javac.toArray(String[]::new));
         assertThat(status).as("%s", errors).isZero();
         assertThat(run(option, out + File.pathSeparator + path, isModular ? "--module=app/app.Main" : "app.Main"))
                 .isEqualTo(expected);
