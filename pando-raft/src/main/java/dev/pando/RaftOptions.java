@@ -51,6 +51,7 @@ public final class RaftOptions {
     private final CustomLogStore.@Nullable Factory logStore;
     private final @Nullable Disk disk;
     private final boolean ephemeral;
+    private final boolean leaveOnClose;
     private final @Nullable String advertise;
     private final boolean insecure;
     private final @Nullable TlsOptions tls;
@@ -80,6 +81,7 @@ public final class RaftOptions {
         this.logStore = values.logStore;
         this.disk = values.disk;
         this.ephemeral = values.ephemeral;
+        this.leaveOnClose = values.leaveOnClose;
         this.advertise = values.advertise;
         this.insecure = values.insecure;
         this.tls = values.tls;
@@ -268,6 +270,16 @@ public final class RaftOptions {
             b.dataDir = null;
             b.ephemeral = true;
         });
+    }
+
+    /**
+     * Makes {@link Member#close} leave the cluster first, waiting up to {@link #joinTimeout}. A member that cannot leave,
+     * because it is the last voter or there is no quorum, closes anyway and can be resumed. With this option,
+     * {@link #join} deletes the data of a member that has left or was removed, and joins as a new member. Do not use it
+     * with rolling restarts, because each restart shrinks the cluster.
+     */
+    public RaftOptions leaveOnClose() {
+        return with(b -> b.leaveOnClose = true);
     }
 
     /**
@@ -555,6 +567,11 @@ public final class RaftOptions {
         return ephemeral;
     }
 
+    /** Returns whether {@link #leaveOnClose} is set. */
+    public boolean leavesOnClose() {
+        return leaveOnClose;
+    }
+
     /** Returns the advertised address, or null if it is derived from the bound address. */
     public @Nullable String advertise() {
         return advertise;
@@ -667,6 +684,7 @@ public final class RaftOptions {
         values.logStore = logStore;
         values.disk = disk;
         values.ephemeral = ephemeral;
+        values.leaveOnClose = leaveOnClose;
         values.advertise = advertise;
         values.insecure = insecure;
         values.tls = tls;
@@ -716,6 +734,7 @@ public final class RaftOptions {
         private CustomLogStore.@Nullable Factory logStore;
         private @Nullable Disk disk;
         private boolean ephemeral;
+        private boolean leaveOnClose;
         private @Nullable String advertise;
         private boolean insecure;
         private @Nullable TlsOptions tls;

@@ -9,9 +9,13 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** Adds the {@code pando} health indicator if the application uses Spring Boot Actuator. */
+/** Adds the {@code pando} health indicator if the application uses the Actuator of Spring Boot 3. */
 @AutoConfiguration(after = PandoAutoConfiguration.class)
-@ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
+@ConditionalOnClass(
+        name = { // by name: Spring ignores an annotation that it reads by reflection and that has a missing class
+            "org.springframework.boot.actuate.health.HealthIndicator",
+            "org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator"
+        })
 @ConditionalOnBean(Member.class)
 public class PandoHealthAutoConfiguration {
 
