@@ -57,6 +57,12 @@ public final class Jackson3Codec<T> implements Codec<T> {
         }
     }
 
+    /** Ignores the order of properties and array elements, like {@link JsonCodec#resultChecksum}. */
+    @Override
+    public long resultChecksum(byte[] encoded) {
+        return JsonChecksum.of(encoded);
+    }
+
     @Override
     public T decode(byte[] bytes) {
         try {
