@@ -34,6 +34,7 @@ public final class SqliteLogStore implements CustomLogStore {
                 store.execute("PRAGMA fullfsync = ON"); // on macOS, a plain fsync leaves data in the drive's cache
                 store.execute("CREATE TABLE IF NOT EXISTS entries (idx INTEGER PRIMARY KEY, entry BLOB NOT NULL)");
                 store.execute("CREATE TABLE IF NOT EXISTS metadata (id INTEGER PRIMARY KEY, value BLOB NOT NULL)");
+                store.syncRecovered();
                 return store;
             } catch (SQLException e) {
                 store.close();
@@ -41,6 +42,17 @@ public final class SqliteLogStore implements CustomLogStore {
             }
         } catch (SQLException e) {
             throw new IOException(e);
+        }
+    }
+
+    /** A killed process may have left a commit that is only in the page cache. A checkpoint first fsyncs the WAL. */
+    private void syncRecovered() throws SQLException {
+        try {
+            execute("PRAGMA wal_checkpoint");
+        } catch (SQLException e) {
+            if (e.getErrorCode() != SQLITE_FULL) { // only the copying after that fsync needs space
+                throw e;
+            }
         }
     }
 

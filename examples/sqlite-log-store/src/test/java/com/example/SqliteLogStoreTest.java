@@ -8,6 +8,7 @@ import dev.pando.storage.CustomLogStore.Transaction;
 import dev.pando.storage.DiskFullException;
 import dev.pando.testkit.contract.CustomLogStoreContract;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,24 @@ class SqliteLogStoreTest extends CustomLogStoreContract {
             store.execute("PRAGMA max_page_count = 20000");
             store.write(large);
             assertThat(store.read(1, 2, 100)).containsExactlyElementsOf(large.entries());
+        }
+    }
+
+    @Test
+    void openingCheckpointsWhatAKilledProcessWrote(@TempDir Path running, @TempDir Path killed, @TempDir Path copy)
+            throws Exception {
+        try (SqliteLogStore store = SqliteLogStore.open(running)) {
+            store.execute("PRAGMA wal_checkpoint");
+            store.write(new Transaction(0, Long.MAX_VALUE, 1, List.of(), new byte[] {1}));
+            Files.copy(running.resolve("log.db"), killed.resolve("log.db"));
+            Files.copy(running.resolve("log.db-wal"), killed.resolve("log.db-wal"));
+        }
+        try (SqliteLogStore store = SqliteLogStore.open(killed)) {
+            assertThat(store.metadata()).containsExactly(1);
+            Files.copy(killed.resolve("log.db"), copy.resolve("log.db")); // as if the power failure lost the WAL
+        }
+        try (SqliteLogStore store = SqliteLogStore.open(copy)) {
+            assertThat(store.metadata()).containsExactly(1);
         }
     }
 

@@ -22,6 +22,9 @@ public interface CustomLogStore extends AutoCloseable {
          * Opens the store, creating an empty one if none exists. The member holds the lock on its data directory, and
          * closes the store. One start may open and close the store several times.
          *
+         * <p>Everything that the opened store returns must survive a power failure. That includes a transaction whose
+         * process was killed just before its fsync, so a store that keeps files must fsync them here.
+         *
          * @param folder an existing folder inside the member's data directory, for a store that keeps files
          */
         CustomLogStore open(Path folder) throws IOException;
