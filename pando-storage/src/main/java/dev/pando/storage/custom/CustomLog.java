@@ -104,21 +104,36 @@ public final class CustomLog implements LogStore {
             snapshots.checkMayInstall(restart);
         }
         try {
-            if (installs || !plan.changesLog()) {
-                saveHardState(state); // a snapshot must never be ahead of the term
-            }
             if (restart != null && installs) {
+                saveHardState(hardStateAt(restart, batch)); // a snapshot must never be ahead of the term
                 versions.record(stored.version());
                 snapshots.install(restart);
             }
             if (plan.changesLog()) {
                 changeLog(plan, state);
+            } else {
+                saveHardState(state);
             }
         } catch (StorageFullException e) {
             throw e;
         } catch (IOException | RuntimeException | Error e) {
             throw fail(e);
         }
+    }
+
+    /**
+     * Returns the term and vote as of a batch's reset to a snapshot. Later ones must wait for the batch's transaction: if
+     * the store is full, the writer may retry only the start of the batch.
+     */
+    private HardState hardStateAt(SnapshotPoint restart, List<Ready.Persist> batch) {
+        HardState state = stored.hardState();
+        for (Ready.Persist step : batch) {
+            state = Objects.requireNonNullElse(step.hardState(), state);
+            if (restart.equals(step.restart())) {
+                break;
+            }
+        }
+        return state;
     }
 
     private void saveHardState(HardState state) throws IOException {

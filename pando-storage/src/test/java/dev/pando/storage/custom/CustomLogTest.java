@@ -187,6 +187,20 @@ class CustomLogTest {
     }
 
     @Test
+    void aPrefixOfABatchWithAnInstallationIsRetriedOnAFullStore() throws IOException {
+        LogStore log = openWithTenEntries();
+        List<Ready.Persist> install = receiveSnapshot(log, 30);
+        store.setFull(true);
+        assertThatThrownBy(() -> log.write(List.of(install.get(0), term(3, null))))
+                .isInstanceOf(StorageFullException.class);
+
+        store.setFull(false);
+        log.write(install);
+        log.write(List.of(term(3, null)));
+        assertThat(all(log)).isEqualTo(entries(31, 32, 2, 20));
+    }
+
+    @Test
     void aStoreThatCannotTakeAVoteFailsPermanently() throws IOException {
         LogStore log = openWithTenEntries();
         store.failWrites(new DiskFullException("no space at all"));
