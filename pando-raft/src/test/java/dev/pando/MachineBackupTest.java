@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.pando.storage.testing.MemoryLogStore;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -13,14 +14,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A cluster of state machines is backed up and restored, with and without advancing its index. */
 @Timeout(120)
@@ -32,6 +35,8 @@ final class MachineBackupTest {
     Path dir;
 
     private final List<Member> members = new ArrayList<>();
+    private final Map<String, MemoryLogStore> stores = new HashMap<>();
+    private boolean hasCustomStores;
 
     /** Issues the index of each command as a token. A query returns the latest one. */
     private static final class Tokens implements StateMachine<String, Long> {
@@ -69,7 +74,8 @@ final class MachineBackupTest {
     }
 
     private RaftOptions options(String name) {
-        return wordsOnly(name).machine(TOKENS, Tokens::new);
+        RaftOptions options = wordsOnly(name).machine(TOKENS, Tokens::new);
+        return hasCustomStores ? options.logStore(stores.computeIfAbsent(name, key -> new MemoryLogStore())) : options;
     }
 
     private Member keep(Member member) {
@@ -106,8 +112,9 @@ final class MachineBackupTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {0, 1_000_000_000})
-    void stateSessionsSkipsAndCatalogSurvive(long advanceBy) throws IOException {
+    @CsvSource({"0, false", "1000000000, false", "0, true", "1000000000, true"})
+    void stateSessionsSkipsAndCatalogSurvive(long advanceBy, boolean customStores) throws IOException {
+        hasCustomStores = customStores;
         Member old = keep(options("old").start(LISTEN));
         ClientSession session = old.openClientSession(Duration.ofHours(1)).join();
         session.machine(WordCount.TYPE, 1).submit("word");
