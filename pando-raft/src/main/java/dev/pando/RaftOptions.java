@@ -16,12 +16,6 @@ import dev.pando.storage.FileDisk;
 import dev.pando.transport.Address;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.Transport;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import dev.pando.transport.Address;
-import dev.pando.transport.TlsOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -274,9 +268,12 @@ public final class RaftOptions {
 
     /**
      * Makes {@link Member#close} leave the cluster first, waiting up to {@link #joinTimeout}. A member that cannot leave,
-     * because it is the last voter or there is no quorum, closes anyway and can be resumed. With this option,
-     * {@link #join} deletes the data of a member that has left or was removed, and joins as a new member. Do not use it
-     * with rolling restarts, because each restart shrinks the cluster.
+     * because it is the last voter or there is no quorum, closes anyway and can be resumed. Do not use this option with
+     * rolling restarts, because each restart shrinks the cluster.
+     *
+     * <p>After the member has left, {@link #join} with this option joins as a new member. It first moves the old data to
+     * {@code before-rejoin} in the data directory, replacing any earlier copy. A member that an operator removed or asked
+     * to leave stays out until its directory is emptied, and so does a member with a {@link #logStore}.
      */
     public RaftOptions leaveOnClose() {
         return with(b -> b.leaveOnClose = true);

@@ -4,9 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.storage.testing.MemoryLogStore;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,7 +84,7 @@ final class LeaveOnCloseTest {
                         .isInstanceOf(InvalidDataException.class)
                         .hasMessage("Member " + seed.self().id() + " was removed from its cluster, or left it, so it"
                                 + " can't be resumed from " + dir.resolve("1") + ". Join the cluster through a running"
-                                + " member instead, which replaces the data.");
+                                + " member instead.");
             }
             assertThatThrownBy(() -> staying("1").join(":0", via(second)))
                     .isInstanceOf(InvalidDataException.class)
@@ -134,16 +141,82 @@ final class LeaveOnCloseTest {
         }
     }
 
+    private void assertStaysOut(String name, Member seed) {
+        assertThatThrownBy(() -> leaving(name).join(":0", via(seed)).close())
+                .isInstanceOf(InvalidDataException.class)
+                .hasMessageEndingWith("Join as a new member with an empty data directory.");
+        assertThat(voters(seed)).containsExactly(seed.self());
+    }
+
     @Test
-    void aMemberThatWasRemovedClosesQuietlyAndCanJoinAgain() {
+    void aMemberThatAnOperatorRemovedClosesQuietlyAndStaysOut() {
         try (Member seed = staying("1").start(":0")) {
             try (Member removed = leaving("2").join(":0", via(seed))) {
                 seed.remove(removed.self().id());
                 assertThatThrownBy(removed.closed()::join).hasCauseInstanceOf(RemovedException.class);
             }
-            try (Member again = leaving("2").join(":0", via(seed))) {
-                assertThat(voters(seed)).containsExactlyInAnyOrder(seed.self(), again.self());
+            assertStaysOut("2", seed);
+        }
+    }
+
+    @Test
+    void aMemberThatAnOperatorAskedToLeaveStaysOut() {
+        try (Member seed = staying("1").start(":0")) {
+            try (Member asked = leaving("2").join(":0", via(seed));
+                    PandoClient operator = PandoClient.connect(via(asked))) {
+                operator.leave();
+                asked.closed().join();
             }
+            assertStaysOut("2", seed);
+        }
+    }
+
+    /** Returns the hash codes of a member's identity, vote and segments, by relative path. */
+    private static Map<Path, Integer> files(Path directory) throws IOException {
+        Map<Path, Integer> files = new HashMap<>();
+        try (Stream<Path> groups = Files.walk(directory.resolve("groups"))) {
+            for (Path file : Stream.concat(groups, Stream.of(directory.resolve("identity")))
+                    .filter(path ->
+                            Files.isRegularFile(path) && !path.toString().endsWith(".new"))
+                    .toList()) {
+                files.put(directory.relativize(file), Arrays.hashCode(Files.readAllBytes(file)));
+            }
+        }
+        return files;
+    }
+
+    @Test
+    void failedJoinsLoseNothing() throws IOException {
+        try (Member seed = staying("1").start(":0")) {
+            RaftOptions guest = leaving("2").segmentBytes(64 << 10);
+            try (Member first = guest.join(":0", via(seed))) {
+                append(first, "kept");
+            }
+            Map<Path, Integer> before = files(dir.resolve("2"));
+
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertThatThrownBy(() -> guest.maxEntryBytes(1 << 16).join(":0", via(seed)))
+                        .isInstanceOf(JoinException.class);
+                assertThat(files(dir.resolve("2/before-rejoin"))).isEqualTo(before);
+            }
+            guest.join(":0", via(seed)).close();
+        }
+    }
+
+    @Test
+    void aMemberWithACustomStoreLeavesAndKeepsItsData() throws IOException {
+        MemoryLogStore store = new MemoryLogStore();
+        try (Member seed = staying("1").start(":0")) {
+            leaving("2").logStore(store).join(":0", via(seed)).close();
+            assertThat(voters(seed)).containsExactly(seed.self());
+            Map<Path, Integer> before = files(dir.resolve("2"));
+            byte[] metadata = store.metadata();
+
+            assertThatThrownBy(() -> leaving("2").logStore(store).join(":0", via(seed)))
+                    .isInstanceOf(InvalidDataException.class)
+                    .hasMessageEndingWith("Join as a new member with an empty data directory and an empty log store.");
+            assertThat(files(dir.resolve("2"))).isEqualTo(before);
+            assertThat(store.metadata()).isEqualTo(metadata);
         }
     }
 }

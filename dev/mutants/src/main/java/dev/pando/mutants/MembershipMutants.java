@@ -140,7 +140,7 @@ final class MembershipMutants {
                     "A member that was removed does not note it on disk, and can be resumed.",
                     RAFT.edit(
                             "runtime/context/IdentityStore",
-                            "save(identity.withState(Identity.State.REMOVED), () -> {}, full -> {});",
+                            "save(identity.asRemoved(mayRejoin), () -> {}, full -> {});",
                             "")),
             Mutant.of(
                             "s10-other-clusters-are-welcome",

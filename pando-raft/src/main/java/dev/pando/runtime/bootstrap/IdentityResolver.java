@@ -14,6 +14,7 @@ import dev.pando.storage.directory.Admission;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,11 +37,12 @@ final class IdentityResolver {
     Identity identify(DataDirectory directory, Intent intent, String advertised, List<String> via) throws IOException {
         Identity found = directory.identity().orElse(null);
         if (found == null) {
-            return createIdentity(directory, intent, advertised, via);
+            Identity created = newIdentity(directory, intent, advertised, via);
+            directory.save(created);
+            return created;
         }
-        if (found.state() == Identity.State.REMOVED && options.leavesOnClose()) {
-            discardRemoved(directory, found, intent);
-            return createIdentity(directory, intent, advertised, via);
+        if (found.mayRejoin() && options.leavesOnClose()) {
+            return rejoin(directory, found, intent, advertised, via);
         }
         String refusal = found.refusal(directory.path());
         if (refusal != null) {
@@ -51,46 +53,45 @@ final class IdentityResolver {
                 .withAdmission(isRejoining ? admission(via, found.admission()) : found.admission());
     }
 
-    /** Makes way for a new member. Only a join may: a start would bootstrap a second cluster beside the first. */
-    private void discardRemoved(DataDirectory directory, Identity removed, Intent intent) throws IOException {
-        if (intent != Intent.JOIN) {
-            throw new InvalidDataException("Member " + removed.member() + " was removed from its cluster, or left it,"
-                    + " so it can't be resumed from " + directory.path() + ". Join the cluster through a running"
-                    + " member instead, which replaces the data.");
+    /** Replaces a member that left. Only a join may: a start would bootstrap a second cluster beside the first. */
+    private Identity rejoin(DataDirectory directory, Identity left, Intent intent, String advertised, List<String> via)
+            throws IOException {
+        String refusal = "Member " + left.member() + " was removed from its cluster, or left it, so it can't be"
+                + " resumed from " + directory.path() + ". ";
+        if (options.logStore() != null) { // Pando can neither copy nor empty the application's store
+            throw new InvalidDataException(
+                    refusal + "Join as a new member with an empty data directory and an empty log store.");
         }
+        if (intent != Intent.JOIN) {
+            throw new InvalidDataException(refusal + "Join the cluster through a running member instead.");
+        }
+        Identity successor = newIdentity(directory, intent, advertised, via);
+        Path copy = directory.replaceLeftMember(successor);
         log.info(
-                "Member {} no longer belongs to its cluster. Deleting its data in {} to join as a new member.",
-                removed.member(),
-                directory.path());
-        directory.discardRemovedMember();
+                "Member {} has left its cluster, and joins as a new member. Its old data is in {}, and may be deleted"
+                        + " once the join has succeeded.",
+                left.member(),
+                copy);
+        return successor;
     }
 
-    private Identity createIdentity(DataDirectory directory, Intent intent, String advertised, List<String> via)
-            throws IOException {
+    private Identity newIdentity(DataDirectory directory, Intent intent, String advertised, List<String> via) {
         MemberId id = new MemberId(environment.random(), environment.random());
-        Identity identity =
-                switch (intent) {
-                    case RESUME ->
-                        throw new InvalidDataException("There is no member in " + directory.path()
-                                + ": nothing to resume. Check that the right disk is mounted. Use start to"
-                                + " create a new cluster, or join to enter an existing one.");
-                    case START ->
-                        new Identity(
-                                id,
-                                new ClusterId(environment.random(), environment.random()),
-                                Identity.State.FOUNDING,
-                                advertised,
-                                Admission.NONE);
-                    case JOIN ->
-                        new Identity(
-                                id,
-                                ClusterId.UNKNOWN,
-                                Identity.State.JOINING,
-                                advertised,
-                                admission(via, Admission.NONE));
-                };
-        directory.save(identity);
-        return identity;
+        return switch (intent) {
+            case RESUME ->
+                throw new InvalidDataException("There is no member in " + directory.path()
+                        + ": nothing to resume. Check that the right disk is mounted. Use start to"
+                        + " create a new cluster, or join to enter an existing one.");
+            case START ->
+                new Identity(
+                        id,
+                        new ClusterId(environment.random(), environment.random()),
+                        Identity.State.FOUNDING,
+                        advertised,
+                        Admission.NONE);
+            case JOIN ->
+                new Identity(id, ClusterId.UNKNOWN, Identity.State.JOINING, advertised, admission(via, Admission.NONE));
+        };
     }
 
     /** Keeps the options of the earlier join attempt unless the current options override them. */

@@ -70,9 +70,11 @@ public final class IdentityStore {
     /**
      * Records that the member left or was removed, so that it never resumes with this data. If the disk is full, the
      * other members report the removal again.
+     *
+     * @param mayRejoin whether a later join may replace this member by a new one
      */
-    public void removed() {
-        save(identity.withState(Identity.State.REMOVED), () -> {}, full -> {});
+    public void removed(boolean mayRejoin) {
+        save(identity.asRemoved(mayRejoin), () -> {}, full -> {});
     }
 
     /**

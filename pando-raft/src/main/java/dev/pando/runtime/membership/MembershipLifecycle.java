@@ -46,6 +46,9 @@ public final class MembershipLifecycle {
 
     private int stuckTicks;
 
+    /** Whether an operator requested the leave in progress. The member then stays out, as if it had been removed. */
+    private boolean isLeaveRequestedByOperator;
+
     /** Read by any thread. */
     private volatile boolean hasLeft;
 
@@ -180,6 +183,12 @@ public final class MembershipLifecycle {
 
     // ---- leaving ----
 
+    /** Like {@link #leave}, for a request from a client. */
+    public CompletableFuture<Void> leaveForOperator() {
+        isLeaveRequestedByOperator = true;
+        return leave();
+    }
+
     public CompletableFuture<Void> leave() {
         LeaveProcedure inProgress = leaving;
         if (inProgress != null) {
@@ -215,6 +224,7 @@ public final class MembershipLifecycle {
 
     void leaveFailed(LeaveProcedure failed, RaftException cause) {
         leaving = null;
+        isLeaveRequestedByOperator = false;
         memberSession.acceptAppends();
         resources.loops().callbacks.execute(() -> failed.future().completeExceptionally(cause));
     }
@@ -225,7 +235,7 @@ public final class MembershipLifecycle {
             return;
         }
         hasLeft = true;
-        resources.identity().removed();
+        resources.identity().removed(node.config().options().leavesOnClose() && !isLeaveRequestedByOperator);
         CompletableFuture<Void> future = leaving == null ? new CompletableFuture<>() : leaving.future();
         resources.loops().callbacks.execute(() -> {
             future.complete(null);
@@ -252,7 +262,7 @@ public final class MembershipLifecycle {
             left();
             return;
         }
-        resources.identity().removed();
+        resources.identity().removed(/* mayRejoin= */ false);
         node.stop(new RemovedException(
                 "Member " + node.self() + " was removed from its cluster, and its data cannot be used"
                         + " again. Join as a new member with an empty data directory."));

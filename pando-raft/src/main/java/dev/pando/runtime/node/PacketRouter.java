@@ -187,7 +187,7 @@ final class PacketRouter {
     }
 
     private void leave(Connection connection, Packet.Leave request) {
-        components.lifecycle.leave().whenComplete((done, failure) -> {
+        components.lifecycle.leaveForOperator().whenComplete((done, failure) -> {
             Packet response = failure == null
                     ? new Packet.Left(request.requestId())
                     : new Packet.Refused(

@@ -50,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  * groups/GROUP/snapshots/         the group's snapshots
  * groups/GROUP/store-version      with a custom log store, instead of the vote and the segments
  * log-store/                      with a custom log store, for any files that it keeps
+ * before-rejoin/                  a copy of the data of the last member that left and joined again
  * </pre>
  *
  * <p>An invalid directory is left unchanged and rejected with an error that names the file. In particular, empty
@@ -290,7 +291,9 @@ public final class DataDirectory implements AutoCloseable {
         if (identity == null || !newIdentity.isOver()) {
             throw new StorageFullException(directory, 1, full);
         }
-        byte[] text = IdentityFile.encode(newIdentity, custom != null);
+        // Without the permission to rejoin, because the file cannot grow.
+        Identity shortest = newIdentity.mayRejoin() ? newIdentity.asRemoved(false) : newIdentity;
+        byte[] text = IdentityFile.encode(shortest, custom != null);
         try (Disk.File file = disk.open(directory.resolve(IDENTITY))) {
             file.write(ByteBuffer.wrap(text), 0);
             file.truncate(text.length);
@@ -303,26 +306,24 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Durably deletes the data of a removed member, so that a new member can use the directory. The identity goes last,
-     * so after a crash the directory is empty or still belongs to the removed member.
+     * Gives the directory of a member that {@linkplain Identity#mayRejoin may rejoin} to a new member. The old data is
+     * kept in a subdirectory, because its cluster may be gone. After a crash, the call can be repeated unless the
+     * directory already belongs to the new member.
      *
-     * @throws IllegalStateException if the member is not {@linkplain Identity.State#REMOVED removed}, or a group is open
-     * @throws StorageException if a file cannot be deleted
+     * @return the subdirectory; an earlier copy in it is replaced
+     * @throws IllegalStateException if the member may not rejoin or has a custom log store, or a group is open
+     * @throws StorageException if the data cannot be moved; nothing is lost
      */
-    public void discardRemovedMember() throws IOException {
-        if (identity == null || identity.state() != Identity.State.REMOVED || !open.isEmpty()) {
-            throw new IllegalStateException("The data in " + directory
-                    + " can only be discarded after its member was removed and has stopped.");
+    public Path replaceLeftMember(Identity successor) throws IOException {
+        Identity left = identity;
+        if (left == null || !left.mayRejoin() || custom != null || !open.isEmpty()) {
+            throw new IllegalStateException("The member in " + directory
+                    + " can only be replaced if it has the built-in log, left by itself and has stopped.");
         }
-        try {
-            new FolderCopy(disk, true).deleteDurably(directory.resolve(GROUPS));
-            disk.syncDirectory(directory);
-            disk.delete(directory.resolve(IDENTITY));
-            disk.syncDirectory(directory);
-        } catch (IOException e) {
-            throw unusable(directory, e);
-        }
+        Path copy = LeftMemberData.moveAside(disk, directory);
         identity = null;
+        save(successor);
+        return copy;
     }
 
     /**

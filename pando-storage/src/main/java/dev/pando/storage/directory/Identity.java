@@ -13,8 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param state the lifecycle state
  * @param advertised the {@code host:port} address at which others reach the member
  * @param admission how the member joins its cluster
+ * @param mayRejoin whether the member is {@link State#REMOVED} because it left by itself, with the option to join again
+ *     as a new member in the same directory
  */
-public record Identity(MemberId member, ClusterId cluster, State state, String advertised, Admission admission) {
+public record Identity(
+        MemberId member, ClusterId cluster, State state, String advertised, Admission admission, boolean mayRejoin) {
 
     /** A member's lifecycle state. */
     public enum State {
@@ -34,6 +37,12 @@ public record Identity(MemberId member, ClusterId cluster, State state, String a
 
     public Identity {
         checkLine(advertised);
+        mayRejoin = mayRejoin && state == State.REMOVED;
+    }
+
+    /** Creates the identity of a member that may not rejoin. */
+    public Identity(MemberId member, ClusterId cluster, State state, String advertised, Admission admission) {
+        this(member, cluster, state, advertised, admission, false);
     }
 
     /** Returns whether the member may have cast votes or acknowledged entries that only its storage records. */
@@ -70,22 +79,27 @@ public record Identity(MemberId member, ClusterId cluster, State state, String a
 
     /** Returns a copy with another state. */
     public Identity withState(State newState) {
-        return new Identity(member, cluster, newState, advertised, admission);
+        return new Identity(member, cluster, newState, advertised, admission, mayRejoin);
+    }
+
+    /** Returns a copy for a member that has left or was removed. */
+    public Identity asRemoved(boolean mayJoinAgain) {
+        return new Identity(member, cluster, State.REMOVED, advertised, admission, mayJoinAgain);
     }
 
     /** Returns a copy with the ID of the cluster that the member is joining. */
     public Identity withCluster(ClusterId newCluster) {
-        return new Identity(member, newCluster, state, advertised, admission);
+        return new Identity(member, newCluster, state, advertised, admission, mayRejoin);
     }
 
     /** Returns a copy with another advertised address. */
     public Identity withAdvertised(String address) {
-        return new Identity(member, cluster, state, address, admission);
+        return new Identity(member, cluster, state, address, admission, mayRejoin);
     }
 
     /** Returns a copy with another admission. */
     public Identity withAdmission(Admission other) {
-        return new Identity(member, cluster, state, advertised, other);
+        return new Identity(member, cluster, state, advertised, other, mayRejoin);
     }
 
     static void checkLine(String address) {

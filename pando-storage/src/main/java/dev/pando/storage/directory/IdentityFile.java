@@ -31,6 +31,9 @@ final class IdentityFile {
     private static final String CRC = "crc ";
     private static final String REPLICA = "replica";
 
+    /** A line that older versions ignore, so for them the member is simply removed. */
+    private static final String MAY_REJOIN = "rejoin allowed";
+
     private IdentityFile() {}
 
     /** Returns whether an identity file, intact or not, is that of a member with a custom log store. */
@@ -58,6 +61,9 @@ final class IdentityFile {
         }
         if (admission.replaced() != null) {
             text.append("replaces ").append(admission.replaced()).append('\n');
+        }
+        if (identity.mayRejoin()) {
+            text.append(MAY_REJOIN).append('\n');
         }
         String crc = crcOf(text.toString());
         text.append(CRC).append(crc).append('\n');
@@ -109,7 +115,8 @@ final class IdentityFile {
                 ClusterId.parse(required(lines, "cluster")),
                 Identity.State.valueOf(required(lines, "state")),
                 required(lines, "advertised"),
-                new Admission(values(lines, "via"), isReplica(lines), replaced(lines)));
+                new Admission(values(lines, "via"), isReplica(lines), replaced(lines)),
+                lines.contains(MAY_REJOIN));
     }
 
     private static boolean isReplica(List<String> lines) {
