@@ -44,6 +44,12 @@ public final class ExportConnection implements FailoverConnection.Owner {
     /** When the pending call began. */
     private long waitingSinceNanos;
 
+    /** When the current connection opened. */
+    private long connectedNanos;
+
+    /** The latest rejection of the pending call, to append to a message; may be empty. */
+    private String rejection = "";
+
     private boolean isSent;
     private EventLoop.@Nullable Timer timer;
 
@@ -122,6 +128,7 @@ public final class ExportConnection implements FailoverConnection.Owner {
             return;
         }
         waitingSinceNanos = loop.nanoTime();
+        rejection = "";
         cancelTimer();
         checkTimeoutLater();
         String first = connections == 0 ? preferred.get() : null;
@@ -135,11 +142,15 @@ public final class ExportConnection implements FailoverConnection.Owner {
     private void checkTimeoutLater() {
         timer = loop.schedule(TimeUnit.SECONDS.toNanos(1), () -> {
             long timeoutNanos = TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-            if (loop.nanoTime() - waitingSinceNanos < timeoutNanos || connection.hasTransferredWithin(timeoutNanos)) {
+            long now = loop.nanoTime();
+            // Opening a connection is not progress: a member that rejects the call is reconnected to again and again.
+            boolean isTransferring = connection.hasTransferredWithin(Math.min(timeoutNanos, now - connectedNanos));
+            if (now - waitingSinceNanos < timeoutNanos || isTransferring) {
                 checkTimeoutLater();
             } else {
-                close(new NoLeaderException(
-                        "No member sent its snapshot or entries for " + TIMEOUT_SECONDS + " s." + addresses.errors()));
+                String errors = addresses.errors();
+                close(new NoLeaderException("No member sent its snapshot or entries for " + TIMEOUT_SECONDS + " s."
+                        + errors + (errors.contains(rejection) ? "" : rejection)));
             }
         });
     }
@@ -176,10 +187,13 @@ public final class ExportConnection implements FailoverConnection.Owner {
     }
 
     private void failOverLater(String why) {
+        String reason = "The member at "
+                + Objects.requireNonNull(connection.peer()).address() + " could not serve the request. " + why;
+        rejection = " " + reason;
         int failed = connections;
         loop.schedule(RETRY_DELAY_NANOS, () -> {
             if (failed == connections && connection.isUp()) {
-                connection.failOver(why);
+                connection.failOver(reason);
             }
         });
     }
@@ -192,6 +206,7 @@ public final class ExportConnection implements FailoverConnection.Owner {
     @Override
     public void onConnected() {
         connections++;
+        connectedNanos = loop.nanoTime();
         send();
     }
 

@@ -167,6 +167,7 @@ public final class RaftNode implements NodeContext {
         components.snapshots.tick();
         AsyncLogWriter writer = components.writer;
         writer.tick();
+        components.exports.tick(writer.diskFull() != null);
         components.compactor.tick(writer.diskFull() != null);
         components.monitor.tick(writer.waitingNanos(), writer.diskFull());
         components.stalledLeader.tick(writer.waitingNanos(), writer.sinceNanos());
@@ -407,7 +408,8 @@ public final class RaftNode implements NodeContext {
         return stopped;
     }
 
-    @Nullable Throwable stopCause() {
+    @Nullable
+    Throwable stopCause() {
         return stopCause;
     }
 

@@ -73,6 +73,25 @@ public final class ExportServer {
         return true;
     }
 
+    /** Disconnects the clients that keep an obsolete snapshot's file from being deleted, if the disk is full. */
+    public void tick(boolean isDiskFull) {
+        SnapshotStore.Snapshot current = isDiskFull ? snapshots.current() : null;
+        if (current == null) {
+            return;
+        }
+        for (Export export : List.copyOf(exports.values())) {
+            if (export.openIndex > 0 && export.openIndex < current.point().index()) {
+                node.log()
+                        .warn(
+                                "Disconnecting the client at {}, which is reading an obsolete snapshot: this member's"
+                                        + " disk is full.",
+                                export.connection.remoteAddress());
+                connectionClosed(export.connection);
+                export.connection.close();
+            }
+        }
+    }
+
     public void connectionClosed(Connection connection) {
         Export export = exports.remove(connection);
         if (export != null) {
@@ -99,6 +118,9 @@ public final class ExportServer {
         /** The last index that this client does not need from the log; -1 unless it is making a backup. */
         private long heldAfter = -1;
 
+        /** The last index that the open snapshot covers; 0 if none is open. */
+        private long openIndex;
+
         private EntryDispatcher.@Nullable Feed feed;
 
         // Used only on the reader loop.
@@ -111,8 +133,7 @@ public final class ExportServer {
 
         void open(Packet.ExportOpen request) {
             if (snapshots.isDamaged()) {
-                corruption.onSnapshotRequested();
-                respond(rejection(request.requestId(), Refusal.Code.CLOSED, "This member's snapshot is corrupt."));
+                respond(rejection(request.requestId(), Refusal.Code.CLOSED, "Its snapshot is corrupt."));
                 return;
             }
             // A compaction that is already queued deletes only what the snapshot to be opened covers.
@@ -161,7 +182,7 @@ public final class ExportServer {
                 } catch (IOException e) {
                     closeSnapshot();
                     corruption.found(e, CorruptionListener.NO_RETRY);
-                    String detail = "This member's snapshot cannot be read: " + Failures.messageOf(e);
+                    String detail = "Its snapshot cannot be read: " + Failures.messageOf(e);
                     respondLater(rejection(requestId, Refusal.Code.CLOSED, detail)); // the client tries another member
                 }
             });
@@ -198,8 +219,13 @@ public final class ExportServer {
             }
             isBusy = false;
             closeFeed();
-            boolean isBackupOpened = heldAfter >= 0 && response instanceof Packet.ExportOpened;
-            hold(isBackupOpened ? ((Packet.ExportOpened) response).point().index() : heldAfter);
+            if (response instanceof Packet.ExportOpened opened) {
+                openIndex = opened.point().index();
+            } else if (response instanceof Packet.ExportChunk chunk
+                    && !chunk.bytes().hasRemaining()) {
+                openIndex = 0;
+            }
+            hold(heldAfter >= 0 && response instanceof Packet.ExportOpened ? openIndex : heldAfter);
             if (!connection.send(node.group(), response)) {
                 connection.close(); // the client continues over a new connection
             }
