@@ -71,6 +71,16 @@ public interface StateMachine<C, R> {
     default void onDeadline(CommandContext context) {}
 
     /**
+     * Called once when a {@linkplain RaftOptions#restore(String, java.nio.file.Path, long) restore} skips indexes,
+     * after the backup's last command. The resulting state becomes the new cluster's first snapshot. A state machine
+     * that lets callers resume from an index should reject indexes below this one from now on: such a caller may have
+     * seen changes that the backup lacks. Not called for a backup of a cluster at protocol level 1.
+     *
+     * @param index the last skipped index
+     */
+    default void onIndexAdvanced(long index) {}
+
+    /**
      * Writes the whole state. This member applies no commands during the call, so a state machine with large state
      * should implement {@link #view}. There is no need to buffer or close the stream.
      */

@@ -174,6 +174,14 @@ final class MachineBackupTest {
         assertThatThrownBy(() -> options("new").restore(LISTEN, file(), -1))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("The index can be advanced by 0 to 1000000000000000, not by -1.");
+        assertThatThrownBy(() -> Raft.options()
+                        .dataDir(dir.resolve("half"))
+                        .machine(WordCount.TYPE, WithoutSnapshots::new)
+                        .machine(TOKENS, Tokens::new)
+                        .restore(LISTEN, file(), 1_000))
+                .isInstanceOf(InvalidDataException.class)
+                .hasMessageContaining("state machine words failed to write its snapshot")
+                .hasMessageEndingWith("Correct the state machine, empty the data directory, and restore again.");
         Member restored = keep(options("new").restore(LISTEN, file(), 1_000));
         assertThat(restored.machine(WordCount.TYPE).submit("word")).isEqualTo(2);
         assertThat(restored.machine(TOKENS).submit("")).isGreaterThan(failing + 1_000);

@@ -9,7 +9,8 @@ import java.io.IOException;
  *
  * @param owner the label that the holder supplied
  * @param token the fencing token of this acquisition: at least 1, and higher than that of every earlier holder of
- *     the lock
+ *     the lock. After a restore from a backup, that holds only if the restore
+ *     {@linkplain dev.pando.RaftOptions#restore(String, java.nio.file.Path, long) advanced the index}
  * @param expiresAtMs when the lease ends, in replicated time
  */
 public record LockHolder(String owner, long token, long expiresAtMs) implements ExpiringTable.Expiring {

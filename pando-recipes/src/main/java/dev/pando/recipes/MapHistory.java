@@ -45,6 +45,9 @@ final class MapHistory {
     /** The version after which changes may be written to snapshots, or {@link #NONE}. */
     private long persistentAfter = NONE;
 
+    /** The last index that a restore skipped, or 0. A reader at an older version may have seen lost changes. */
+    private long restoredAt;
+
     /** A change of a key. A null value means that the key is absent. */
     record Change(
             long version,
@@ -153,6 +156,19 @@ final class MapHistory {
         return oldestVersion;
     }
 
+    long restoredAt() {
+        return restoredAt;
+    }
+
+    /** Starts an empty, persistent history after the indexes that a restore has skipped. */
+    void restartAt(long index) {
+        forget();
+        version = index;
+        oldestVersion = index;
+        persistentAfter = index;
+        restoredAt = index;
+    }
+
     /** Includes the changes after the current version in all later snapshots. */
     void persist() {
         if (!isPersistent()) {
@@ -196,8 +212,9 @@ final class MapHistory {
     }
 
     /** Replaces the history with what a view wrote. */
-    void restore(DataInput in) throws IOException {
+    void restore(DataInput in, long restoredAt) throws IOException {
         forget();
+        this.restoredAt = restoredAt;
         version = Wire.readNumber(in);
         oldestVersion = Wire.readNumber(in);
         persistentAfter = oldestVersion;
@@ -212,5 +229,6 @@ final class MapHistory {
         bytes = 0;
         version = NONE;
         persistentAfter = NONE;
+        restoredAt = 0;
     }
 }

@@ -17,6 +17,9 @@ final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
     /** The snapshot format in which the recent history precedes the table. Format 1 is the table alone. */
     private static final int FORMAT_WITH_HISTORY = 2;
 
+    /** Like format 2, but starts with the last index that a restore skipped. */
+    private static final int FORMAT_RESTORED = 3;
+
     private static final MapCommand.Result DONE = new MapCommand.Result(true, 0, null);
     private static final MapCommand.Result NOT_DONE = new MapCommand.Result(false, 0, null);
 
@@ -138,6 +141,11 @@ final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
     }
 
     @Override
+    public void onIndexAdvanced(long index) {
+        history.restartAt(index);
+    }
+
+    @Override
     public void snapshot(OutputStream out) throws IOException {
         currentView().writeTo(out);
     }
@@ -153,9 +161,14 @@ final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
             return table::writeTo;
         }
         MapHistory.View recent = history.view();
+        long restoredAt = history.restoredAt();
         return out -> {
-            out.write(FORMAT_WITH_HISTORY);
-            recent.write(new DataOutputStream(out));
+            DataOutputStream data = new DataOutputStream(out);
+            data.write(restoredAt == 0 ? FORMAT_WITH_HISTORY : FORMAT_RESTORED);
+            if (restoredAt != 0) {
+                Wire.writeNumber(data, restoredAt);
+            }
+            recent.write(data);
             table.writeTo(out);
         };
     }
@@ -165,11 +178,11 @@ final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
         PushbackInputStream peeking = new PushbackInputStream(in);
         DataInputStream data = new DataInputStream(peeking);
         int format = data.readUnsignedByte();
-        if (format > FORMAT_WITH_HISTORY) {
+        if (format > FORMAT_RESTORED) {
             throw new IOException("The snapshot of a map has format " + format
-                    + ", but this version of Pando reads only formats up to " + FORMAT_WITH_HISTORY + ".");
-        } else if (format == FORMAT_WITH_HISTORY) {
-            history.restore(data);
+                    + ", but this version of Pando reads only formats up to " + FORMAT_RESTORED + ".");
+        } else if (format >= FORMAT_WITH_HISTORY) {
+            history.restore(data, format == FORMAT_RESTORED ? Wire.readNumber(data) : 0);
         } else {
             peeking.unread(format);
             history.forget();

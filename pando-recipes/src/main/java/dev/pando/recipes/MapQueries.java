@@ -90,7 +90,9 @@ final class MapQueries {
     MapBatch changes(MapCommand.Changes query) {
         if (query.after() < history.oldestVersion()) {
             MapValue value = query.isPrefix() ? null : values.find(query.key());
-            if (value == null || value.version() > query.after()) {
+            boolean mayHaveSeenLostChanges =
+                    value != null && value.version() < query.after() && query.after() < history.restoredAt();
+            if (value == null || value.version() > query.after() || mayHaveSeenLostChanges) {
                 throw compacted(
                         "The watch needs the changes after version " + query.after(),
                         "List the keys again, and watch from the listing's version.");

@@ -46,6 +46,22 @@ final class MapFormatTest {
         assertThat(direct.snapshot()).isEqualTo(golden);
     }
 
+    @Test
+    void format3StartsWithTheLastIndexThatARestoreSkipped() {
+        byte[] golden = hex("03 64  64 64 00" + TABLE);
+        MapMachine machine = DirectMap.newMachine();
+        Twins.restore(machine, hex(TABLE));
+        machine.onIndexAdvanced(100);
+
+        assertThat(Twins.bytes(machine)).isEqualTo(golden);
+        direct.restore(golden);
+        assertThat(direct.snapshot()).isEqualTo(golden);
+        assertThat(direct.map.watch("b", 3).nextAsync())
+                .as("a watch from the current value's version")
+                .isNotDone();
+        assertThat(direct.map.watch("b", 4).nextAsync()).isCompletedExceptionally();
+    }
+
     /** A member that has restored a snapshot has less history than one that has not. */
     @Test
     void membersWithDifferentHistoriesWriteTheSameSnapshot() {

@@ -203,7 +203,7 @@ final class MapMachineTest {
 
     @Test
     void whatIsNoSnapshotIsNotTaken() {
-        assertThatThrownBy(() -> Twins.restore(machine, new byte[] {3, 0})).hasMessageContaining("format 3");
+        assertThatThrownBy(() -> Twins.restore(machine, new byte[] {4, 0})).hasMessageContaining("format 4");
         assertThatThrownBy(() -> Twins.restore(machine, new byte[] {1, 1, 1})).hasMessageContaining("EOF");
     }
 }

@@ -75,6 +75,7 @@ public final class BackupRestorer {
             requireEmptyDirectory();
             replay = BackupReplay.of(source, summary, options);
             advanceBy = by;
+            replay.advanceTo(lastIndex());
         }
         return this;
     }

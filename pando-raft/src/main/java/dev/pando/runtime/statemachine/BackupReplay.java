@@ -17,6 +17,7 @@ import dev.pando.runtime.session.ResultCache;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.SnapshotCodec;
 import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.StorageException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the state at the end of a backup without running a member: restores the backup's snapshot into new instances
@@ -139,7 +141,8 @@ public final class BackupReplay {
             record(entry, outcome.encode(SkipRegistry.TYPE.results()));
         } else if (entry.kind() == EntryKind.DATA && !ignoresRawEntries) {
             throw failure("entry " + entry.index() + " is a raw entry, and a log cannot have a gap after it."
-                    + " Restore the backup without advancing the index.");
+                    + " Restore the backup without advancing the index. To advance it then, cover the whole log with"
+                    + " Log.compact, make a new backup, and restore that.");
         }
         state.apply(Entries.runsOf(List.of(entry))[0]);
         if (entry.kind() == EntryKind.SESSION) {
@@ -175,6 +178,18 @@ public final class BackupReplay {
     }
 
     private HostedMachine<?, ?> create(int id, String description) {
+        HostedMachine<?, ?> machine = createIfRegistered(id);
+        if (machine != null) {
+            return machine;
+        }
+        CatalogEntry entry = catalog.get(id);
+        throw failure("it uses the state machine " + (entry == null ? description : "'" + entry.name() + "'")
+                + (entry == null || entry.kind().isEmpty() ? "" : " of kind '" + entry.kind() + "'")
+                + ". Register the same state machines as in the original cluster. The CLI can register only one"
+                + " map (--map NAME); restore anything else from the application, with RaftOptions.restore.");
+    }
+
+    private @Nullable HostedMachine<?, ?> createIfRegistered(int id) {
         CatalogEntry entry = catalog.get(id);
         for (RegisteredMachine<?, ?> spec : options.machines()) {
             boolean fits = entry == null
@@ -187,8 +202,7 @@ public final class BackupReplay {
                 return machine;
             }
         }
-        throw failure("it uses the state machine " + (entry == null ? description : "'" + entry.name() + "'")
-                + ". Register the same state machines as in the original cluster (in the CLI, --map NAME).");
+        return null;
     }
 
     private InvalidDataException machineFailed(HostedMachine<?, ?> machine, String task, Throwable cause) {
@@ -207,6 +221,24 @@ public final class BackupReplay {
         return source.name() + " cannot be restored with an advanced index, because " + reason;
     }
 
+    /**
+     * Notifies the state machines of the skipped indexes, including those that were first used after the backup. Does
+     * nothing at protocol level 1, which has no catalog, and where the state must stay readable by the first release.
+     */
+    public void advanceTo(long index) {
+        for (int id : catalog.keySet()) {
+            HostedMachine<?, ?> machine =
+                    machines.containsKey(id) || isRetired(id) ? machines.get(id) : createIfRegistered(id);
+            if (machine != null) {
+                try {
+                    machine.machine().onIndexAdvanced(index);
+                } catch (Exception | Error e) {
+                    throw machineFailed(machine, "advance to index " + index, e);
+                }
+            }
+        }
+    }
+
     /** Returns the point of a snapshot that holds this state and covers the log up to a later index. */
     public SnapshotPoint pointAt(long index) {
         SnapshotPoint last = state.point();
@@ -223,9 +255,22 @@ public final class BackupReplay {
             List<SnapshotCodec.Content> contents = new ArrayList<>();
             contents.add(new SnapshotCodec.Content(SkipRegistry.TYPE.name(), skips::snapshot));
             for (HostedMachine<?, ?> machine : machines.values()) {
-                contents.add(new SnapshotCodec.Content(machine.type().name(), machine.machine()::snapshot));
+                contents.add(new SnapshotCodec.Content(machine.type().name(), out -> snapshot(machine, out)));
             }
             SnapshotCodec.write(writer, state.sessions(), results.all(), contents, () -> {});
+        }
+    }
+
+    private void snapshot(HostedMachine<?, ?> machine, OutputStream out) throws StorageException {
+        try {
+            machine.machine().snapshot(out);
+        } catch (StorageException e) {
+            throw e;
+        } catch (Exception | Error e) {
+            HostedMachine.rethrowFatal(e);
+            String reason = "state machine " + machine.type().name() + " failed to write its snapshot: " + e
+                    + ". Correct the state machine, empty the data directory, and restore again.";
+            throw new InvalidDataException(message(reason), e);
         }
     }
 
