@@ -15,6 +15,7 @@ final class Catalogue {
                     SessionMutants.ALL,
                     StorageMutants.ALL,
                     SnapshotMutants.ALL,
+                    BackupMutants.ALL,
                     MachineMutants.ALL,
                     ContainmentMutants.ALL,
                     DivergenceMutants.ALL,
