@@ -69,7 +69,8 @@ public final class Child {
         return errorOutput();
     }
 
-    private String errorOutput() throws IOException {
+    /** Returns what the process has written to standard error so far. */
+    public String errorOutput() throws IOException {
         return new String(Files.readAllBytes(log), UTF_8);
     }
 

@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
  *
  * <p>{@code write} leaves a whole log and a backup of it; {@code write-compacted} leaves a snapshot and entries after
  * it. {@code read} resumes the data directory; {@code restore} starts a new cluster from the backup.
+ * {@code back-up-compacted} leaves a backup with a snapshot, and prints its path.
  */
 public final class LogData {
     private static final int BATCH = 100;
@@ -42,6 +43,7 @@ public final class LogData {
         switch (args[0]) {
             case "write" -> data.writeWithBackup();
             case "write-compacted" -> data.writeCompacted();
+            case "back-up-compacted" -> data.backUpCompacted();
             case "read" -> data.read();
             case "restore" -> data.restore();
             default -> throw new IllegalArgumentException("Unknown action: " + args[0]);
@@ -52,11 +54,23 @@ public final class LogData {
         Member member = options(StoredData.dataDirectory(directory)).start(LISTEN);
         appendInSession(member);
         append(member, 1);
+        backUp(member);
+        StoredData.reportAndAwaitKill(content);
+    }
+
+    private void backUpCompacted() throws IOException {
+        try (Member member = options(StoredData.dataDirectory(directory)).start(LISTEN)) {
+            member.log().compact(append(member, 1).index(), payloads(1 + BATCH));
+            backUp(member);
+        }
+        System.out.println(backupFile());
+    }
+
+    private void backUp(Member member) throws IOException {
         try (PandoClient client = PandoClient.connect(List.of(member.self().address()));
                 OutputStream out = Files.newOutputStream(backupFile())) {
             client.backup(out);
         }
-        StoredData.reportAndAwaitKill(content);
     }
 
     private void writeCompacted() throws IOException {

@@ -14,7 +14,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Has the release write data and be killed, then compares what the current build reads with what was acknowledged. */
+/**
+ * Has the release write data and be killed, then compares what the current build reads with what was acknowledged. Also
+ * gives the release a backup with a snapshot, which it must restore or reject by its format.
+ */
 public final class StoredDataCheck implements Check {
     /** A program, its action that writes, and its action that reads the result. */
     private record Scenario(String name, Class<?> program, String write, String read) {}
@@ -50,7 +53,26 @@ public final class StoredDataCheck implements Check {
                 problems.add(scenario.name() + ": " + e.getMessage());
             }
         }
+        try {
+            offerBackupWithSnapshot(release, current, sandbox);
+        } catch (IOException e) {
+            problems.add("backup-with-snapshot: " + e.getMessage());
+        }
         return new Result("stored items: " + String.join(", ", counts), problems);
+    }
+
+    private static void offerBackupWithSnapshot(Build release, Build current, Sandbox sandbox)
+            throws IOException, InterruptedException {
+        Path directory = Files.createDirectory(sandbox.path("backup-with-snapshot"));
+        List<String> printed = sandbox.program(
+                        current, LogData.class, List.of("back-up-compacted", directory.toString()))
+                .finishSuccessfully();
+        sandbox.pando(current, List.of("verify", printed.get(0))).finishSuccessfully();
+        Child restore = sandbox.program(release, LogData.class, List.of("restore", directory.toString()));
+        restore.finish();
+        if (restore.exitCode() != 0 && !restore.errorOutput().contains("is a backup of format")) {
+            throw new IOException(restore.describe("neither restored the backup nor named its format"));
+        }
     }
 
     private static List<String> readUntilWrittenAndKill(Child writer) throws IOException, InterruptedException {
