@@ -117,9 +117,9 @@ final class AdvancedRestoreTest {
         assertThat(attempt.acquired()).isTrue();
         tokens.add(attempt.holder().token());
         assertThat(locks.unlock("lock", attempt.holder().token())).isTrue();
-        try (LockHandle handle = locks.acquire("lock", "b", LONG, LONG).orElseThrow()) {
-            tokens.add(handle.token());
-        }
+        LockHandle handle = locks.acquire("lock", "b", LONG, LONG).orElseThrow();
+        tokens.add(handle.token());
+        handle.closeAsync().get(60, SECONDS);
         tokens.add(elect(member));
         ReplicatedQueue queue = ReplicatedQueue.of(member, "queue");
         tokens.add(queue.offer(bytes("job")));
