@@ -33,6 +33,11 @@ final class MapReader {
         this.maySubmit = maySubmit;
     }
 
+    /** Returns a reader that uses another handle of the same member, client or session. */
+    MapReader through(Machine<MapCommand, MapCommand.Result> handle) {
+        return new MapReader(handle, maySubmit);
+    }
+
     MapPage<MapValue> page(MapCommand.Page query) {
         try {
             for (int retries = 0; ; retries++) {
@@ -96,6 +101,11 @@ final class MapReader {
         CompletableFuture<Optional<MapBatch>> result = call.newIncompleteFuture();
         forward(call, result, response -> result.complete(response.map(MapCommand.Result::batch)));
         return result;
+    }
+
+    /** Makes a local read whose result is always empty, in order to continue on the member's or client's thread. */
+    CompletableFuture<Optional<MapBatch>> readNothing() {
+        return Calls.start(() -> Calls.map(machine.readAsync(NO_CHANGE, Consistency.LOCAL), size -> Optional.empty()));
     }
 
     /** Runs the next step after a call. A failure of either fails the result, and the result's end cancels the call. */

@@ -36,6 +36,12 @@ public final class MapSubscription<V> implements AutoCloseable {
     /** How long one query waits. A read follows, which advances the position past the changes of other keys. */
     private static final Duration WAIT = Duration.ofSeconds(30);
 
+    /**
+     * A fetched event completes its future immediately, so a dependent action that calls {@link #nextAsync} recurses.
+     * One in this many calls waits for a trivial read instead, which unwinds the stack.
+     */
+    private static final int MAX_RECURSION = 128;
+
     private final MapReader reader;
     private final String key;
     private final boolean isPrefix;
@@ -66,6 +72,9 @@ public final class MapSubscription<V> implements AutoCloseable {
     /** Whether a request to persist the history is in flight or has succeeded. */
     private boolean hasRequestedPersistence;
 
+    /** How many calls of {@link #nextAsync} have found their event already fetched. */
+    private long readyCalls;
+
     private boolean isClosed;
 
     MapSubscription(MapReader reader, String key, boolean isPrefix, long afterVersion, Function<MapValue, V> decoder) {
@@ -88,7 +97,7 @@ public final class MapSubscription<V> implements AutoCloseable {
         if (required(timeout, "timeout").isNegative()) {
             throw new IllegalArgumentException("The timeout must not be negative, but was " + timeout + ".");
         }
-        CompletableFuture<MapEvent<V>> event = nextAsync();
+        CompletableFuture<MapEvent<V>> event = newRequest(false);
         try {
             event.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
@@ -111,6 +120,10 @@ public final class MapSubscription<V> implements AutoCloseable {
      * event.
      */
     public CompletableFuture<MapEvent<V>> nextAsync() {
+        return newRequest(true);
+    }
+
+    private CompletableFuture<MapEvent<V>> newRequest(boolean isAsync) {
         CompletableFuture<MapEvent<V>> next;
         CompletableFuture<Optional<MapBatch>> started;
         synchronized (this) {
@@ -122,12 +135,20 @@ public final class MapSubscription<V> implements AutoCloseable {
                 throw new IllegalStateException("Another call is waiting for the next event of " + this
                         + ". Wait for that call, or cancel its future.");
             }
-            started = startFetchIfNeeded();
+            if (isAsync && fetch == null && hasEvent() && ++readyCalls % MAX_RECURSION == 0) {
+                started = reader.readNothing();
+                fetch = started;
+            } else {
+                started = startFetchIfNeeded();
+            }
             next = fetch == null ? new CompletableFuture<>() : fetch.newIncompleteFuture(); // inherits the guard
             request = next;
         }
-        follow(started);
-        deliver();
+        if (started == null) {
+            deliver();
+        } else {
+            follow(started);
+        }
         return next;
     }
 

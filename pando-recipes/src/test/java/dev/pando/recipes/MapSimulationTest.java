@@ -24,6 +24,8 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -75,6 +77,25 @@ final class MapSimulationTest {
         assertThat(transfers).isGreaterThan(20);
         assertThat(conflicts).isPositive();
         members.sameOnAll();
+    }
+
+    /** A buffered event completes its future immediately, so {@link #collect} recurses once for each. */
+    @Test
+    void aChainOfAsynchronousCallsCatchesUpWithoutOverflowingTheStack() {
+        ThreeMembers<MapCommand, MapCommand.Result> members =
+                new ThreeMembers<>(1, ReplicatedMap.type("m"), number -> DirectMap.newMachine());
+        ReplicatedMap map = new ReplicatedMap(members.handle(Route.MEMBER, 0));
+        List<CompletableFuture<Long>> puts = Stream.generate(() -> map.putAsync("a", new byte[0]))
+                .limit(10_000)
+                .toList();
+        List<Long> versions = puts.stream().map(members::await).toList();
+        List<MapEvent<MapValue>> events = new ArrayList<>();
+
+        collect(map.watch("a", 0), events);
+        members.runFor(5_000);
+
+        assertThat(events.size()).isEqualTo(versions.size());
+        assertThat(events.stream().map(MapEvent::version).toList()).isEqualTo(versions);
     }
 
     private CompletableFuture<?> operate(ReplicatedMap map, SeededRandom random) {
