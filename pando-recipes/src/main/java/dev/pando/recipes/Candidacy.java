@@ -342,4 +342,9 @@ public final class Candidacy implements AutoCloseable {
             return calls.add(listener::deposed);
         }
     }
+
+    @Override
+    public String toString() {
+        return "Candidacy[" + election + ", candidate=" + candidate + (isElected() ? ", elected]" : ", not elected]");
+    }
 }

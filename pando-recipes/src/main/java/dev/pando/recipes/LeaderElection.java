@@ -118,4 +118,9 @@ public final class LeaderElection {
     public CompletableFuture<Optional<LockHolder>> leaderAsync(String election, Consistency consistency) {
         return locks.holderAsync(text(election, "election"), consistency);
     }
+
+    @Override
+    public String toString() {
+        return "LeaderElection[" + locks.describe() + "]";
+    }
 }

@@ -158,4 +158,14 @@ public final class MapWrite {
             throw new IllegalStateException("SHA-256 is unavailable, although every Java runtime must provide it.", e);
         }
     }
+
+    @Override
+    public String toString() {
+        return "MapWrite[" + (value == null ? "remove '" + key + "'" : "put '" + key + "', " + value.length + " bytes")
+                + (ttlMs == 0 ? "" : ", ttl=" + Duration.ofMillis(ttlMs))
+                + (condition.equals(VersionCondition.ALWAYS)
+                        ? ""
+                        : ", if version " + (condition.isExcluding() ? "not in " : "in ") + condition.versions())
+                + "]";
+    }
 }

@@ -8,6 +8,7 @@ import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.RaftOptions;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -48,6 +49,11 @@ public final class ReplicatedCounter {
     /** Returns the counter with that name, accessed through a client. See {@link PandoClient#machine}. */
     public static ReplicatedCounter of(PandoClient client, String name) {
         return new ReplicatedCounter(required(client, "client").machine(type(name)));
+    }
+
+    /** Returns a handle whose blocking calls use this timeout, like {@link ReplicatedMap#withTimeout}. */
+    public ReplicatedCounter withTimeout(Duration timeout) {
+        return new ReplicatedCounter(new TimedMachine<>(machine, timeout));
     }
 
     /** Adds a delta and returns the new value. Do not retry after an unknown outcome: it may be added twice. */
@@ -100,5 +106,10 @@ public final class ReplicatedCounter {
         return Calls.map(
                 machine.readAsync(new CounterCommand.Read(), required(consistency, "consistency")),
                 CounterCommand.Result::value);
+    }
+
+    @Override
+    public String toString() {
+        return "ReplicatedCounter[" + TimedMachine.describe(machine) + "]";
     }
 }

@@ -61,6 +61,14 @@ public final class ReplicatedLock {
     }
 
     /**
+     * Returns a handle whose blocking calls use this timeout, like {@link ReplicatedMap#withTimeout}. {@link #acquire}
+     * and {@link LockHandle#close} keep their own timeouts.
+     */
+    public ReplicatedLock withTimeout(Duration timeout) {
+        return new ReplicatedLock(new TimedMachine<>(machine, timeout));
+    }
+
+    /**
      * Waits for a lock, and returns a handle that renews it until it is closed. Callers receive the lock in the order
      * in which their requests were committed. Locks are not reentrant: each call waits for all others, even on the same
      * thread. Joining and leaving the line are one command each; waiting writes nothing to the log.
@@ -192,5 +200,14 @@ public final class ReplicatedLock {
     private static LockAttempt attempt(LockCommand.Result result) {
         return new LockAttempt(
                 result.done(), Objects.requireNonNull(result.holder(), "A lock must have a holder after tryLock."));
+    }
+
+    String describe() {
+        return TimedMachine.describe(machine);
+    }
+
+    @Override
+    public String toString() {
+        return "ReplicatedLock[" + describe() + "]";
     }
 }

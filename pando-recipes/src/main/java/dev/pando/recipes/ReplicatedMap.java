@@ -103,6 +103,17 @@ public final class ReplicatedMap {
         return new ReplicatedMap(machine, new MapReader(machine, false));
     }
 
+    /**
+     * Returns a handle whose blocking commands and reads use this timeout instead of the member's or client's. Its
+     * transactions and typed views use it too. This handle, {@code Async} methods and watches are unaffected.
+     *
+     * @param timeout at least 1 ms
+     */
+    public ReplicatedMap withTimeout(Duration timeout) {
+        Machine<MapCommand, MapCommand.Result> timed = new TimedMachine<>(machine, timeout);
+        return new ReplicatedMap(timed, reader.through(timed));
+    }
+
     /** Returns a view of this map whose values a codec encodes. */
     public <T> TypedMap<T> typed(Codec<T> codec) {
         return new TypedMap<>(this, required(codec, "codec"));
@@ -351,5 +362,14 @@ public final class ReplicatedMap {
 
     private static Optional<MapValue> value(MapCommand.Result result) {
         return Optional.ofNullable(result.value());
+    }
+
+    String describe() {
+        return TimedMachine.describe(machine);
+    }
+
+    @Override
+    public String toString() {
+        return "ReplicatedMap[" + describe() + "]";
     }
 }

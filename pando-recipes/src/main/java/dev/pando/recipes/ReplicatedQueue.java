@@ -38,8 +38,12 @@ public final class ReplicatedQueue {
     }
 
     ReplicatedQueue(Machine<QueueCommand, QueueCommand.Result> machine, LongSupplier nanoTime) {
+        this(machine, new QueueTakers(machine, nanoTime));
+    }
+
+    private ReplicatedQueue(Machine<QueueCommand, QueueCommand.Result> machine, QueueTakers takers) {
         this.machine = machine;
-        this.takers = new QueueTakers(machine, nanoTime);
+        this.takers = takers;
     }
 
     static MachineType<QueueCommand, QueueCommand.Result> type(String name) {
@@ -67,6 +71,14 @@ public final class ReplicatedQueue {
     /** Returns the queue with that name, accessed through a client. See {@link PandoClient#machine}. */
     public static ReplicatedQueue of(PandoClient client, String name) {
         return new ReplicatedQueue(required(client, "client").machine(type(name)));
+    }
+
+    /**
+     * Returns a handle whose blocking calls use this timeout, like {@link ReplicatedMap#withTimeout}.
+     * {@link #take(Duration, Duration)} keeps its own timeout, and treats both handles as one.
+     */
+    public ReplicatedQueue withTimeout(Duration timeout) {
+        return new ReplicatedQueue(new TimedMachine<>(machine, timeout), takers);
     }
 
     /** Adds an item at the tail and returns its id. Do not retry after an unknown outcome: it may be added twice. */
@@ -293,5 +305,10 @@ public final class ReplicatedQueue {
 
     private static Optional<QueueItem> item(QueueCommand.Result result) {
         return Optional.ofNullable(result.item());
+    }
+
+    @Override
+    public String toString() {
+        return "ReplicatedQueue[" + TimedMachine.describe(machine) + "]";
     }
 }

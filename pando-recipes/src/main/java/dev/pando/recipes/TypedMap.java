@@ -35,6 +35,10 @@ public final class TypedMap<T> {
         this.codec = codec;
     }
 
+    public TypedMap<T> withTimeout(Duration timeout) {
+        return new TypedMap<>(map.withTimeout(timeout), codec);
+    }
+
     public long put(String key, T value) {
         return map.put(key, encode(value));
     }
@@ -145,5 +149,10 @@ public final class TypedMap<T> {
 
     private Value<T> decode(MapValue value) {
         return new Value<>(codec.decode(value.bytes()), value.version(), value.expiryMs());
+    }
+
+    @Override
+    public String toString() {
+        return "TypedMap[" + map.describe() + "]";
     }
 }
