@@ -17,9 +17,12 @@ final class MapQueries {
 
     /**
      * A waiting watch is told its new position after this many bytes of other keys' changes, so that it stays within
-     * {@link MapHistory#SNAPSHOT_BYTES} and its query stays cheap.
+     * {@link MapHistory#SNAPSHOT_BYTES}.
      */
     private static final int PROGRESS_BYTES = 128 << 10;
+
+    /** The same limit as a number of changes. Each waiting watch scans that many again after every batch of commands. */
+    private static final int PROGRESS_CHANGES = 128;
 
     private final ExpiringTable<MapValue> values;
     private final MapHistory history;
@@ -120,6 +123,7 @@ final class MapQueries {
         if (query.isWaiting()
                 && items.isEmpty()
                 && scannedBytes < PROGRESS_BYTES
+                && history.size() - start < PROGRESS_CHANGES
                 && !history.predatesPersistence(query.after())) {
             return null;
         }

@@ -117,6 +117,19 @@ final class MapSubscriptionTest {
     }
 
     @Test
+    void aWaitingQueryRescansFewChanges() {
+        MapSubscription<MapValue> watch = map.watch("a", 0);
+        CompletableFuture<?> next = watch.nextAsync();
+        long start = watch.version();
+        for (int i = 0; i < 300; i++) {
+            direct.put("b", "x");
+        }
+
+        assertThat(watch.version()).isEqualTo(start + 256);
+        assertThat(next).isNotDone();
+    }
+
+    @Test
     void aSnapshotCarriesTheLatestChangesOnly() {
         drain(map.watch("a", 0));
         overflowTheHistory();
