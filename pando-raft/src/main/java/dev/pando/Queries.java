@@ -56,6 +56,8 @@ public interface Queries<Q, A> {
      * intermediate state. Waiting continues through elections and client failover. Throws like {@link #read(Object)},
      * except that having no leader is a reason to keep waiting.
      *
+     * <p>A member holds up to 4,096 waiting queries for one client. More than that take turns of one second each.
+     *
      * @param timeout how long to wait. The first run of the query gets at least one second, so zero means "once"
      * @return the result, or empty if there was none within the timeout
      * @throws NotDoneException if a client is connected to a member at protocol level 1

@@ -14,7 +14,11 @@ import dev.pando.internal.BlockingGuard;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -27,10 +31,11 @@ final class PendingQueriesTest {
     private final List<FakeMember> members = List.of(world.a, world.b, world.c);
     private final ClientEngine client = world.connected(world.a);
 
+    private final RemoteQueries<String, String> queries = new RemoteQueries<>(
+            ECHO, false, new RemoteQueries.Channel(null, client::query, Runnable::run, BlockingGuard.NONE));
+
     private CompletableFuture<String> read(String query) {
-        return new RemoteQueries<>(
-                        ECHO, false, new RemoteQueries.Channel(null, client::query, Runnable::run, BlockingGuard.NONE))
-                .readAsync(query, Consistency.LINEARIZABLE);
+        return queries.readAsync(query, Consistency.LINEARIZABLE);
     }
 
     private static boolean reportHalt(Connection connection, Packet packet) {
@@ -120,6 +125,37 @@ final class PendingQueriesTest {
         assertThat(queriesReceived()).containsExactly(8, 0, 0);
         world.crash(world.a);
         assertThat(results).allMatch(result -> world.await(result).equals(query));
+    }
+
+    @Test
+    void moreWaitsThanTheWindowHoldsTakeTurnsAndDelayNoOtherQuery() {
+        Set<String> unsatisfied = new HashSet<>(Set.of("many", "last"));
+        world.a.script((connection, packet) -> {
+            if (packet instanceof Packet.Query query && unsatisfied.contains(new String(query.query(), UTF_8))) {
+                world.scheduler.schedule(
+                        query.waitMs() * 1_000_000L, () -> connection.send(0, new Packet.QueryNull(query.requestId())));
+                return true;
+            }
+            return false;
+        });
+        List<CompletableFuture<Optional<String>>> many = Stream.generate(
+                        () -> queries.awaitAsync("many", Duration.ofHours(1)))
+                .limit(5_000)
+                .toList();
+        CompletableFuture<Optional<String>> last = queries.awaitAsync("last", Duration.ofHours(1));
+        world.pass(seconds(4));
+
+        CompletableFuture<String> read = read("key");
+        CompletableFuture<Optional<String>> once = queries.awaitAsync("key", Duration.ZERO);
+        world.pass(seconds(1) / 10);
+        assertThat(read).isCompletedWithValue("key");
+        assertThat(once).isCompletedWithValue(Optional.of("key"));
+
+        unsatisfied.remove("last");
+        world.pass(seconds(3));
+        assertThat(last).isCompletedWithValue(Optional.of("last"));
+        assertThat(many).noneMatch(CompletableFuture::isDone);
+        assertThat(queriesReceived().subList(1, 3)).as("no failover").containsExactly(0, 0);
     }
 
     @Test

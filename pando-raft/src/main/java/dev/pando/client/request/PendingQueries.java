@@ -29,11 +29,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client's pending state machine queries. A query has no side effects, so it is retried freely. Only a window of
- * queries is in flight, which bounds what a member holds for this client. Runs on the client's event loop.
+ * queries is in flight, which bounds what a member holds for this client. Waiting queries have a window of their own, in
+ * which they take turns, so they never delay other reads. Runs on the client's event loop.
  */
 final class PendingQueries {
     private static final int MAX_IN_FLIGHT = 4096;
-    private static final long MAX_IN_FLIGHT_BYTES = 8 << 20;
+    private static final long MAX_READ_BYTES = 8 << 20;
+    private static final long MAX_WAIT_BYTES = 2 << 20;
 
     /** The least time that other calls get to finish on a member before a halted query moves the connection. */
     private static final long HALTED_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -54,14 +56,14 @@ final class PendingQueries {
     private final BooleanSupplier isAdminResponseDue;
     private final QueryWatchdog watchdog;
 
-    /** The queries that wait for a place in the window, in submission order. */
-    private final Set<QueryRequest> queued = new LinkedHashSet<>();
+    /** The queries that the member answers without waiting for a change. */
+    private final Window reads = new Window(MAX_READ_BYTES);
+
+    /** The queries that the member may hold for {@link #MAX_WAIT_MS}. */
+    private final Window waits = new Window(MAX_WAIT_BYTES);
 
     /** By state machine id, the latest halt that every reachable member has reported. */
     private final Map<Integer, ClusterHalt> clusterHalts = new HashMap<>();
-
-    private int inFlight;
-    private long inFlightBytes;
 
     /** The number of connections so far, which identifies the current one. */
     private long connectionCount;
@@ -79,12 +81,14 @@ final class PendingQueries {
     }
 
     void add(ClientQuery query, CompletableFuture<QueryOutcome> result) {
-        QueryRequest request = new QueryRequest(query, result);
+        // The first run of an awaited query must not queue behind other waits, since its timeout may be short.
+        Window window = query.isAwaited() && waits.queued.isEmpty() && waits.hasCapacity() ? waits : reads;
+        QueryRequest request = new QueryRequest(query, window, result);
         CompletableFuture<?> unused = result.whenComplete((value, failure) -> loop.execute(request::remove));
         watchdog.onQueryAdded();
-        queued.add(request);
+        window.queued.add(request);
         request.start(query.isAwaited() ? Math.max(query.timeoutNanos(), Reads.FIRST_RUN_NANOS) : query.timeoutNanos());
-        fillWindow();
+        window.fill();
     }
 
     void onConnected() {
@@ -96,13 +100,42 @@ final class PendingQueries {
         watchdog.close();
     }
 
-    private void fillWindow() {
-        while (!queued.isEmpty() && inFlight < MAX_IN_FLIGHT && inFlightBytes < MAX_IN_FLIGHT_BYTES) {
-            QueryRequest next = queued.iterator().next();
-            queued.remove(next);
-            inFlight++;
-            inFlightBytes += next.query.length;
-            next.send();
+    /** Limits the number and size of the queries in flight. */
+    private final class Window {
+        private final long maxBytes;
+
+        /** The queries that wait for a place, in order of arrival. */
+        private final Set<QueryRequest> queued = new LinkedHashSet<>();
+
+        private int inFlight;
+        private long inFlightBytes;
+
+        Window(long maxBytes) {
+            this.maxBytes = maxBytes;
+        }
+
+        boolean hasCapacity() {
+            return inFlight < MAX_IN_FLIGHT && inFlightBytes < maxBytes;
+        }
+
+        void fill() {
+            while (!queued.isEmpty() && hasCapacity()) {
+                QueryRequest next = queued.iterator().next();
+                queued.remove(next);
+                inFlight++;
+                inFlightBytes += next.query.length;
+                next.send();
+            }
+        }
+
+        void remove(QueryRequest request) {
+            if (!queued.remove(request)) {
+                inFlight--;
+                inFlightBytes -= request.query.length;
+                if (!queued.isEmpty()) {
+                    loop.execute(this::fill);
+                }
+            }
         }
     }
 
@@ -117,6 +150,7 @@ final class PendingQueries {
         /** The members that have reported a halt, by the address at which they were reached. */
         private final Map<String, MemberId> haltedMembers = new HashMap<>();
 
+        private Window window;
         private @Nullable MachineHaltedException halt;
 
         /** The chunks of the result that have arrived, or null if there are none. */
@@ -125,9 +159,10 @@ final class PendingQueries {
         /** The latest rejection of this query, or empty if there was none. */
         private String lastError = "";
 
-        QueryRequest(ClientQuery call, CompletableFuture<QueryOutcome> result) {
+        QueryRequest(ClientQuery call, Window window, CompletableFuture<QueryOutcome> result) {
             super(context, result::completeExceptionally);
             this.call = call;
+            this.window = window;
             this.startNanos = loop.nanoTime();
             this.machine = call.machine();
             this.query = call.query();
@@ -150,7 +185,7 @@ final class PendingQueries {
                 fail(new EntryTooLargeException("The query of state " + machine + " is " + query.length
                         + " bytes, which exceeds the limit of " + maxBytes + " bytes (maxEntryBytes plus 4 MiB). It"
                         + " was not sent. Use a smaller query."));
-            } else if (connection.isUp() && !queued.contains(this)) {
+            } else if (connection.isUp() && !window.queued.contains(this)) {
                 sendTo(peer);
             }
         }
@@ -167,8 +202,8 @@ final class PendingQueries {
                 fail(new NotDoneException("The member at " + peer.address()
                         + " supports only protocol level 1, which has no "
                         + (call.isTyped() ? "separate query types" : "waiting queries") + ". Upgrade all members."));
-            } else if (!connection.send(
-                    new Packet.Query(id, machine.id(), freshness, query, target, call.isTyped(), waitMs()))) {
+            } else if (!connection.send(new Packet.Query(
+                    id, machine.id(), freshness, query, target, call.isTyped(), window == waits ? waitMs() : 0))) {
                 retryOrFail(null); // the send queue is full
             }
         }
@@ -196,9 +231,7 @@ final class PendingQueries {
             } else if (response instanceof Packet.QueryChunk chunk) {
                 onChunk(chunk);
             } else if (response instanceof Packet.QueryNull && waitMs() > 0) {
-                halt = null;
-                haltedMembers.clear();
-                send();
+                waitAgain();
             } else if (response instanceof Packet.QueryNull) {
                 complete(QueryOutcome.NULL);
             } else if (response instanceof Packet.QueryThrew threw) {
@@ -206,6 +239,15 @@ final class PendingQueries {
             } else if (response instanceof Packet.QueryHalted halted) {
                 onHalted(new MachineHaltedException(halted.detail(), halted.index()));
             }
+        }
+
+        private void waitAgain() {
+            halt = null;
+            haltedMembers.clear();
+            window.remove(this);
+            window = waits;
+            waits.queued.add(this);
+            waits.fill();
         }
 
         private void complete(QueryOutcome outcome) {
@@ -305,13 +347,7 @@ final class PendingQueries {
                 return false;
             }
             watchdog.onQueryRemoved();
-            if (!queued.remove(this)) {
-                inFlight--;
-                inFlightBytes -= query.length;
-                if (!queued.isEmpty()) {
-                    loop.execute(PendingQueries.this::fillWindow);
-                }
-            }
+            window.remove(this);
             return true;
         }
     }
