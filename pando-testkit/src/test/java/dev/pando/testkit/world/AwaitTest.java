@@ -33,8 +33,11 @@ final class AwaitTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
     private int queryRuns;
-    private final RaftOptions options =
-            Raft.options().segmentBytes(64 << 10).machine(TYPE, Total::new).machine(SumMachine.TYPE, SumMachine::new);
+    private final RaftOptions options = Raft.options()
+            .segmentBytes(64 << 10)
+            .compaction(situation -> situation.entries() >= 1_000)
+            .machine(TYPE, Total::new)
+            .machine(SumMachine.TYPE, SumMachine::new);
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1, options);
     private final Machine leader = cluster.leader();
     private final Machine follower = cluster.othersThan(leader).get(0);
@@ -205,6 +208,39 @@ final class AwaitTest {
         cluster.await(on(leader).submitAsync(1L));
         cluster.runFor(15_000);
         assertThat(waiting).isCompletedWithValue(Optional.of(1L));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void retiringTheStateMachineEndsAWait(Route route) {
+        cluster.await(on(leader).submitAsync(1L));
+        CompletableFuture<Optional<Long>> waiting = queries(route).awaitAsync(5L, HOUR);
+        cluster.runFor(100);
+        cluster.await(SimulatedCluster.member(leader).retireAsync(TYPE.name()));
+        cluster.runFor(100);
+        assertThat(waiting).isDone();
+        assertThat(cluster.failureOf(waiting))
+                .isInstanceOf(NotDoneException.class)
+                .hasMessageContaining("retired");
+    }
+
+    @Test
+    void aWaitSeesAChangeThatArrivesInASnapshot() {
+        CompletableFuture<Optional<Long>> waiting = on(follower).awaitAsync(1L, HOUR);
+        cluster.runFor(100);
+        cluster.cutOff(follower, cluster.othersThan(follower));
+        cluster.await(on(leader).submitAsync(1L));
+        for (int round = 0; round < 20; round++) { // fills segments, so that the log can be compacted
+            for (int i = 0; i < 1_000; i++) {
+                CompletableFuture<?> unused = SumMachine.on(leader).submitAsync(1L);
+            }
+            cluster.runFor(500);
+        }
+        List<String> events = new ArrayList<>();
+        cluster.whenSnapshotIsInstalled(follower, () -> events.add("installed"));
+        cluster.network().healAll();
+        assertThat(cluster.await(waiting)).contains(1L);
+        assertThat(events).containsExactly("installed");
     }
 
     @Test
