@@ -12,6 +12,9 @@ import java.util.function.Supplier;
 
 /** Cancellation, interrupt and failure handling for the recipes' calls to their state machines. */
 final class Calls {
+    /** How long a command in flight may delay a waiting call past its timeout. */
+    static final long GRACE_SECONDS = 5;
+
     private Calls() {}
 
     /**

@@ -1,43 +1,69 @@
 package dev.pando.recipes;
 
-import java.util.concurrent.RejectedExecutionException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** A timer with its own daemon thread, which does not keep the JVM alive. */
+/**
+ * A timer with its own daemon thread, which does not keep the JVM alive. The thread starts when the first task is due,
+ * so a caller that only waits costs no thread. Thread-safe.
+ */
 final class DaemonTimer implements LeaseTimer {
-    private final ScheduledThreadPoolExecutor executor;
+    /** Times the delays of all timers. It runs no task itself, so a task that blocks delays only its own timer. */
+    private static final ScheduledThreadPoolExecutor DELAYS =
+            new ScheduledThreadPoolExecutor(1, daemons("pando-recipe-timer"));
+
+    static {
+        DELAYS.setRemoveOnCancelPolicy(true);
+        DELAYS.setKeepAliveTime(1, TimeUnit.SECONDS);
+        DELAYS.allowCoreThreadTimeOut(true); // the thread ends once nothing is scheduled
+    }
+
+    private final ExecutorService executor;
+
+    /** The delays that may not have passed yet. Guarded by this. */
+    private final List<Future<?>> delays = new ArrayList<>();
 
     DaemonTimer(String name) {
-        executor = new ScheduledThreadPoolExecutor(1, task -> {
+        executor = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemons(name));
+    }
+
+    private static ThreadFactory daemons(String name) {
+        return task -> {
             Thread thread = new Thread(task, name);
             thread.setDaemon(true);
             return thread;
-        });
-        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    }
-
-    /** Returns the time of all timers, for callers that need no thread. */
-    static long now() {
-        return System.nanoTime();
+        };
     }
 
     @Override
     public long nanoTime() {
-        return now();
+        return System.nanoTime();
     }
 
     @Override
-    public void after(long delayNanos, Runnable task) {
-        try {
-            executor.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException e) {
-            // The timer has ended, so its lock is no longer needed.
+    public synchronized void after(long delayNanos, Runnable task) {
+        if (executor.isShutdown()) {
+            return;
+        }
+        if (delayNanos <= 0) {
+            Future<?> unused = executor.submit(task);
+        } else {
+            delays.removeIf(Future::isDone);
+            delays.add(DELAYS.schedule(() -> after(0, task), delayNanos, TimeUnit.NANOSECONDS));
         }
     }
 
     @Override
-    public void end() {
+    public synchronized void end() {
         executor.shutdown();
+        delays.forEach(delay -> delay.cancel(false));
+        delays.clear();
     }
 }

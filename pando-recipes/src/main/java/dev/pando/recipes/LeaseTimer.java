@@ -1,6 +1,6 @@
 package dev.pando.recipes;
 
-/** The clock and single-threaded scheduler of a {@link Candidacy} or a {@link LockHandle}. */
+/** The clock and single-threaded scheduler of a {@link Candidacy}, a lock's acquisition or a blocking take. */
 interface LeaseTimer {
     /** Returns monotonic time. It advances during a process pause, but may stop while the host is suspended. */
     long nanoTime();

@@ -26,9 +26,6 @@ import org.slf4j.LoggerFactory;
 final class LockAcquisition {
     private static final Logger LOG = LoggerFactory.getLogger(LockAcquisition.class);
 
-    /** How long a command in flight may delay the call past its timeout. */
-    private static final long GRACE_SECONDS = 5;
-
     private final Machine<LockCommand, LockCommand.Result> machine;
     private final LockCommand.Acquire request;
     private final LeaseTimer timer;
@@ -71,7 +68,7 @@ final class LockAcquisition {
                 release.begin();
             }
         });
-        timer.after(remainingNanos() + TimeUnit.SECONDS.toNanos(GRACE_SECONDS), this::onNoResponse);
+        timer.after(remainingNanos() + TimeUnit.SECONDS.toNanos(Calls.GRACE_SECONDS), this::onNoResponse);
         follow(first);
     }
 
@@ -190,7 +187,7 @@ final class LockAcquisition {
             result.completeExceptionally(
                     new OutcomeUnknownException(
                             "The cluster did not respond to a request for lock '"
-                                    + request.name() + "' within " + GRACE_SECONDS
+                                    + request.name() + "' within " + Calls.GRACE_SECONDS
                                     + " s after the timeout. If the request takes"
                                     + " effect, the lock is released again. Check that a majority of the voters is reachable."));
         }

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A lock obtained from {@link ReplicatedLock#acquire}. The handle renews the lease on its own daemon thread until it is
  * closed. If renewal fails, the handle reports the loss before another holder can begin, under the same assumptions
- * about clocks as a {@link Candidacy}. A lost lock is not acquired again.
+ * about clocks as a {@link Candidacy}, and with an election timeout of at most 10 s. A lost lock is not acquired again.
  *
  * <p>This class is thread-safe. Any thread may close the handle.
  */

@@ -1,25 +1,29 @@
 package dev.pando.recipes;
 
 import dev.pando.Machine;
+import dev.pando.NotDoneException;
+import dev.pando.OutcomeUnknownException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The blocking takes of one {@link ReplicatedQueue} handle. Each waits with a query until items are available, and only
  * then sends a command. An offer wakes all takers, so they send no more commands than the query counted items; the
- * others wait for one of those commands to finish and then query again. Thread-safe.
+ * others wait for one of those commands to finish and then query again. A taker whose timeout has passed
+ * does not defer to others, because their commands may already be reflected in the count. Thread-safe.
  */
 final class QueueTakers {
     private static final Logger LOG = LoggerFactory.getLogger(QueueTakers.class);
 
     private final Machine<QueueCommand, QueueCommand.Result> machine;
-    private final LongSupplier nanoTime;
+    private final Supplier<LeaseTimer> timers;
 
     // Guarded by this.
 
@@ -32,9 +36,9 @@ final class QueueTakers {
     /** The takers that query again when the next command finishes. */
     private final List<Taker> deferred = new ArrayList<>();
 
-    QueueTakers(Machine<QueueCommand, QueueCommand.Result> machine, LongSupplier nanoTime) {
+    QueueTakers(Machine<QueueCommand, QueueCommand.Result> machine, Supplier<LeaseTimer> timers) {
         this.machine = machine;
-        this.nanoTime = nanoTime;
+        this.timers = timers;
     }
 
     CompletableFuture<Optional<QueueItem>> take(long leaseMs, long timeoutMs) {
@@ -55,9 +59,15 @@ final class QueueTakers {
         resumed.forEach(Taker::retry);
     }
 
-    /** Returns an item that was taken for a caller who no longer waits. */
+    /**
+     * Returns an item that was taken for a caller who no longer waits. Below protocol level 2, which has no delivery
+     * limit, it is given back in the ordinary way.
+     */
     private void undo(QueueItem item) {
         CompletableFuture<?> unused = Calls.start(() -> machine.submitAsync(new QueueCommand.UndoTake(item.token())))
+                .exceptionallyCompose(failure -> Calls.cause(failure) instanceof NotDoneException
+                        ? machine.submitAsync(new QueueCommand.GiveBack(item.token()))
+                        : CompletableFuture.failedFuture(failure))
                 .whenComplete((undone, failure) -> {
                     if (failure != null) {
                         LOG.debug("Could not return {}; it returns when its lease ends.", item, failure);
@@ -67,6 +77,7 @@ final class QueueTakers {
 
     /** One call. Each step runs on the thread that completes the previous one. */
     private final class Taker {
+        private final LeaseTimer timer = timers.get();
         private final long leaseMs;
         private final long deadlineNanos;
         private final CompletableFuture<Optional<QueueItem>> result;
@@ -74,15 +85,21 @@ final class QueueTakers {
         /** The latest query, which is cancelled when the call ends. */
         private volatile CompletableFuture<?> query;
 
+        private volatile boolean isCommandInFlight;
+
         Taker(long leaseMs, long timeoutMs) {
             this.leaseMs = leaseMs;
             long timeoutNanos = Durations.toNanos(timeoutMs);
-            deadlineNanos = nanoTime.getAsLong() + timeoutNanos;
+            deadlineNanos = timer.nanoTime() + timeoutNanos;
             long finishedBefore = finished();
             CompletableFuture<Optional<QueueCommand.Result>> first = awaitItems(timeoutNanos);
             query = first;
             result = first.newIncompleteFuture();
-            CompletableFuture<?> unused = result.whenComplete((item, failure) -> query.cancel(false));
+            CompletableFuture<?> unused = result.whenComplete((item, failure) -> {
+                timer.end();
+                query.cancel(false);
+            });
+            timer.after(timeoutNanos + TimeUnit.SECONDS.toNanos(Calls.GRACE_SECONDS), this::onNoResponse);
             follow(first, finishedBefore);
         }
 
@@ -90,14 +107,26 @@ final class QueueTakers {
             return Calls.start(() -> machine.awaitAsync(new QueueCommand.Available(), Duration.ofNanos(timeoutNanos)));
         }
 
-        private void retry() {
-            long remainingNanos = deadlineNanos - nanoTime.getAsLong();
-            if (remainingNanos <= 0 || result.isDone()) {
+        private long remainingNanos() {
+            return Math.max(0, deadlineNanos - timer.nanoTime());
+        }
+
+        private void onNoResponse() {
+            if (isCommandInFlight) {
+                result.completeExceptionally(new OutcomeUnknownException("The cluster did not respond to a take within "
+                        + Calls.GRACE_SECONDS + " s after the timeout. If the take succeeds, its item is returned to"
+                        + " the queue. Check that a majority of the voters is reachable."));
+            } else {
                 result.complete(Optional.empty());
+            }
+        }
+
+        private void retry() {
+            if (result.isDone()) {
                 return;
             }
             long finishedBefore = finished();
-            CompletableFuture<Optional<QueueCommand.Result>> next = awaitItems(remainingNanos);
+            CompletableFuture<Optional<QueueCommand.Result>> next = awaitItems(remainingNanos());
             query = next;
             if (result.isDone()) {
                 next.cancel(false);
@@ -118,7 +147,8 @@ final class QueueTakers {
         private void onAvailable(long items, long finishedBefore) {
             boolean isUnclaimed;
             synchronized (QueueTakers.this) {
-                isUnclaimed = items > sent - finishedBefore; // the count may predate any of those commands
+                // The count may predate any of the commands that had not finished.
+                isUnclaimed = items > sent - finishedBefore || remainingNanos() == 0;
                 if (isUnclaimed) {
                     sent++;
                 } else if (sent > finished) {
@@ -135,6 +165,7 @@ final class QueueTakers {
 
         /** The command is never cancelled: if it was already sent, cancelling would lose the item's token. */
         private void send() {
+            isCommandInFlight = true;
             CompletableFuture<?> unused = Calls.start(() -> machine.submitAsync(new QueueCommand.Take(leaseMs)))
                     .whenComplete((taken, failure) -> {
                         QueueItem item = failure == null ? taken.item() : null;
@@ -143,8 +174,11 @@ final class QueueTakers {
                         } else if (item != null && !result.complete(Optional.of(item))) {
                             undo(item);
                         }
+                        isCommandInFlight = false;
                         onFinished();
-                        if (!result.isDone()) {
+                        if (remainingNanos() == 0) {
+                            result.complete(Optional.empty());
+                        } else {
                             retry(); // a taker elsewhere was faster
                         }
                     });

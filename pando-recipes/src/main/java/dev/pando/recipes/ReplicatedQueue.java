@@ -6,13 +6,14 @@ import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.MachineType;
 import dev.pando.Member;
+import dev.pando.NotDoneException;
 import dev.pando.PandoClient;
 import dev.pando.RaftOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * A replicated first-in, first-out work queue. A consumer takes an item for a lease. If it neither marks the item as
@@ -21,7 +22,7 @@ import java.util.function.LongSupplier;
  * apart, like the fencing token of a {@link ReplicatedLock}.
  *
  * <p>Delays, delivery limits and dead letters need protocol level 2. Below it, their commands throw
- * {@link dev.pando.NotDoneException}.
+ * {@link NotDoneException}, and a waiting take sees that a lease has expired only after the next command.
  *
  * <p>Items must fit into {@link RaftOptions#maxEntryBytes}, with a few bytes to spare, and are copied on the way in and
  * out. Leases are at least 1 ms, in replicated time. See {@link dev.pando.recipes} for exceptions. This class is
@@ -34,12 +35,12 @@ public final class ReplicatedQueue {
     private final QueueTakers takers;
 
     ReplicatedQueue(Machine<QueueCommand, QueueCommand.Result> machine) {
-        this(machine, DaemonTimer::now);
+        this(machine, () -> new DaemonTimer("pando-queue"));
     }
 
-    ReplicatedQueue(Machine<QueueCommand, QueueCommand.Result> machine, LongSupplier nanoTime) {
+    ReplicatedQueue(Machine<QueueCommand, QueueCommand.Result> machine, Supplier<LeaseTimer> timers) {
         this.machine = machine;
-        this.takers = new QueueTakers(machine, nanoTime);
+        this.takers = new QueueTakers(machine, timers);
     }
 
     static MachineType<QueueCommand, QueueCommand.Result> type(String name) {
@@ -85,10 +86,11 @@ public final class ReplicatedQueue {
      * the log. Waiting callers are served in no particular order. Share one handle between threads: its callers send
      * only as many commands as there are items, whereas separate handles each send one.
      *
-     * @param timeout how long to wait. A command in flight is awaited even after the timeout
+     * @param timeout how long to wait. A command in flight may add up to 5 s
      * @return the item, or empty if there was none within the timeout
      * @throws dev.pando.InterruptedOperationException if the thread is interrupted; its interrupt status stays set. An
      *     item that was being taken is returned to the queue, and the delivery does not count
+     * @throws dev.pando.OutcomeUnknownException if a command is still in flight after those 5 s
      */
     public Optional<QueueItem> take(Duration lease, Duration timeout) {
         return Calls.await(takeAsync(lease, timeout), "an item of a queue");
@@ -226,16 +228,33 @@ public final class ReplicatedQueue {
      *
      * @param afterId 0 for the first page, and then the id of the previous page's last item
      * @param limit the most items to return, from 1 to 10,000
-     * @throws dev.pando.QueryFailedException if a client reads from a member whose version has no dead letters
+     * @throws NotDoneException if a client reads from a member whose version has no dead letters
      */
     public List<QueueItem> deadLetters(long afterId, int limit) {
-        return machine.read(pageQuery(afterId, limit)).page();
+        try {
+            return machine.read(pageQuery(afterId, limit)).page();
+        } catch (NotDoneException e) {
+            throw explained(e);
+        }
     }
 
     /** Asynchronous form of {@link #deadLetters}, with no timeout. */
     public CompletableFuture<List<QueueItem>> deadLettersAsync(long afterId, int limit) {
-        return Calls.map(
-                machine.readAsync(pageQuery(afterId, limit), Consistency.LINEARIZABLE), QueueCommand.Result::page);
+        CompletableFuture<QueueCommand.Result> read =
+                machine.readAsync(pageQuery(afterId, limit), Consistency.LINEARIZABLE);
+        CompletableFuture<List<QueueItem>> page = read.thenApply(QueueCommand.Result::page)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        Calls.cause(failure) instanceof NotDoneException e ? explained(e) : failure));
+        CompletableFuture<?> unused = page.whenComplete((items, failure) -> read.cancel(false));
+        return page;
+    }
+
+    /** Rewords how the first release rejects a query that it cannot decode. */
+    private static NotDoneException explained(NotDoneException failure) {
+        return String.valueOf(failure.getMessage()).contains("A queue has no command")
+                ? new NotDoneException(
+                        "The member runs a version of Pando that has no dead letters. Upgrade all members.", failure)
+                : failure;
     }
 
     private static QueueCommand pageQuery(long afterId, int limit) {

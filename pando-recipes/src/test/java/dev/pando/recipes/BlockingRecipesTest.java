@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -136,6 +137,26 @@ final class BlockingRecipesTest {
         assertThat(handle).hasToString("lock 'l', token " + handle.token() + ", no longer held");
         handle.close();
         waits.forEach(wait -> assertThatThrownBy(wait::join).hasCauseInstanceOf(RaftException.class));
+    }
+
+    @Test
+    void waitersForALockHaveNoThreads() {
+        ReplicatedLock locks = locks(Route.CLIENT);
+        long token = locks.tryLock("crowded", "ann", LONG).holder().token();
+        List<CompletableFuture<Optional<LockHandle>>> line = Stream.generate(
+                        () -> locks.acquireAsync("crowded", "bob", LONG, LONG))
+                .limit(1_000)
+                .toList();
+        locks.tryLock("crowded", "ann", LONG); // takes effect after all have joined
+        assertThat(Thread.getAllStackTraces().keySet())
+                .extracting(Thread::getName)
+                .doesNotContain("pando-lock crowded");
+
+        line.subList(1, line.size()).forEach(waiter -> waiter.cancel(false));
+        locks.unlock("crowded", token);
+        try (LockHandle handle = line.get(0).join().orElseThrow()) {
+            assertThat(handle.token()).isGreaterThan(token);
+        }
     }
 
     @Test

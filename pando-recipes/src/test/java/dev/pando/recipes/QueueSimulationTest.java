@@ -27,7 +27,7 @@ final class QueueSimulationTest {
     }
 
     private ReplicatedQueue queue(Route route, int member) {
-        return new ReplicatedQueue(members.handle(route, member), members::nowNanos);
+        return new ReplicatedQueue(members.handle(route, member), members::newTimer);
     }
 
     private long offer(ReplicatedQueue queue) {
@@ -141,7 +141,7 @@ final class QueueSimulationTest {
         members.run(500, (member, random) -> {
             ReplicatedQueue queue = random.nextBoolean()
                     ? client
-                    : new ReplicatedQueue(member.machine(ReplicatedQueue.type("q")), members::nowNanos);
+                    : new ReplicatedQueue(member.machine(ReplicatedQueue.type("q")), members::newTimer);
             if (random.nextInt(3) == 0) {
                 return new Submitted<>(0, queue.offerAsync(new byte[20]).thenApply(offered::add));
             }
