@@ -226,7 +226,9 @@ final class AwaitTest {
 
     @Test
     void aWaitSeesAChangeThatArrivesInASnapshot() {
-        CompletableFuture<Optional<Long>> waiting = on(follower).awaitAsync(1L, HOUR);
+        CompletableFuture<Optional<Long>> waiting = on(follower).awaitAsync(2L, HOUR);
+        cluster.runFor(100);
+        cluster.await(on(leader).submitAsync(1L));
         cluster.runFor(100);
         cluster.cutOff(follower, cluster.othersThan(follower));
         cluster.await(on(leader).submitAsync(1L));
@@ -239,7 +241,7 @@ final class AwaitTest {
         List<String> events = new ArrayList<>();
         cluster.whenSnapshotIsInstalled(follower, () -> events.add("installed"));
         cluster.network().healAll();
-        assertThat(cluster.await(waiting)).contains(1L);
+        assertThat(cluster.await(waiting)).contains(2L);
         assertThat(events).containsExactly("installed");
     }
 
