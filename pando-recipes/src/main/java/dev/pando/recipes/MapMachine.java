@@ -17,9 +17,6 @@ final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
     /** The snapshot format in which the recent history precedes the table. Format 1 is the table alone. */
     private static final int FORMAT_WITH_HISTORY = 2;
 
-    /** Like format 2, but starts with the last index that a restore skipped. */
-    private static final int FORMAT_RESTORED = 3;
-
     private static final MapCommand.Result DONE = new MapCommand.Result(true, 0, null);
     private static final MapCommand.Result NOT_DONE = new MapCommand.Result(false, 0, null);
 
@@ -164,10 +161,8 @@ final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
         long restoredAt = history.restoredAt();
         return out -> {
             DataOutputStream data = new DataOutputStream(out);
-            data.write(restoredAt == 0 ? FORMAT_WITH_HISTORY : FORMAT_RESTORED);
-            if (restoredAt != 0) {
-                Wire.writeNumber(data, restoredAt);
-            }
+            data.write(FORMAT_WITH_HISTORY);
+            Wire.writeNumber(data, restoredAt);
             recent.write(data);
             table.writeTo(out);
         };
@@ -178,11 +173,11 @@ final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
         PushbackInputStream peeking = new PushbackInputStream(in);
         DataInputStream data = new DataInputStream(peeking);
         int format = data.readUnsignedByte();
-        if (format > FORMAT_RESTORED) {
+        if (format > FORMAT_WITH_HISTORY) {
             throw new IOException("The snapshot of a map has format " + format
-                    + ", but this version of Pando reads only formats up to " + FORMAT_RESTORED + ".");
-        } else if (format >= FORMAT_WITH_HISTORY) {
-            history.restore(data, format == FORMAT_RESTORED ? Wire.readNumber(data) : 0);
+                    + ", but this version of Pando reads only formats up to " + FORMAT_WITH_HISTORY + ".");
+        } else if (format == FORMAT_WITH_HISTORY) {
+            history.restore(data, Wire.readNumber(data));
         } else {
             peeking.unread(format);
             history.forget();

@@ -36,7 +36,7 @@ final class MapFormatTest {
 
     @Test
     void format2HasTheChangesSinceTheFirstWatch() {
-        byte[] golden = hex("02 03 02 02  03 0161 01 0178 01 00 00 00  03 0162 00 01 0179 03 00 00" + TABLE);
+        byte[] golden = hex("02 00 03 02 02  03 0161 01 0178 01 00 00 00  03 0162 00 01 0179 03 00 00" + TABLE);
         direct.put("a", "x");
         direct.submit(MapCommand.CODEC.decode(hex("68")));
         direct.submit(MapCommand.CODEC.decode(hex("74  01 0161 00 01 01 01 0178  02 72 0161 00  70 0162 0179 00 00")));
@@ -47,8 +47,8 @@ final class MapFormatTest {
     }
 
     @Test
-    void format3StartsWithTheLastIndexThatARestoreSkipped() {
-        byte[] golden = hex("03 64  64 64 00" + TABLE);
+    void format2StartsWithTheLastIndexThatARestoreSkipped() {
+        byte[] golden = hex("02 64  64 64 00" + TABLE);
         MapMachine machine = DirectMap.newMachine();
         Twins.restore(machine, hex(TABLE));
         machine.onIndexAdvanced(100);
