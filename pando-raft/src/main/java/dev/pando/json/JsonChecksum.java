@@ -4,7 +4,8 @@ import dev.pando.internal.Checksums;
 
 /**
  * A 32-bit checksum of JSON text that ignores the order of properties and array elements, because equal maps and sets
- * iterate in different orders in different JVMs. Accepts any bytes and allocates nothing. Thread-safe.
+ * iterate in different orders in different JVMs. It also ignores white space, which depends on an item's position and
+ * on the operating system. Accepts any bytes and allocates nothing. Thread-safe.
  */
 final class JsonChecksum {
     /** Bounds the recursion. Brackets that are nested more deeply count as plain text. */
@@ -44,7 +45,7 @@ final class JsonChecksum {
                 position = (int) (nested >>> Integer.SIZE);
             } else if ((next == '}' || next == ']') && depth > 0) {
                 break;
-            } else {
+            } else if (next != ' ' && next != '\n' && next != '\r' && next != '\t') {
                 item = Checksums.extend(item, next);
             }
         }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The checksum of a JSON result ignores order and nothing else. */
+/** The checksum of a JSON result ignores order and white space, and nothing else. */
 final class JsonChecksumTest {
     private static long of(String json) {
         return JsonCodec.of(Object.class).resultChecksum(json.replace('\'', '"').getBytes(UTF_8));
@@ -19,11 +19,19 @@ final class JsonChecksumTest {
     }
 
     @Test
+    void indentationAndLineSeparatorsAreIgnored() {
+        assertThat(of("{\n  'a' : [ 1, 2 ],\n  'b' : 3\n}"))
+                .isEqualTo(of("{\r\n\t'b' : 3,\r\n\t'a' : [ 2, 1 ]\r\n}"))
+                .isEqualTo(of("{'a':[1,2],'b':3}"));
+    }
+
+    @Test
     void otherDifferencesCount() {
         assertThat(Stream.of(
                                 "12",
                                 "21",
                                 "'12'",
+                                "'1 2'",
                                 "'1,2'",
                                 "'2,1'",
                                 "'\\n'",
