@@ -3,6 +3,7 @@ package dev.pando.core.membership;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The members of a cluster (§4), its protocol level and its state machines. Equal configurations have the same
@@ -126,7 +127,13 @@ public record Configuration(
     }
 
     public Optional<Server> server(MemberId id) {
-        return servers().stream().filter(s -> s.id().equals(id)).findFirst();
+        for (List<Server> servers : List.of(voters, outgoing, learners, replicas)) {
+            Server found = find(servers, id);
+            if (found != null) {
+                return Optional.of(found);
+            }
+        }
+        return Optional.empty();
     }
 
     /** This configuration with one more learner. */
@@ -197,12 +204,17 @@ public record Configuration(
     }
 
     private static boolean has(List<Server> servers, MemberId id) {
-        for (Server server : servers) {
-            if (server.id().equals(id)) {
-                return true;
+        return find(servers, id) != null;
+    }
+
+    /** Uses no iterator, because it runs for every message. */
+    private static @Nullable Server find(List<Server> servers, MemberId id) {
+        for (int i = 0; i < servers.size(); i++) {
+            if (servers.get(i).id().equals(id)) {
+                return servers.get(i);
             }
         }
-        return false;
+        return null;
     }
 
     private static List<Server> plus(List<Server> servers, Server server) {

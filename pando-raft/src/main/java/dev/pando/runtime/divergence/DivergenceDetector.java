@@ -50,6 +50,11 @@ public final class DivergenceDetector {
     private long roundStartNanos;
     private boolean isRoundRunning;
 
+    /** The members to compare with, and the configuration that they come from. */
+    private final List<MemberId> partners = new ArrayList<>();
+
+    private Configuration partnersFrom = Configuration.EMPTY;
+
     // Used on the state machine loop.
     private final Map<String, MachineComparison> machines = new TreeMap<>();
 
@@ -111,12 +116,22 @@ public final class DivergenceDetector {
     /** Returns the members to compare with that can be sent checksums now. */
     private List<MemberId> readyMembers() {
         Configuration configuration = node.configuration();
-        boolean isVoter = configuration.isVoter(node.self());
-        return configuration.servers().stream()
-                .map(Server::id)
-                .filter(member -> isVoter || configuration.isVoter(member))
-                .filter(member -> peers.level(member) >= ProtocolLevel.MACHINE_CATALOG && !peers.isOutboundBusy(member))
-                .toList();
+        if (!configuration.equals(partnersFrom)) {
+            partnersFrom = configuration;
+            partners.clear();
+            for (Server server : configuration.servers()) {
+                if (configuration.isVoter(node.self()) || configuration.isVoter(server.id())) {
+                    partners.add(server.id());
+                }
+            }
+        }
+        List<MemberId> ready = new ArrayList<>(partners.size());
+        for (MemberId member : partners) {
+            if (peers.level(member) >= ProtocolLevel.MACHINE_CATALOG && !peers.isOutboundBusy(member)) {
+                ready.add(member);
+            }
+        }
+        return ready;
     }
 
     private void finish(RoundOutput output) {
@@ -144,17 +159,18 @@ public final class DivergenceDetector {
             }
         }
         List<Divergence> divergences = new ArrayList<>();
+        long diverged = 0;
         for (MachineComparison machine : machines.values()) {
             machine.retain(input.configuration());
-            input.reconnected().forEach(machine::resendTo);
+            for (MemberId member : input.reconnected()) {
+                machine.resendTo(member);
+            }
             Divergence divergence = machine.compare(node.self());
             if (divergence != null) {
                 divergences.add(divergence);
             }
+            diverged += machine.hasDiverged() ? 1 : 0;
         }
-        long diverged = machines.values().stream()
-                .filter(MachineComparison::hasDiverged)
-                .count();
         return new RoundOutput(takeUnsent(input.ready()), divergences, diverged);
     }
 
@@ -168,20 +184,31 @@ public final class DivergenceDetector {
                 machine.restart(checksums, ++lastInstance);
             }
         }
-        configuration.machines().stream()
-                .filter(CatalogEntry::isRetired)
-                .forEach(retired -> machines.remove(retired.name()));
+        for (CatalogEntry entry : configuration.machines()) {
+            if (entry.isRetired()) {
+                machines.remove(entry.name());
+            }
+        }
     }
 
     /** Takes the state machines that have waited longest first, so that each gets its turn. */
     private List<Addressed> takeUnsent(List<MemberId> members) {
         List<Addressed> toSend = new ArrayList<>();
+        List<MachineComparison> due = new ArrayList<>();
         for (MemberId member : members) {
-            machines.values().stream()
-                    .filter(machine -> machine.hasUnsent(member))
-                    .sorted(Comparator.comparingLong(machine -> machine.sentIndex(member)))
-                    .limit(MAX_PACKETS_PER_MEMBER)
-                    .forEachOrdered(machine -> toSend.add(new Addressed(member, machine.takeUnsent(member))));
+            due.clear();
+            for (MachineComparison machine : machines.values()) {
+                if (machine.hasUnsent(member)) {
+                    due.add(machine);
+                }
+            }
+            if (due.size() > MAX_PACKETS_PER_MEMBER) {
+                due.sort(Comparator.comparingLong(machine -> machine.sentIndex(member)));
+                due.subList(MAX_PACKETS_PER_MEMBER, due.size()).clear();
+            }
+            for (MachineComparison machine : due) {
+                toSend.add(new Addressed(member, machine.takeUnsent(member)));
+            }
         }
         return toSend;
     }

@@ -102,14 +102,15 @@ final class MachineComparison {
     }
 
     /** Compares what has been received, once per round. Returns a divergence if a report is due. */
-    @Nullable Divergence compare(MemberId self) {
-        peers.forEach((member, peer) -> {
-            Mismatch mismatch = peer.compare(own);
+    @Nullable
+    Divergence compare(MemberId self) {
+        for (Map.Entry<MemberId, PeerComparison> peer : peers.entrySet()) {
+            Mismatch mismatch = peer.getValue().compare(own);
             if (mismatch != null) {
-                unreported.putIfAbsent(member, mismatch);
-                diverged.add(member);
+                unreported.putIfAbsent(peer.getKey(), mismatch);
+                diverged.add(peer.getKey());
             }
-        });
+        }
         if (unreported.isEmpty()) {
             waitedRounds = 0;
         } else if (waitedRounds < GRACE_ROUNDS) {

@@ -21,6 +21,7 @@ import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.LogCompactor;
 import dev.pando.transport.Packet;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -183,7 +184,11 @@ public final class StateMachineRunner implements CommandResultSource, MachinePro
 
     /** Returns the checksums of the current instances. Called on the state machine loop. */
     public List<ResultChecksums> checksums() {
-        return machines.all().stream().map(HostedMachine::checksums).toList();
+        List<ResultChecksums> checksums = new ArrayList<>();
+        for (HostedMachine<?, ?> machine : machines.all()) {
+            checksums.add(machine.checksums());
+        }
+        return checksums;
     }
 
     /** Called by any thread. */
