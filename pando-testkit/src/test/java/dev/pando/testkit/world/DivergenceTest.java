@@ -415,6 +415,29 @@ final class DivergenceTest {
     }
 
     @Test
+    void aStateMachineThatIsAddedLaterRaisesNoAlarmAndIsCompared() {
+        MachineType<String, String> later = new MachineType<>("later", Codec.strings(), Codec.strings());
+        start(2, 2, 2);
+        applyMany(100);
+        snapshotAll();
+        for (int next = 0; next < all.size(); next++) {
+            int number = next;
+            all.get(number).tune(options -> options.machine(type(), () -> new Counter(number))
+                    .machine(later, () -> new Counter(number)));
+            restart(number);
+            applyMany(10);
+            cluster.runFor(2_000);
+        }
+        cluster.await(member(all.get(0)).machine(later).submitAsync("count"));
+        assertNoAlarm();
+
+        cluster.await(member(all.get(0)).machine(later).submitAsync("wrong on 1"));
+
+        assertAllName(1);
+        assertThat(events(0).get(0).detail()).startsWith("State machine later has diverged");
+    }
+
+    @Test
     void theReasonForARejectionMayDiffer() {
         start(2, 2, 2);
         apply("reject");
