@@ -1,7 +1,10 @@
 package dev.pando.testkit;
 
 import dev.pando.MachineType;
+import dev.pando.QueryType;
+import dev.pando.Queryable;
 import dev.pando.StateMachine;
+import dev.pando.testkit.machine.QuerySource;
 import dev.pando.testkit.machine.Subject;
 import dev.pando.testkit.machine.Trial;
 import dev.pando.testkit.trace.Trace;
@@ -12,7 +15,6 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tests that your {@link StateMachine} is deterministic and that its snapshots are complete. Immutable: each setter
@@ -27,9 +29,10 @@ import org.jspecify.annotations.Nullable;
  * without queries. Results, rejections, deadlines and states must be the same each time.
  *
  * <p>Results and snapshots may differ in their bytes. Results are then decoded, and are the same if they are equal or
- * have the same fields. Snapshots are restored, and the instances' fields are compared by reflection, except for
- * transient ones; on the module path, open your package to {@code dev.pando.testkit} for that. A field that no snapshot
- * holds, such as a cache, is a defect only if a result, a query or a deadline shows its loss.
+ * have the same fields; their {@linkplain dev.pando.Codec#resultChecksum checksums} must be equal too. Snapshots are
+ * restored, and the instances' fields are compared by reflection, except for transient ones; on the module path, open
+ * your package to {@code dev.pando.testkit} for that. A field that no snapshot holds, such as a cache, is a defect only
+ * if a result, a query or a deadline shows its loss.
  *
  * <p>All instances run in one JVM, so they agree on whatever is fixed for a JVM: the iteration order of {@code Set.of}
  * and {@code Map.of}, the hash codes of enums and other static objects, the locale, the time zone and the environment.
@@ -48,7 +51,7 @@ public final class MachineSimulation<C, R> {
     private final MachineType<C, R> type;
     private final Supplier<? extends StateMachine<C, R>> factory;
     private final Function<RandomGenerator, ? extends C> commands;
-    private final @Nullable Function<RandomGenerator, ? extends C> queries;
+    private final QuerySource<?, ?> queries;
     private final SimulationOptions options;
     private final long firstSeed;
     private final int seeds;
@@ -57,11 +60,11 @@ public final class MachineSimulation<C, R> {
             MachineType<C, R> type,
             Supplier<? extends StateMachine<C, R>> factory,
             Function<RandomGenerator, ? extends C> commands,
-            @Nullable Function<RandomGenerator, ? extends C> queries,
+            QuerySource<?, ?> queries,
             SimulationOptions options,
             long firstSeed,
             int seeds) {
-        this.type = Objects.requireNonNull(type, "type");
+        this.type = type;
         this.factory = Objects.requireNonNull(factory, "factory");
         this.commands = Objects.requireNonNull(commands, "commands");
         this.queries = queries;
@@ -82,7 +85,8 @@ public final class MachineSimulation<C, R> {
             MachineType<C, R> type,
             Supplier<? extends StateMachine<C, R>> factory,
             Function<RandomGenerator, ? extends C> commands) {
-        return new MachineSimulation<>(type, factory, commands, null, DEFAULT_OPTIONS, 1, DEFAULT_SEEDS);
+        QuerySource<C, R> none = QuerySource.ofCommandType(Objects.requireNonNull(type, "type"), null);
+        return new MachineSimulation<>(type, factory, commands, none, DEFAULT_OPTIONS, 1, DEFAULT_SEEDS);
     }
 
     /**
@@ -91,7 +95,22 @@ public final class MachineSimulation<C, R> {
      */
     public MachineSimulation<C, R> queries(Function<RandomGenerator, ? extends C> generator) {
         Objects.requireNonNull(generator, "generator");
-        return new MachineSimulation<>(type, factory, commands, generator, options, firstSeed, seeds);
+        return withQueries(QuerySource.ofCommandType(type, generator));
+    }
+
+    /**
+     * Like {@link #queries(Function)}, for the queries of a {@link Queryable} state machine. A simulation has one query
+     * generator, so each of the two methods replaces an earlier one.
+     */
+    public <Q> MachineSimulation<C, R> queries(
+            QueryType<Q, ?> queryType, Function<RandomGenerator, ? extends Q> generator) {
+        Objects.requireNonNull(queryType, "queryType");
+        Objects.requireNonNull(generator, "generator");
+        return withQueries(QuerySource.of(queryType, generator));
+    }
+
+    private MachineSimulation<C, R> withQueries(QuerySource<?, ?> source) {
+        return new MachineSimulation<>(type, factory, commands, source, options, firstSeed, seeds);
     }
 
     /**
@@ -128,6 +147,7 @@ public final class MachineSimulation<C, R> {
      *     {@code MutableView}, {@code MutatingQuery}, {@code SharedState}, {@code StateMachineThrew},
      *     {@code SnapshotFailed}, {@code RestoreFailed}, {@code CodecFailed}, {@code FactoryFailed} or
      *     {@code GeneratorFailed}. Any other name is one of the simulator's checks of Pando itself
+     * @throws IllegalArgumentException if a {@link QueryType} was given, but the state machine is not {@link Queryable}
      */
     public List<SimulationResult> run() {
         Subject<C, R> subject = new Subject<>(type, factory, commands, queries);

@@ -44,7 +44,7 @@ final class Audit<C, R> {
         clock.awaitAnotherMillisecond();
         for (Variation variation : Variation.values()) {
             boolean needsQueries = variation == Variation.NO_QUERIES || variation == Variation.QUERIES_TWICE;
-            if (!needsQueries || subject.hasQueries()) {
+            if (!needsQueries || subject.queries().hasGenerator()) {
                 check(variation);
             }
         }
@@ -52,7 +52,7 @@ final class Audit<C, R> {
         if (failure != null) {
             throw failure;
         }
-        if (!subject.hasQueries()) {
+        if (!subject.queries().hasGenerator()) {
             checkWithCommandsAsQueries();
         }
     }
@@ -115,7 +115,7 @@ final class Audit<C, R> {
             instance.query(query);
             String changes = before.contrast("before", instance.fields(), "afterwards");
             if (!changes.isEmpty()) {
-                return "Query " + subject.commands().show(query) + ", after index "
+                return "Query " + subject.queries().show(query) + ", after index "
                         + step.entry().index() + ", is the first to change the instance. " + changes;
             }
         }
@@ -187,7 +187,7 @@ final class Audit<C, R> {
             Outcome found = restored.query(query);
             if (expected.isSameAs(twin.query(query), results) && !expected.isSameAs(found, results)) {
                 Variation sides = Variation.RESTORES;
-                String text = "The result of query " + subject.commands().show(query) + " is "
+                String text = "The result of query " + subject.queries().show(query) + " is "
                         + ValueText.contrast(
                                 expected.text(results), sides.referenceSide, found.text(results), sides.side)
                         + ".";

@@ -23,6 +23,7 @@ enum Check {
     SNAPSHOT("SnapshotFailed", "Make snapshot() or view() work in every state."),
     RESTORE("RestoreFailed", "Make restore() read exactly what snapshot() or view() writes."),
     CODEC("CodecFailed", "Make decode() return a value equal to the one given to encode()."),
+    CHECKSUM("CodecFailed", "Override Codec.resultChecksum, so that equal results have equal checksums."),
     GENERATOR("GeneratorFailed", "Fix the generator; the state machine is not at fault.");
 
     private final String what;

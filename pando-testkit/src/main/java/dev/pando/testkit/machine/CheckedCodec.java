@@ -34,6 +34,11 @@ final class CheckedCodec<T> {
         return Arrays.equals(one, other) || ValueText.areSame(decode(one), decode(other));
     }
 
+    /** Returns the checksum by which members compare an encoded result. */
+    long checksum(byte[] bytes) {
+        return call("checksum", bytes, () -> codec.resultChecksum(bytes.clone()));
+    }
+
     String show(byte[] bytes) {
         return ValueText.show(decode(bytes));
     }

@@ -7,7 +7,6 @@ import java.io.ByteArrayOutputStream;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One instance of the application's state machine, called with encoded values as a member would call it. The parameters
@@ -56,24 +55,11 @@ final class Instance<C, R> {
     }
 
     Outcome query(byte[] encoded) {
-        C query = subject.commands().decode(encoded);
-        return outcome(() -> machine.query(query));
+        return subject.queries().run(subject, machine, encoded);
     }
 
-    private interface Call<R> {
-        @Nullable
-        R call();
-    }
-
-    private Outcome outcome(Call<R> call) {
-        R result;
-        try {
-            result = call.call();
-        } catch (Exception | Error e) {
-            Check.rethrowFatal(e);
-            return new Outcome(null, e);
-        }
-        return result == null ? Outcome.NOTHING : new Outcome(subject.results().encode(result), null);
+    private Outcome outcome(Outcome.Call<R> call) {
+        return Outcome.of(call, subject.results());
     }
 
     long nextDeadlineMs() {

@@ -64,7 +64,9 @@ final class MachineLoad<C, R> implements Load {
         return history.committed().stream()
                 .filter(entry -> entry.machine() == type.id() && entry.index() <= replicas.lastIndex())
                 .map(entry -> new Step(
-                        entry, entry.kind() == EntryKind.DATA ? entry.payload() : null, subject.nextQuery(queries)))
+                        entry,
+                        entry.kind() == EntryKind.DATA ? entry.payload() : null,
+                        subject.queries().next(queries)))
                 .toList();
     }
 

@@ -13,6 +13,23 @@ import org.jspecify.annotations.Nullable;
 record Outcome(byte @Nullable [] result, @Nullable Throwable thrown) {
     static final Outcome NOTHING = new Outcome(null, null);
 
+    interface Call<R> {
+        @Nullable
+        R call();
+    }
+
+    /** Calls a state machine, and encodes its result. */
+    static <R> Outcome of(Call<R> call, CheckedCodec<R> results) {
+        R result;
+        try {
+            result = call.call();
+        } catch (Exception | Error e) {
+            Check.rethrowFatal(e);
+            return new Outcome(null, e);
+        }
+        return result == null ? NOTHING : new Outcome(results.encode(result), null);
+    }
+
     /** Returns the exception that would halt a member if a command caused it, or null. */
     @Nullable
     Throwable failure() {

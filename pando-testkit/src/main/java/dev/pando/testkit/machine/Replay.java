@@ -137,7 +137,7 @@ final class Replay<C, R> {
             Expected reference = expected.get(position);
             Outcome outcome = instance.apply(step);
             if (!outcome.isSameAs(reference.outcome(), subject.results())) {
-                Mismatch found = mismatch(position, "The result", reference.outcome(), outcome);
+                Mismatch found = mismatch(position, "The result", reference.outcome(), outcome, subject.results());
                 return new Mismatch(position, found.text(), found.cause(), true);
             } else if (outcome.failure() != null) {
                 return null;
@@ -154,11 +154,12 @@ final class Replay<C, R> {
             }
             byte[] query = step.query();
             if (query != null && variation != Variation.NO_QUERIES) {
+                CheckedCodec<?> results = subject.queries().results();
                 Outcome answer = instance.query(query);
                 answer = variation == Variation.QUERIES_TWICE ? instance.query(query) : answer;
-                if (!answer.isSameAs(reference.answer(), subject.results())) {
-                    String what = "The result of query " + subject.commands().show(query);
-                    return mismatch(position, what, reference.answer(), answer);
+                if (!answer.isSameAs(reference.answer(), results)) {
+                    String what = "The result of query " + subject.queries().show(query);
+                    return mismatch(position, what, reference.answer(), answer, results);
                 }
             }
             if (reference.state() == null) {
@@ -202,9 +203,10 @@ final class Replay<C, R> {
             return difference.isEmpty() ? null : new Mismatch(position, "The state differs. " + difference, null);
         }
 
-        private Mismatch mismatch(int position, String what, Outcome reference, Outcome found) {
+        private Mismatch mismatch(
+                int position, String what, Outcome reference, Outcome found, CheckedCodec<?> results) {
             Throwable cause = found.failure() != null ? found.failure() : reference.failure();
-            return mismatch(position, what, reference.text(subject.results()), found.text(subject.results()), cause);
+            return mismatch(position, what, reference.text(results), found.text(results), cause);
         }
 
         private Mismatch mismatch(

@@ -93,7 +93,19 @@ final class Replicas<C, R> {
                         + ValueText.contrast(first.outcome().text(results), first.side(), outcome.text(results), side)
                         + ".");
             }
+            if (first != null) {
+                requireSameChecksum(first.outcome().result(), outcome.result(), command);
+            }
             return EMPTY; // the real result could vary in length, and so change the course of a seed
+        }
+
+        private void requireSameChecksum(byte @Nullable [] one, byte @Nullable [] other, byte[] command) {
+            CheckedCodec<R> results = subject.results();
+            if (one != null && other != null && results.checksum(one) != results.checksum(other)) {
+                throw Check.CHECKSUM.violation("The result " + results.show(one) + " of "
+                        + subject.describe(index, command)
+                        + " has different checksums on two members, which would report a divergence.");
+            }
         }
 
         private Outcome requireNoFailure(Outcome outcome, byte @Nullable [] command) {

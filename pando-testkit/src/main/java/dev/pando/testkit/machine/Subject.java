@@ -13,7 +13,7 @@ public final class Subject<C, R> {
     private final MachineType<C, R> type;
     private final Supplier<? extends StateMachine<C, R>> factory;
     private final Function<RandomGenerator, ? extends C> commandGenerator;
-    private final @Nullable Function<RandomGenerator, ? extends C> queryGenerator;
+    private final QuerySource<?, ?> queries;
     private final CheckedCodec<C> commands;
     private final CheckedCodec<R> results;
 
@@ -24,11 +24,11 @@ public final class Subject<C, R> {
             MachineType<C, R> type,
             Supplier<? extends StateMachine<C, R>> factory,
             Function<RandomGenerator, ? extends C> commandGenerator,
-            @Nullable Function<RandomGenerator, ? extends C> queryGenerator) {
+            QuerySource<?, ?> queries) {
         this.type = type;
         this.factory = factory;
         this.commandGenerator = commandGenerator;
-        this.queryGenerator = queryGenerator;
+        this.queries = queries;
         this.commands = new CheckedCodec<>(type.commands(), "The command codec");
         this.results = new CheckedCodec<>(type.results(), "The result codec");
     }
@@ -45,8 +45,8 @@ public final class Subject<C, R> {
         return results;
     }
 
-    boolean hasQueries() {
-        return queryGenerator != null;
+    QuerySource<?, ?> queries() {
+        return queries;
     }
 
     byte[] nextCommand(RandomGenerator random) {
@@ -54,19 +54,12 @@ public final class Subject<C, R> {
                 Check.GENERATOR.call(() -> "The command generator", () -> commandGenerator.apply(random)));
     }
 
-    /** Returns null if the application gave no query generator. */
-    byte @Nullable [] nextQuery(RandomGenerator random) {
-        Function<RandomGenerator, ? extends C> generator = queryGenerator;
-        return generator == null
-                ? null
-                : commands.encode(Check.GENERATOR.call(() -> "The query generator", () -> generator.apply(random)));
-    }
-
     Instance<C, R> create() {
         StateMachine<C, R> machine = Check.FACTORY.call(() -> "The factory", factory::get);
         if (machine == previous) {
             throw Check.SHARED_STATE.violation("The factory returned the same instance twice.");
         }
+        queries.requireSupportedBy(machine);
         previous = machine;
         return new Instance<>(this, machine);
     }

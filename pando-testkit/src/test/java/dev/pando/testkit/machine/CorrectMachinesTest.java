@@ -134,31 +134,49 @@ final class CorrectMachinesTest {
         }
     }
 
+    /** Ends each encoding with another byte. */
+    private static class Salted implements Codec<Receipt> {
+        private final AtomicInteger salt = new AtomicInteger();
+
+        @Override
+        public byte[] encode(Receipt receipt) {
+            byte[] bytes = Arrays.copyOf(receipt.bytes, receipt.bytes.length + 1);
+            bytes[receipt.bytes.length] = (byte) salt.incrementAndGet();
+            return bytes;
+        }
+
+        @Override
+        public Receipt decode(byte[] bytes) {
+            return new Receipt(Arrays.copyOf(bytes, bytes.length - 1));
+        }
+    }
+
+    private static MachineSimulation<byte[], Receipt> echo(Codec<Receipt> results) {
+        return MachineSimulation.of(new MachineType<>("echo", Codec.bytes(), results), Echo::new, random -> "x"
+                        .repeat(random.nextInt(2_000))
+                        .getBytes(UTF_8))
+                .queries(random -> new byte[0])
+                .options(Ledger.SHORT)
+                .seed(3);
+    }
+
     @Test
     void valuesWithoutEqualsAndCodecsWhoseBytesVaryAreNoDefects() {
-        Codec<Receipt> salted = new Codec<>() {
-            private final AtomicInteger salt = new AtomicInteger();
-
+        Codec<Receipt> results = new Salted() {
             @Override
-            public byte[] encode(Receipt receipt) {
-                byte[] bytes = Arrays.copyOf(receipt.bytes, receipt.bytes.length + 1);
-                bytes[receipt.bytes.length] = (byte) salt.incrementAndGet();
-                return bytes;
-            }
-
-            @Override
-            public Receipt decode(byte[] bytes) {
-                return new Receipt(Arrays.copyOf(bytes, bytes.length - 1));
+            public long resultChecksum(byte[] encoded) {
+                return Arrays.hashCode(decode(encoded).bytes);
             }
         };
-        assertThat(MachineSimulation.of(new MachineType<>("echo", Codec.bytes(), salted), Echo::new, random -> "x"
-                                .repeat(random.nextInt(2_000))
-                                .getBytes(UTF_8))
-                        .queries(random -> new byte[0])
-                        .options(Ledger.SHORT)
-                        .seed(3)
-                        .run())
-                .hasSize(1);
+        assertThat(echo(results).run()).hasSize(1);
+    }
+
+    @Test
+    void bytesThatVaryNeedAChecksumThatDoesNot() {
+        assertThatThrownBy(echo(new Salted())::run)
+                .hasMessageStartingWith("CodecFailed: ")
+                .hasMessageContaining("has different checksums on two members, which would report a divergence.\n"
+                        + "Override Codec.resultChecksum");
     }
 
     @Test

@@ -1,0 +1,92 @@
+package dev.pando.testkit.machine;
+
+import dev.pando.MachineType;
+import dev.pando.QueryType;
+import dev.pando.Queryable;
+import dev.pando.StateMachine;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Generates an application's queries and runs them: those of its command type, or those of a {@link Queryable}. */
+public final class QuerySource<Q, A> {
+    private final CheckedCodec<Q> queries;
+    private final CheckedCodec<A> results;
+    private final @Nullable Function<RandomGenerator, ? extends Q> generator;
+
+    /** Whether the queries go to {@link Queryable#read} instead of {@link StateMachine#query}. */
+    private final boolean isTyped;
+
+    private QuerySource(
+            CheckedCodec<Q> queries,
+            CheckedCodec<A> results,
+            @Nullable Function<RandomGenerator, ? extends Q> generator,
+            boolean isTyped) {
+        this.queries = queries;
+        this.results = results;
+        this.generator = generator;
+        this.isTyped = isTyped;
+    }
+
+    /** @param generator null if the application gave none */
+    public static <C, R> QuerySource<C, R> ofCommandType(
+            MachineType<C, R> type, @Nullable Function<RandomGenerator, ? extends C> generator) {
+        return new QuerySource<>(
+                new CheckedCodec<>(type.commands(), "The command codec"),
+                new CheckedCodec<>(type.results(), "The result codec"),
+                generator,
+                false);
+    }
+
+    public static <Q, A> QuerySource<Q, A> of(QueryType<Q, A> type, Function<RandomGenerator, ? extends Q> generator) {
+        return new QuerySource<>(
+                new CheckedCodec<>(type.queries(), "The query codec"),
+                new CheckedCodec<>(type.results(), "The codec of query results"),
+                generator,
+                true);
+    }
+
+    boolean hasGenerator() {
+        return generator != null;
+    }
+
+    CheckedCodec<A> results() {
+        return results;
+    }
+
+    /** Returns null if the application gave no generator. */
+    byte @Nullable [] next(RandomGenerator random) {
+        Function<RandomGenerator, ? extends Q> source = generator;
+        return source == null
+                ? null
+                : queries.encode(Check.GENERATOR.call(() -> "The query generator", () -> source.apply(random)));
+    }
+
+    String show(byte[] query) {
+        return queries.show(query);
+    }
+
+    /** @throws IllegalArgumentException if the state machine has no method for these queries */
+    void requireSupportedBy(StateMachine<?, ?> machine) {
+        if (isTyped && !(machine instanceof Queryable)) {
+            throw new IllegalArgumentException(machine.getClass().getName() + " does not implement Queryable, so it"
+                    + " cannot run queries of a QueryType. Implement it, or call queries() with only a generator.");
+        }
+    }
+
+    <C, R> Outcome run(Subject<C, R> subject, StateMachine<C, R> machine, byte[] encoded) {
+        if (isTyped) {
+            return read((Queryable<?, ?>) machine, encoded);
+        }
+        C query = subject.commands().decode(encoded);
+        return Outcome.of(() -> machine.query(query), subject.results());
+    }
+
+    /** Uses the state machine's own codecs, as a member does for a client. */
+    private static <Q, A> Outcome read(Queryable<Q, A> machine, byte[] encoded) {
+        QueryType<Q, A> own = Check.THROWS.call(() -> "queryType()", machine::queryType);
+        Q query = new CheckedCodec<>(own.queries(), "The query codec of queryType()").decode(encoded);
+        return Outcome.of(
+                () -> machine.read(query), new CheckedCodec<>(own.results(), "The result codec of queryType()"));
+    }
+}
