@@ -102,8 +102,7 @@ final class MachineComparison {
     }
 
     /** Compares what has been received, once per round. Returns a divergence if a report is due. */
-    @Nullable
-    Divergence compare(MemberId self) {
+    @Nullable Divergence compare(MemberId self) {
         for (Map.Entry<MemberId, PeerComparison> peer : peers.entrySet()) {
             Mismatch mismatch = peer.getValue().compare(own);
             if (mismatch != null) {
