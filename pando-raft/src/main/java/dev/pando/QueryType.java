@@ -4,7 +4,8 @@ import java.util.Objects;
 
 /**
  * Defines how the queries of a {@link Queryable} state machine and their results are encoded. Queries never enter the
- * log, so only clients use the codecs.
+ * log, so only clients use the codecs. The state machine and its callers share one instance, usually a constant; a
+ * client with other codecs cannot be told apart, and gets wrong results.
  *
  * @param <Q> the type of queries
  * @param <A> the type of their results

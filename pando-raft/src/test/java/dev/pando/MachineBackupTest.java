@@ -158,6 +158,18 @@ final class MachineBackupTest {
     }
 
     @Test
+    void aRestoreWithoutTheStateMachinesSaysHowToContinue() throws IOException {
+        Member old = keep(options("old").start(LISTEN));
+        long token = old.machine(TOKENS).submit("");
+        backUp(old);
+        assertThatThrownBy(() -> wordsOnly("new").restore(LISTEN, file()))
+                .isInstanceOf(InvalidDataException.class)
+                .hasMessageStartingWith("The backup was restored into " + dir.resolve("new") + ", but the options do not"
+                        + " fit it. Correct them, then resume the member instead of restoring again.");
+        assertThat(keep(options("new").resume(LISTEN)).machine(TOKENS).read("")).isEqualTo(token);
+    }
+
+    @Test
     void anAdvanceHonoursSkipRequestsAndRejectsWhatWouldHalt() throws IOException {
         Member old = keep(Raft.options()
                 .dataDir(dir.resolve("old"))

@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * A page of a listing of a {@link ReplicatedMap}.
@@ -19,9 +19,9 @@ public record MapPage<V>(SortedMap<String, V> entries, long version, Optional<St
         entries = Collections.unmodifiableSortedMap(new TreeMap<>(entries));
     }
 
-    <W> MapPage<W> convert(Function<V, W> conversion) {
+    <W> MapPage<W> convert(BiFunction<String, V, W> conversion) {
         SortedMap<String, W> converted = new TreeMap<>();
-        entries.forEach((key, value) -> converted.put(key, conversion.apply(value)));
+        entries.forEach((key, value) -> converted.put(key, conversion.apply(key, value)));
         return new MapPage<>(converted, version, cursor);
     }
 

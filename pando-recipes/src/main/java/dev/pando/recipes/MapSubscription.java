@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +45,7 @@ public final class MapSubscription<V> implements AutoCloseable {
     private final MapReader reader;
     private final String key;
     private final boolean isPrefix;
-    private final Function<MapValue, V> decoder;
+    private final BiFunction<String, MapValue, V> decoder;
 
     // Guarded by this. Futures are completed outside the lock, because that runs application code.
 
@@ -77,7 +77,7 @@ public final class MapSubscription<V> implements AutoCloseable {
 
     private boolean isClosed;
 
-    MapSubscription(MapReader reader, String key, boolean isPrefix, long afterVersion, Function<MapValue, V> decoder) {
+    MapSubscription(MapReader reader, String key, boolean isPrefix, long afterVersion, BiFunction<String, MapValue, V> decoder) {
         this.reader = reader;
         this.key = key;
         this.isPrefix = isPrefix;
@@ -278,7 +278,11 @@ public final class MapSubscription<V> implements AutoCloseable {
         try {
             event = new MapEvent<>(
                     items.get(0).version(), items.stream().map(this::change).toList());
-        } catch (RuntimeException | Error e) { // from the application's codec
+        } catch (IllegalArgumentException e) { // from the application's codec
+            waiting.completeExceptionally(new IllegalArgumentException(
+                    e.getMessage() + " To skip this event, watch from version " + items.get(0).version() + ".", e.getCause()));
+            return;
+        } catch (RuntimeException | Error e) {
             waiting.completeExceptionally(e);
             return;
         }
@@ -293,7 +297,7 @@ public final class MapSubscription<V> implements AutoCloseable {
 
     private MapEvent.Change<V> change(MapBatch.Item item) {
         return new MapEvent.Change<>(
-                item.key(), Optional.ofNullable(item.value()).map(decoder), item.isExpiry());
+                item.key(), Optional.ofNullable(item.value()).map(value -> decoder.apply(item.key(), value)), item.isExpiry());
     }
 
     @Override

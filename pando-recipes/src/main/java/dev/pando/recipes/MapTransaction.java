@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Conditions on keys of a {@link ReplicatedMap}, and changes that are applied atomically if all conditions hold. The
- * conditions are checked before any change, whatever the order of the calls. Instances are immutable: each method
- * returns a new transaction.
+ * conditions are checked before any change, whatever the order of the calls. Each method adds to this transaction and
+ * returns it. This class is not thread-safe.
  *
  * <p>A transaction has at most 1,000 conditions and 1,000 changes, and changes each key at most once
  * ({@link IllegalArgumentException}). As a whole, it must fit into {@link RaftOptions#maxEntryBytes}. Below protocol
@@ -31,8 +31,8 @@ public final class MapTransaction<T> {
 
     private final Machine<MapCommand, MapCommand.Result> machine;
     private final Codec<T> codec;
-    private final List<KeyCondition> conditions;
-    private final List<MapCommand> changes;
+    private final List<KeyCondition> conditions = new ArrayList<>();
+    private final List<MapCommand> changes = new ArrayList<>();
 
     /**
      * The result of a transaction.
@@ -44,18 +44,8 @@ public final class MapTransaction<T> {
     public record Result(boolean done, long version, Optional<String> failedKey) {}
 
     MapTransaction(Machine<MapCommand, MapCommand.Result> machine, Codec<T> codec) {
-        this(machine, codec, List.of(), List.of());
-    }
-
-    private MapTransaction(
-            Machine<MapCommand, MapCommand.Result> machine,
-            Codec<T> codec,
-            List<KeyCondition> conditions,
-            List<MapCommand> changes) {
         this.machine = machine;
         this.codec = codec;
-        this.conditions = conditions;
-        this.changes = changes;
     }
 
     /** Adds the condition that a key has this {@linkplain MapValue#version version}, or is absent if the version is 0. */
@@ -95,21 +85,27 @@ public final class MapTransaction<T> {
 
     /** Submits the transaction and waits for its result. Throws like {@link Machine#submit(Object)}. */
     public Result commit() {
-        return result(machine.submit(new MapCommand.Transaction(conditions, changes)));
+        MapCommand.Transaction command = command();
+        return result(command, machine.submit(command));
     }
 
     /** Asynchronous form of {@link #commit}. */
     public CompletableFuture<Result> commitAsync() {
-        return Calls.map(machine.submitAsync(new MapCommand.Transaction(conditions, changes)), this::result);
+        MapCommand.Transaction command = command();
+        return Calls.map(machine.submitAsync(command), result -> result(command, result));
     }
 
-    private Result result(MapCommand.Result result) {
+    private MapCommand.Transaction command() {
+        return new MapCommand.Transaction(List.copyOf(conditions), List.copyOf(changes));
+    }
+
+    private static Result result(MapCommand.Transaction command, MapCommand.Result result) {
         if (result.done()) {
             return new Result(true, result.number(), Optional.empty());
         }
         // A reused sequence number returns the result of another request, whose number may be anything.
         return new Result(
-                false, 0, conditions.stream().skip(result.number()).findFirst().map(KeyCondition::key));
+                false, 0, command.conditions().stream().skip(result.number()).findFirst().map(KeyCondition::key));
     }
 
     private byte[] encoded(T value) {
@@ -118,7 +114,7 @@ public final class MapTransaction<T> {
 
     private MapTransaction<T> withCondition(String key, VersionCondition versions, byte @Nullable [] bytes) {
         KeyCondition condition = new KeyCondition(text(key, "key"), versions, bytes);
-        return new MapTransaction<>(machine, codec, plus(conditions, condition, "conditions"), changes);
+        return add(conditions, condition, "conditions");
     }
 
     private MapTransaction<T> withChange(String key, MapCommand change) {
@@ -127,17 +123,16 @@ public final class MapTransaction<T> {
             throw new IllegalArgumentException(
                     "The transaction already changes the key '" + key + "'. Put or remove each key only once.");
         }
-        return new MapTransaction<>(machine, codec, conditions, plus(changes, change, "changes"));
+        return add(changes, change, "changes");
     }
 
-    private static <E> List<E> plus(List<E> list, E element, String what) {
+    private <E> MapTransaction<T> add(List<E> list, E element, String what) {
         if (list.size() == MAX_OPERATIONS) {
             throw new IllegalArgumentException(
                     "A transaction may have at most " + MAX_OPERATIONS + " " + what + ". Split it into several.");
         }
-        List<E> longer = new ArrayList<>(list);
-        longer.add(element);
-        return longer;
+        list.add(element);
+        return this;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.pando.recipes;
 
+import java.util.function.BiFunction;
 import static dev.pando.recipes.Arguments.required;
 import static dev.pando.recipes.Arguments.text;
 
@@ -327,15 +328,15 @@ public final class ReplicatedMap {
      *     since the map was created. To watch from now on, pass the version of a listing with limit 1
      */
     public MapSubscription<MapValue> watch(String key, long afterVersion) {
-        return watch(text(key, "key"), false, afterVersion, Function.identity());
+        return watch(text(key, "key"), false, afterVersion, (unused, value) -> value);
     }
 
     /** Like {@link #watch(String, long)}, for all keys that start with a prefix. */
     public MapSubscription<MapValue> watchPrefix(String prefix, long afterVersion) {
-        return watch(text(prefix, "prefix"), true, afterVersion, Function.identity());
+        return watch(text(prefix, "prefix"), true, afterVersion, (unused, value) -> value);
     }
 
-    <V> MapSubscription<V> watch(String key, boolean isPrefix, long afterVersion, Function<MapValue, V> decoder) {
+    <V> MapSubscription<V> watch(String key, boolean isPrefix, long afterVersion, BiFunction<String, MapValue, V> decoder) {
         if (afterVersion < 0) {
             throw new IllegalArgumentException(
                     "The version after which a watch starts must be at least 0, but was " + afterVersion + ".");

@@ -13,7 +13,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A view of a {@link ReplicatedMap} whose values a {@link Codec} encodes. Each method behaves like the map's method of
  * the same name. Members store only bytes, so they need no codec, and views with different codecs may use different
- * keys of one map. If the codec throws, only that call fails. This class is thread-safe.
+ * keys of one map. If the codec throws, only that call fails; for a stored value, with an {@link IllegalArgumentException}
+ * that names the key. This class is thread-safe.
  *
  * @param <T> the type of the values
  */
@@ -104,15 +105,15 @@ public final class TypedMap<T> {
     }
 
     public Optional<Value<T>> get(String key) {
-        return map.get(key).map(this::decode);
+        return map.get(key).map(value -> decode(key, value));
     }
 
     public Optional<Value<T>> get(String key, Consistency consistency) {
-        return map.get(key, consistency).map(this::decode);
+        return map.get(key, consistency).map(value -> decode(key, value));
     }
 
     public CompletableFuture<Optional<Value<T>>> getAsync(String key, Consistency consistency) {
-        return Calls.map(map.getAsync(key, consistency), value -> value.map(this::decode));
+        return Calls.map(map.getAsync(key, consistency), found -> found.map(value -> decode(key, value)));
     }
 
     public MapTransaction<T> transaction() {
@@ -147,8 +148,13 @@ public final class TypedMap<T> {
         return codec.encode(required(value, "value"));
     }
 
-    private Value<T> decode(MapValue value) {
-        return new Value<>(codec.decode(value.bytes()), value.version(), value.expiryMs());
+    private Value<T> decode(String key, MapValue value) {
+        try {
+            return new Value<>(codec.decode(value.bytes()), value.version(), value.expiryMs());
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(
+                    "Cannot decode the value of key '" + key + "' at version " + value.version() + ": " + e, e);
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.pando.recipes;
 
+import java.util.function.Supplier;
 import static dev.pando.recipes.DirectMap.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -52,15 +53,15 @@ final class MapTransactionTest {
         map.put("b", "2");
         map.put("expired", "3", SECOND);
         direct.timeMs = 1_000;
-        MapTransaction<String> base =
-                map.transaction().ifPresent("a").remove("a").put("c", "3");
+        Supplier<MapTransaction<String>> base =
+                () -> map.transaction().ifPresent("a").remove("a").put("c", "3");
 
         assertThat(List.of(
-                        base.ifVersion("b", 1),
-                        base.ifAbsent("b"),
-                        base.ifValue("b", "22"),
-                        base.ifValue("c", ""),
-                        base.ifPresent("expired").ifAbsent("a")))
+                        base.get().ifVersion("b", 1),
+                        base.get().ifAbsent("b"),
+                        base.get().ifValue("b", "22"),
+                        base.get().ifValue("c", ""),
+                        base.get().ifPresent("expired").ifAbsent("a")))
                 .map(transaction -> transaction.commitAsync().join())
                 .isEqualTo(List.of("b", "b", "b", "c", "expired").stream()
                         .map(key -> new MapTransaction.Result(false, 0, Optional.of(key)))
@@ -111,6 +112,37 @@ final class MapTransactionTest {
         assertThat(map.remove("a", 1)).isEqualTo(new MapUpdate(false, 3));
         assertThat(map.remove("a")).isTrue();
         assertThat(map.get("a")).isEmpty();
+    }
+
+    @Test
+    void aTransactionCollectsCallsWhoseResultsAreIgnored() {
+        MapTransaction<String> transaction = map.transaction();
+        for (String key : List.of("a", "b")) {
+            transaction.put(key, "x");
+        }
+        assertThat(transaction.commit().done()).isTrue();
+        assertThat(map.list("", 10).entries()).containsOnlyKeys("a", "b");
+
+        transaction.ifAbsent("a");
+        assertThat(transaction.commit().failedKey()).contains("a");
+    }
+
+    @Test
+    void anUndecodableValueIsNamedAndAWatchCanContinueAfterIt() {
+        TypedMap<Long> numbers = direct.map.typed(Codec.longs());
+        long before = numbers.put("a", 1L);
+        long bad = map.put("b", "bad");
+        numbers.put("c", 3L);
+
+        String problem = "Cannot decode the value of key 'b' at version " + bad;
+        assertThatIllegalArgumentException().isThrownBy(() -> numbers.list("", 10)).withMessageStartingWith(problem);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> numbers.watchPrefix("", before).next(Duration.ofMinutes(1)))
+                .withMessageStartingWith(problem)
+                .withMessageEndingWith("To skip this event, watch from version " + bad + ".");
+        assertThat(numbers.watchPrefix("", bad).next(Duration.ofMinutes(1)).orElseThrow().changes())
+                .extracting(MapEvent.Change::key)
+                .containsExactly("c");
     }
 
     @Test

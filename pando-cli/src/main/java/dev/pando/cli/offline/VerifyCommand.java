@@ -1,5 +1,6 @@
 package dev.pando.cli.offline;
 
+import dev.pando.cli.support.CommandException;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.cli.options.OfflineOptions;
@@ -52,6 +53,11 @@ public final class VerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (Files.notExists(offline.directory)) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    offline.directory + " does not exist. Specify a member's data directory or a backup file.");
+        }
         if (Files.isRegularFile(offline.directory)) {
             return BackupVerification.run(offline.directory, offline.json, environment.out())
                     .code();

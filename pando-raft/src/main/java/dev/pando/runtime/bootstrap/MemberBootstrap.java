@@ -164,7 +164,7 @@ public final class MemberBootstrap {
             Identity identity =
                     new IdentityResolver(environment, options, log).identify(directory, intent, advertised, via);
             log.setMember(identity.member());
-            LogStore store = directory.openGroup(NodeConfig.GROUP, found -> checkMachines(found, path));
+            LogStore store = directory.openGroup(NodeConfig.GROUP, found -> checkMachines(found, path, backup != null));
             log.setTerm(store.recoveredHardState().term());
             if (!identity.equals(directory.identity().orElseThrow())) {
                 directory.save(identity); // saved last, so that an unusable log leaves the directory unchanged
@@ -190,7 +190,7 @@ public final class MemberBootstrap {
         }
     }
 
-    private void checkMachines(LogStore store, Path path) {
+    private void checkMachines(LogStore store, Path path, boolean isRestored) {
         List<StoredLog.ConfigurationAt> known = store.recoveredLog().configurations();
         Configuration latest = known.isEmpty()
                 ? Configuration.EMPTY
@@ -198,7 +198,10 @@ public final class MemberBootstrap {
         String mismatch = StartupCheck.mismatch(options, latest, () -> ContentSurvey.of(store));
         if (mismatch != null) {
             throw new InvalidDataException(
-                    "The options do not fit the data in " + path + ", which is unchanged. " + mismatch);
+isRestored
+ ? "The backup was restored into " + path + ", but the options do not fit it. Correct them, then resume"
+ + " the member instead of restoring again. " + mismatch
+ : "The options do not fit the data in " + path + ", which is unchanged. " + mismatch);
         }
     }
 

@@ -168,7 +168,7 @@ public abstract class CustomLogStoreContract {
                 .as("a write whose entries cannot be read")
                 .isInstanceOf(Exception.class);
         reopen();
-        check("after a failed transaction");
+        check("after a write that failed while it read its entries, and so must be rolled back or not begun");
     }
 
     @Test

@@ -1,5 +1,9 @@
 package dev.pando.testkit.machine;
 
+import org.jspecify.annotations.Nullable;
+import dev.pando.QueryType;
+import dev.pando.MachineType;
+import dev.pando.Codec;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.LinkedHashMap;
@@ -36,13 +40,19 @@ record Fields(Map<String, String> texts) {
         Map<String, String> texts = new LinkedHashMap<>();
         for (Field field : ValueText.fields(machine.getClass())) {
             if (withStatic || !Modifier.isStatic(field.getModifiers())) {
-                String text = ValueText.of(ValueText.read(field, machine), keepsOrder);
+                Object value = ValueText.read(field, machine);
+                String text = isCodec(value) ? null : ValueText.of(value, keepsOrder);
                 if (text != null) {
                     texts.put(field.getName(), text);
                 }
             }
         }
         return new Fields(texts);
+    }
+
+    /** Codecs are not state, and may fill caches as they are used. */
+    private static boolean isCodec(@Nullable Object value) {
+        return value instanceof Codec || value instanceof MachineType || value instanceof QueryType;
     }
 
     /** Returns the names of the fields whose contents differ. */

@@ -101,6 +101,39 @@ final class DefectiveMachinesTest {
                 .containsPattern("Field 'number' is \\d{13} on one instance, but \\d{13} on another\\.");
     }
 
+    /** Has a constant like a real application's, whose codec changes internally as it is used. */
+    private static final class WithCachingCodec extends Ledger.WithNumber {
+        private static final CachingCodec CODEC = new CachingCodec();
+
+        @Override
+        public String apply(CommandContext context, String command) {
+            number = System.currentTimeMillis();
+            return super.apply(context, CODEC.decode(CODEC.encode(command)));
+        }
+    }
+
+    private static final class CachingCodec implements Codec<String> {
+        private String last = "";
+
+        @Override
+        public byte[] encode(String value) {
+            last = value;
+            return Codec.strings().encode(last);
+        }
+
+        @Override
+        public String decode(byte[] bytes) {
+            return Codec.strings().decode(bytes);
+        }
+    }
+
+    @Test
+    void aStaticCodecIsNotBlamedForAWallClock() {
+        assertThat(failure(WithCachingCodec::new, "Divergence").detail())
+                .contains("Field 'number'")
+                .doesNotContain("CODEC");
+    }
+
     @Test
     void wallClockInWholeSeconds() {
         assertThat(failure(() -> stamping(() -> Instant.now().getEpochSecond()), "Divergence")
