@@ -14,6 +14,5 @@ public interface Queryable<Q, A> {
     QueryType<Q, A> queryType();
 
     /** Runs a query, under the rules of {@link StateMachine#query}. */
-    @Nullable
-    A read(Q query);
+    @Nullable A read(Q query);
 }

@@ -164,8 +164,9 @@ final class MachineBackupTest {
         backUp(old);
         assertThatThrownBy(() -> wordsOnly("new").restore(LISTEN, file()))
                 .isInstanceOf(InvalidDataException.class)
-                .hasMessageStartingWith("The backup was restored into " + dir.resolve("new") + ", but the options do not"
-                        + " fit it. Correct them, then resume the member instead of restoring again.");
+                .hasMessageStartingWith(
+                        "The backup was restored into " + dir.resolve("new") + ", but the options do not"
+                                + " fit it. Correct them, then resume the member instead of restoring again.");
         assertThat(keep(options("new").resume(LISTEN)).machine(TOKENS).read("")).isEqualTo(token);
     }
 

@@ -98,8 +98,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
         return copy;
     }
 
-    @Nullable
-    V find(String name) {
+    @Nullable V find(String name) {
         Bucket<V> bucket = buckets.get(bucketOf(name));
         int slot = bucket.search(name);
         return slot < 0 ? null : bucket.value(slot);
@@ -110,8 +109,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
     }
 
     /** Sets a name's value, and returns the previous one. */
-    @Nullable
-    V put(String name, V value) {
+    @Nullable V put(String name, V value) {
         int position = bucketOf(name);
         Bucket<V> bucket = changeable(position);
         int slot = bucket.search(name);

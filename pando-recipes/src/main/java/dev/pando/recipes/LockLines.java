@@ -39,8 +39,7 @@ final class LockLines {
     }
 
     /** Removes and returns the first waiter that has not given up, and removes those before it. */
-    @Nullable
-    Waiter next(String lock, long nowMs) {
+    @Nullable Waiter next(String lock, long nowMs) {
         for (NavigableMap<Long, Waiter> line = lines.get(lock); line != null; line = lines.get(lock)) {
             Waiter first = line.firstEntry().getValue();
             remove(lock, first.token);

@@ -89,8 +89,7 @@ final class MapQueries {
     }
 
     /** Returns the next changes, or null if the query waits and there is nothing to report. */
-    @Nullable
-    MapBatch changes(MapCommand.Changes query) {
+    @Nullable MapBatch changes(MapCommand.Changes query) {
         if (query.after() < history.oldestVersion()) {
             MapValue value = query.isPrefix() ? null : values.find(query.key());
             boolean mayHaveSeenLostChanges =

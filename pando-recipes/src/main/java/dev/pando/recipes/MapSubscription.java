@@ -77,7 +77,12 @@ public final class MapSubscription<V> implements AutoCloseable {
 
     private boolean isClosed;
 
-    MapSubscription(MapReader reader, String key, boolean isPrefix, long afterVersion, BiFunction<String, MapValue, V> decoder) {
+    MapSubscription(
+            MapReader reader,
+            String key,
+            boolean isPrefix,
+            long afterVersion,
+            BiFunction<String, MapValue, V> decoder) {
         this.reader = reader;
         this.key = key;
         this.isPrefix = isPrefix;
@@ -280,7 +285,9 @@ public final class MapSubscription<V> implements AutoCloseable {
                     items.get(0).version(), items.stream().map(this::change).toList());
         } catch (IllegalArgumentException e) { // from the application's codec
             waiting.completeExceptionally(new IllegalArgumentException(
-                    e.getMessage() + " To skip this event, watch from version " + items.get(0).version() + ".", e.getCause()));
+                    e.getMessage() + " To skip this event, watch from version "
+                            + items.get(0).version() + ".",
+                    e.getCause()));
             return;
         } catch (RuntimeException | Error e) {
             waiting.completeExceptionally(e);
@@ -297,7 +304,9 @@ public final class MapSubscription<V> implements AutoCloseable {
 
     private MapEvent.Change<V> change(MapBatch.Item item) {
         return new MapEvent.Change<>(
-                item.key(), Optional.ofNullable(item.value()).map(value -> decoder.apply(item.key(), value)), item.isExpiry());
+                item.key(),
+                Optional.ofNullable(item.value()).map(value -> decoder.apply(item.key(), value)),
+                item.isExpiry());
     }
 
     @Override

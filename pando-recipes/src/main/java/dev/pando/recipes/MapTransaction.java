@@ -105,7 +105,9 @@ public final class MapTransaction<T> {
         }
         // A reused sequence number returns the result of another request, whose number may be anything.
         return new Result(
-                false, 0, command.conditions().stream().skip(result.number()).findFirst().map(KeyCondition::key));
+                false,
+                0,
+                command.conditions().stream().skip(result.number()).findFirst().map(KeyCondition::key));
     }
 
     private byte[] encoded(T value) {

@@ -1,6 +1,5 @@
 package dev.pando.recipes;
 
-import java.util.function.BiFunction;
 import static dev.pando.recipes.Arguments.required;
 import static dev.pando.recipes.Arguments.text;
 
@@ -17,7 +16,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * A replicated key-value map. Each value has a version, for conditional updates, and may have a time to live, after
@@ -336,7 +335,8 @@ public final class ReplicatedMap {
         return watch(text(prefix, "prefix"), true, afterVersion, (unused, value) -> value);
     }
 
-    <V> MapSubscription<V> watch(String key, boolean isPrefix, long afterVersion, BiFunction<String, MapValue, V> decoder) {
+    <V> MapSubscription<V> watch(
+            String key, boolean isPrefix, long afterVersion, BiFunction<String, MapValue, V> decoder) {
         if (afterVersion < 0) {
             throw new IllegalArgumentException(
                     "The version after which a watch starts must be at least 0, but was " + afterVersion + ".");

@@ -21,8 +21,7 @@ final class DirectMap implements Machine<MapCommand, MapCommand.Result> {
     long timeMs;
 
     /** If set, every query fails with this exception. */
-    @Nullable
-    RuntimeException failure;
+    @Nullable RuntimeException failure;
 
     private final List<BooleanSupplier> waiting = new ArrayList<>();
     private MapMachine machine = newMachine();

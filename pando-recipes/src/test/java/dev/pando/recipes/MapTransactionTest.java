@@ -1,6 +1,5 @@
 package dev.pando.recipes;
 
-import java.util.function.Supplier;
 import static dev.pando.recipes.DirectMap.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Transactions, and the typed view and durations with which they are written. */
@@ -135,12 +135,17 @@ final class MapTransactionTest {
         numbers.put("c", 3L);
 
         String problem = "Cannot decode the value of key 'b' at version " + bad;
-        assertThatIllegalArgumentException().isThrownBy(() -> numbers.list("", 10)).withMessageStartingWith(problem);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> numbers.list("", 10))
+                .withMessageStartingWith(problem);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> numbers.watchPrefix("", before).next(Duration.ofMinutes(1)))
                 .withMessageStartingWith(problem)
                 .withMessageEndingWith("To skip this event, watch from version " + bad + ".");
-        assertThat(numbers.watchPrefix("", bad).next(Duration.ofMinutes(1)).orElseThrow().changes())
+        assertThat(numbers.watchPrefix("", bad)
+                        .next(Duration.ofMinutes(1))
+                        .orElseThrow()
+                        .changes())
                 .extracting(MapEvent.Change::key)
                 .containsExactly("c");
     }

@@ -1,12 +1,12 @@
 package dev.pando.cli.offline;
 
-import dev.pando.cli.support.CommandException;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.cli.options.OfflineOptions;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.TextTable;
 import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.storage.Finding;
 import dev.pando.storage.SurveyedFile;

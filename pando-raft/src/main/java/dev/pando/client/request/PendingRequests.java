@@ -172,8 +172,7 @@ public final class PendingRequests {
         }
 
         @Override
-        @Nullable
-        RaftException rejectionError(Refusal rejection) {
+        @Nullable RaftException rejectionError(Refusal rejection) {
             return rejection.code() == Refusal.Code.INVALID
                     ? new NoLeaderException("The member rejected the request: " + rejection.detail())
                     : null;
@@ -237,8 +236,7 @@ public final class PendingRequests {
         }
 
         @Override
-        @Nullable
-        RaftException rejectionError(Refusal rejection) {
+        @Nullable RaftException rejectionError(Refusal rejection) {
             return state.onRejection(rejection, true);
         }
 

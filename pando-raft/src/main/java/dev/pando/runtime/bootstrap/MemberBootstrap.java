@@ -198,10 +198,11 @@ public final class MemberBootstrap {
         String mismatch = StartupCheck.mismatch(options, latest, () -> ContentSurvey.of(store));
         if (mismatch != null) {
             throw new InvalidDataException(
-isRestored
- ? "The backup was restored into " + path + ", but the options do not fit it. Correct them, then resume"
- + " the member instead of restoring again. " + mismatch
- : "The options do not fit the data in " + path + ", which is unchanged. " + mismatch);
+                    isRestored
+                            ? "The backup was restored into " + path
+                                    + ", but the options do not fit it. Correct them, then resume"
+                                    + " the member instead of restoring again. " + mismatch
+                            : "The options do not fit the data in " + path + ", which is unchanged. " + mismatch);
         }
     }
 

@@ -232,8 +232,7 @@ public final class LocalMember implements Member {
     }
 
     /** Returns the error for a payload that is too large, or null if the size is allowed. */
-    @Nullable
-    EntryTooLargeException checkSize(int bytes) {
+    @Nullable EntryTooLargeException checkSize(int bytes) {
         return bytes <= node.config().maxEntryBytes()
                 ? null
                 : new EntryTooLargeException("A payload is " + bytes
@@ -243,8 +242,7 @@ public final class LocalMember implements Member {
     }
 
     /** Returns why a command is invalid, if the leader could not replace it by a rejection entry; otherwise null. */
-    @Nullable
-    NotDoneException checkCommand(MachineType<?, ?> type, byte[] command) {
+    @Nullable NotDoneException checkCommand(MachineType<?, ?> type, byte[] command) {
         String problem = components.level.committed() >= ProtocolLevel.MACHINE_CATALOG
                 ? null
                 : components.validator.checkPayload(type.id(), command, components.level.current());

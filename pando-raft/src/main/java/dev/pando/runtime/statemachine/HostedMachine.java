@@ -9,8 +9,6 @@ import dev.pando.Queryable;
 import dev.pando.StateMachine;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.CommandOutcome;
-import dev.pando.internal.QueryFailures;
-import dev.pando.internal.QueryOutcome;
 import dev.pando.runtime.divergence.ResultChecksums;
 import java.io.IOException;
 import java.io.InputStream;

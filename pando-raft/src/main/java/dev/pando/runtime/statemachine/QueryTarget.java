@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 record QueryTarget<Q, A>(MachineType<?, ?> type, Codec<Q> queries, Codec<A> results, Method<Q, A> method) {
     /** A state machine's query method. */
     interface Method<Q, A> {
-        @Nullable
-        A apply(Q query);
+        @Nullable A apply(Q query);
     }
 
     static <Q, A> QueryTarget<Q, A> of(MachineType<?, ?> type, Queryable<Q, A> machine) {
@@ -25,8 +24,7 @@ record QueryTarget<Q, A>(MachineType<?, ?> type, Codec<Q> queries, Codec<A> resu
 
     /** Runs a query of a caller in this process. Any exception comes from the state machine. */
     @SuppressWarnings("unchecked") // a query of another type fails in the state machine, and so only its own read
-    @Nullable
-    Object run(Object query) {
+    @Nullable Object run(Object query) {
         return method.apply((Q) query);
     }
 

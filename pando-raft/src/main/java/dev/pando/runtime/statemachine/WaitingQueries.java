@@ -24,8 +24,7 @@ final class WaitingQueries {
     private static final class Group {
         final Set<Waiter> waiters = new LinkedHashSet<>();
 
-        @Nullable
-        HostedMachine<?, ?> instance;
+        @Nullable HostedMachine<?, ?> instance;
 
         long changes;
     }

@@ -187,7 +187,8 @@ final class PandoAutoConfigurationTest {
     @Test
     void anApplicationNeedsNoActuator() {
         application()
-                .withClassLoader(new FilteredClassLoader("org.springframework.boot.actuate", "org.springframework.boot.health", "io.micrometer.core"))
+                .withClassLoader(new FilteredClassLoader(
+                        "org.springframework.boot.actuate", "org.springframework.boot.health", "io.micrometer.core"))
                 .withPropertyValues("pando.found=true")
                 .run(context -> assertThat(context).hasNotFailed().hasSingleBean(Member.class));
     }

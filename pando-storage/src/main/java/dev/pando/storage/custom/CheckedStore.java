@@ -55,8 +55,7 @@ final class CheckedStore implements AutoCloseable {
     }
 
     /** Returns null if the store is empty. */
-    @Nullable
-    Metadata metadata() throws StorageException {
+    @Nullable Metadata metadata() throws StorageException {
         byte[] encoded;
         try {
             encoded = store.metadata();

@@ -1,14 +1,14 @@
 package dev.pando.testkit.machine;
 
-import org.jspecify.annotations.Nullable;
-import dev.pando.QueryType;
-import dev.pando.MachineType;
 import dev.pando.Codec;
+import dev.pando.MachineType;
+import dev.pando.QueryType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The contents of a state machine's fields at one moment. A difference in fields is never a failure on its own, because

@@ -14,8 +14,7 @@ record Outcome(byte @Nullable [] result, @Nullable Throwable thrown) {
     static final Outcome NOTHING = new Outcome(null, null);
 
     interface Call<R> {
-        @Nullable
-        R call();
+        @Nullable R call();
     }
 
     /** Calls a state machine, and encodes its result. */
@@ -31,8 +30,7 @@ record Outcome(byte @Nullable [] result, @Nullable Throwable thrown) {
     }
 
     /** Returns the exception that would halt a member if a command caused it, or null. */
-    @Nullable
-    Throwable failure() {
+    @Nullable Throwable failure() {
         return thrown instanceof CommandRejectedException ? null : thrown;
     }
 

@@ -94,14 +94,12 @@ final class Replay<C, R> {
     }
 
     /** Returns the violation for the exception that stopped the reference, or null. */
-    @Nullable
-    Violation failure() {
+    @Nullable Violation failure() {
         return failure;
     }
 
     /** Replays the steps before position {@code end} on a new instance, and returns its first difference or null. */
-    @Nullable
-    Mismatch compare(Variation variation, int end) {
+    @Nullable Mismatch compare(Variation variation, int end) {
         Pass pass = new Pass(variation);
         for (int position = 0; position < Math.min(end, expected.size()); position++) {
             Mismatch mismatch = pass.advance(position);
@@ -131,8 +129,7 @@ final class Replay<C, R> {
             this.variation = variation;
         }
 
-        @Nullable
-        Mismatch advance(int position) {
+        @Nullable Mismatch advance(int position) {
             Step step = steps.get(position);
             Expected reference = expected.get(position);
             Outcome outcome = instance.apply(step);
