@@ -52,6 +52,13 @@ final class VerifyBackupTest {
     }
 
     @Test
+    void aMissingPathMayHaveMeantEitherKindOfData() {
+        Cli cli = new Cli(new FakeCluster());
+        assertThat(cli.run("verify", file().toString())).isEqualTo(2);
+        assertThat(cli.err()).contains(file() + " does not exist. Specify a member's data directory or a backup file.");
+    }
+
+    @Test
     void anIntactBackupIsDescribed() throws IOException {
         long last = backup.lastIndex();
         assertThat(verify(bytes, false))
