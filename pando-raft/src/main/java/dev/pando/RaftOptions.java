@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * timeout of a century or more, such as {@code ChronoUnit.FOREVER.getDuration()}, means no timeout.
  */
 public final class RaftOptions {
-    static final RaftOptions DEFAULT = new RaftOptions(new Builder());
+    static final RaftOptions DEFAULT = new RaftOptions(new OptionValues());
 
     private static final String CONTRADICTION =
             "insecure() (--insecure) disables TLS and tls() (--tls-cert) enables it. Use only one of them.";
@@ -41,64 +42,10 @@ public final class RaftOptions {
     private static final String NOT_EPHEMERAL = "An ephemeral() member keeps its data in memory, so it cannot have a"
             + " logStore() or a disk(). Use dataDir() instead of ephemeral().";
 
-    private final @Nullable Path dataDir;
-    private final CustomLogStore.@Nullable Factory logStore;
-    private final @Nullable Disk disk;
-    private final boolean ephemeral;
-    private final boolean leaveOnClose;
-    private final @Nullable String advertise;
-    private final boolean insecure;
-    private final @Nullable TlsOptions tls;
-    private final @Nullable Supplier<? extends Transport> transport;
-    private final int electionTimeoutMs;
-    private final int maxEntryBytes;
-    private final Duration appendTimeout;
-    private final Duration joinTimeout;
-    private final long maxPendingBytes;
-    private final int segmentBytes;
-    private final @Nullable ThreadFactory threadFactory;
-    private final boolean readReplica;
-    private final @Nullable MemberId replaces;
-    private final int priority;
-    private final int maxProtocolLevel;
-    private final int maxConnections;
-    private final boolean acceptMixedLog;
-    private final @Nullable Duration removeSilentAfter;
-    private final List<RegisteredMachine<?, ?>> machines;
-    private final CompactionPolicy compaction;
-    private final long snapshotBytesPerSecond;
-    private final long catchUpLogBytes;
-    private final long scrubBytesPerSecond;
+    private final OptionValues current;
 
-    private RaftOptions(Builder values) {
-        this.dataDir = values.dataDir;
-        this.logStore = values.logStore;
-        this.disk = values.disk;
-        this.ephemeral = values.ephemeral;
-        this.leaveOnClose = values.leaveOnClose;
-        this.advertise = values.advertise;
-        this.insecure = values.insecure;
-        this.tls = values.tls;
-        this.transport = values.transport;
-        this.electionTimeoutMs = values.electionTimeoutMs;
-        this.maxEntryBytes = values.maxEntryBytes;
-        this.appendTimeout = values.appendTimeout;
-        this.joinTimeout = values.joinTimeout;
-        this.maxPendingBytes = values.maxPendingBytes;
-        this.segmentBytes = values.segmentBytes;
-        this.threadFactory = values.threadFactory;
-        this.readReplica = values.readReplica;
-        this.replaces = values.replaces;
-        this.priority = values.priority;
-        this.maxProtocolLevel = values.maxProtocolLevel;
-        this.maxConnections = values.maxConnections;
-        this.acceptMixedLog = values.acceptMixedLog;
-        this.removeSilentAfter = values.removeSilentAfter;
-        this.machines = values.machines;
-        this.compaction = values.compaction;
-        this.snapshotBytesPerSecond = values.snapshotBytesPerSecond;
-        this.catchUpLogBytes = values.catchUpLogBytes;
-        this.scrubBytesPerSecond = values.scrubBytesPerSecond;
+    private RaftOptions(OptionValues current) {
+        this.current = current;
     }
 
     /**
@@ -213,7 +160,7 @@ public final class RaftOptions {
      *     removed, is running or has a corrupt log
      */
     public Recovery recovery() {
-        Path directory = dataDir;
+        Path directory = current.dataDir;
         if (directory == null) {
             throw new IllegalStateException("To recover a member, set its data directory with dataDir().");
         }
@@ -241,7 +188,7 @@ public final class RaftOptions {
      */
     public RaftOptions logStore(CustomLogStore.Factory factory) {
         Objects.requireNonNull(factory, "factory");
-        require(!ephemeral, NOT_EPHEMERAL);
+        require(!current.ephemeral, NOT_EPHEMERAL);
         return with(b -> b.logStore = factory);
     }
 
@@ -253,13 +200,13 @@ public final class RaftOptions {
      */
     public RaftOptions disk(Disk disk) {
         Objects.requireNonNull(disk, "disk");
-        require(!ephemeral, NOT_EPHEMERAL);
+        require(!current.ephemeral, NOT_EPHEMERAL);
         return with(b -> b.disk = disk);
     }
 
     /** Keeps all data in memory. The member cannot be resumed, and leaves its cluster when it is closed. */
     public RaftOptions ephemeral() {
-        require(logStore == null && disk == null, NOT_EPHEMERAL);
+        require(current.logStore == null && current.disk == null, NOT_EPHEMERAL);
         return with(b -> {
             b.dataDir = null;
             b.ephemeral = true;
@@ -299,8 +246,8 @@ public final class RaftOptions {
      * @throws IllegalArgumentException if {@link #tls} or {@link #transport} is also set
      */
     public RaftOptions insecure() {
-        require(tls == null, CONTRADICTION);
-        require(transport == null, onlyForTcp("insecure"));
+        require(current.tls == null, CONTRADICTION);
+        require(current.transport == null, onlyForTcp("insecure"));
         return with(b -> b.insecure = true);
     }
 
@@ -322,8 +269,8 @@ public final class RaftOptions {
     /** Like {@link #tls(Path, Path, Path)}, also for key stores, an {@code SSLContext} and SPIFFE. */
     public RaftOptions tls(TlsOptions options) {
         Objects.requireNonNull(options, "options");
-        require(!insecure, CONTRADICTION);
-        require(transport == null, onlyForTcp("tls"));
+        require(!current.insecure, CONTRADICTION);
+        require(current.transport == null, onlyForTcp("tls"));
         return with(b -> b.tls = options);
     }
 
@@ -339,9 +286,9 @@ public final class RaftOptions {
      */
     public RaftOptions transport(Supplier<? extends Transport> factory) {
         Objects.requireNonNull(factory, "factory");
-        require(tls == null, onlyForTcp("tls"));
-        require(!insecure, onlyForTcp("insecure"));
-        require(maxConnections == 0, onlyForTcp("maxConnections"));
+        require(current.tls == null, onlyForTcp("tls"));
+        require(!current.insecure, onlyForTcp("insecure"));
+        require(current.maxConnections == 0, onlyForTcp("maxConnections"));
         return with(b -> b.transport = factory);
     }
 
@@ -466,7 +413,7 @@ public final class RaftOptions {
      */
     public RaftOptions maxConnections(int connections) {
         require(connections >= 1, "The maximum number of connections must be at least 1, but was " + connections + ".");
-        require(transport == null, onlyForTcp("maxConnections"));
+        require(current.transport == null, onlyForTcp("maxConnections"));
         return with(b -> b.maxConnections = connections);
     }
 
@@ -497,7 +444,7 @@ public final class RaftOptions {
      */
     public <C, R> RaftOptions machine(MachineType<C, R> type, Supplier<? extends StateMachine<C, R>> factory) {
         Objects.requireNonNull(type, "type");
-        for (RegisteredMachine<?, ?> other : machines) {
+        for (RegisteredMachine<?, ?> other : current.machines) {
             require(
                     !other.type().name().equals(type.name()),
                     "State machine '" + type.name() + "' is already registered. Register each name once.");
@@ -509,7 +456,7 @@ public final class RaftOptions {
         require(
                 type.id() != MachineType.OPERATOR_ID,
                 "The state machine name '" + type.name() + "' maps to a reserved id. Choose another name.");
-        List<RegisteredMachine<?, ?>> all = new ArrayList<>(machines);
+        List<RegisteredMachine<?, ?>> all = new ArrayList<>(current.machines);
         all.add(new RegisteredMachine<>(type, factory));
         String violation = CatalogLimits.violation(all.stream()
                 .map(each -> new CatalogEntry(each.type().name(), each.type().kind(), false))
@@ -547,164 +494,136 @@ public final class RaftOptions {
 
     /** Returns the data directory, or null if it is derived from the port. */
     public @Nullable Path dataDir() {
-        return dataDir;
+        return current.dataDir;
     }
 
     /** Returns the factory of the custom log store, or null for the built-in log. */
     public CustomLogStore.@Nullable Factory logStore() {
-        return logStore;
+        return current.logStore;
     }
 
     /** Returns the file system that holds the data directory. */
     public Disk disk() {
-        return disk != null ? disk : new FileDisk();
+        return current.disk != null ? current.disk : new FileDisk();
     }
 
     public boolean isEphemeral() {
-        return ephemeral;
+        return current.ephemeral;
     }
 
     /** Returns whether {@link #leaveOnClose} is set. */
     public boolean leavesOnClose() {
-        return leaveOnClose;
+        return current.leaveOnClose;
     }
 
     /** Returns the advertised address, or null if it is derived from the bound address. */
     public @Nullable String advertise() {
-        return advertise;
+        return current.advertise;
     }
 
     public boolean isInsecure() {
-        return insecure;
+        return current.insecure;
     }
 
     /** Returns the TLS options, or null if TLS is disabled. */
     public @Nullable TlsOptions tls() {
-        return tls;
+        return current.tls;
     }
 
     /** Returns the factory of the custom transport, or null for TCP. */
     public @Nullable Supplier<? extends Transport> transport() {
-        return transport;
+        return current.transport;
     }
 
     public int electionTimeoutMs() {
-        return electionTimeoutMs;
+        return current.electionTimeoutMs;
     }
 
     public int maxEntryBytes() {
-        return maxEntryBytes;
+        return current.maxEntryBytes;
     }
 
     public Duration appendTimeout() {
-        return appendTimeout;
+        return current.appendTimeout;
     }
 
     public Duration joinTimeout() {
-        return joinTimeout;
+        return current.joinTimeout;
     }
 
     public long maxPendingBytes() {
-        return maxPendingBytes;
+        return current.maxPendingBytes;
     }
 
     public int segmentBytes() {
-        return segmentBytes;
+        return current.segmentBytes;
     }
 
     /** Returns the thread factory, or null for the default. */
     public @Nullable ThreadFactory threadFactory() {
-        return threadFactory;
+        return current.threadFactory;
     }
 
     public boolean isReadReplica() {
-        return readReplica;
+        return current.readReplica;
     }
 
     /** Returns the leadership priority, 0 to 100. */
     public int priority() {
-        return priority;
+        return current.priority;
     }
 
     /** Returns whether {@link #acceptMixedLog} is set. */
     public boolean acceptsMixedLog() {
-        return acceptMixedLog;
+        return current.acceptMixedLog;
     }
 
     /** Returns the cap on the protocol level, or 0 if there is none. */
     public int maxProtocolLevel() {
-        return maxProtocolLevel;
+        return current.maxProtocolLevel;
     }
 
     /** Returns how many clients may be connected at once. */
     public int maxConnections() {
-        return maxConnections != 0 ? maxConnections : 16_384;
+        return current.maxConnections != 0 ? current.maxConnections : 16_384;
     }
 
     /** Returns the time after which unresponsive members are removed, or null if they never are. */
     public @Nullable Duration removeSilentAfter() {
-        return removeSilentAfter;
+        return current.removeSilentAfter;
     }
 
     /** Returns the state machines in registration order. */
     public List<RegisteredMachine<?, ?>> machines() {
-        return machines;
+        return current.machines;
     }
 
     /** Returns the snapshot transfer rate limit, or 0 if it is unlimited. */
     public long snapshotBytesPerSecond() {
-        return snapshotBytesPerSecond;
+        return current.snapshotBytesPerSecond;
     }
 
     /** Returns the log size up to which a leader postpones compaction for a member that is catching up. */
     public long catchUpLogBytes() {
-        return catchUpLogBytes != 0 ? catchUpLogBytes : isEphemeral() ? 64 << 20 : 1 << 30;
+        return current.catchUpLogBytes != 0 ? current.catchUpLogBytes : isEphemeral() ? 64 << 20 : 1 << 30;
     }
 
     /** Returns the scrub rate, or 0 if scrubbing is disabled. */
     public long scrubBytesPerSecond() {
-        return scrubBytesPerSecond;
+        return current.scrubBytesPerSecond;
     }
 
     public CompactionPolicy compaction() {
-        return compaction;
+        return current.compaction;
     }
 
     /** Returns the id of the member that this one replaces, or null if there is none. */
     public @Nullable MemberId replaces() {
-        return replaces;
+        return current.replaces;
     }
 
-    private RaftOptions with(java.util.function.Consumer<Builder> change) {
-        Builder values = new Builder();
-        values.dataDir = dataDir;
-        values.logStore = logStore;
-        values.disk = disk;
-        values.ephemeral = ephemeral;
-        values.leaveOnClose = leaveOnClose;
-        values.advertise = advertise;
-        values.insecure = insecure;
-        values.tls = tls;
-        values.transport = transport;
-        values.electionTimeoutMs = electionTimeoutMs;
-        values.maxEntryBytes = maxEntryBytes;
-        values.appendTimeout = appendTimeout;
-        values.joinTimeout = joinTimeout;
-        values.maxPendingBytes = maxPendingBytes;
-        values.segmentBytes = segmentBytes;
-        values.threadFactory = threadFactory;
-        values.readReplica = readReplica;
-        values.replaces = replaces;
-        values.priority = priority;
-        values.maxProtocolLevel = maxProtocolLevel;
-        values.maxConnections = maxConnections;
-        values.acceptMixedLog = acceptMixedLog;
-        values.removeSilentAfter = removeSilentAfter;
-        values.machines = machines;
-        values.compaction = compaction;
-        values.snapshotBytesPerSecond = snapshotBytesPerSecond;
-        values.catchUpLogBytes = catchUpLogBytes;
-        values.scrubBytesPerSecond = scrubBytesPerSecond;
+    private RaftOptions with(Consumer<OptionValues> change) {
+        OptionValues values = current.copy();
         change.accept(values);
         return new RaftOptions(values);
     }
@@ -712,48 +631,22 @@ public final class RaftOptions {
     /** Describes where and what the member runs. Contains no secret. */
     @Override
     public String toString() {
-        return "RaftOptions[" + (ephemeral ? "ephemeral" : "dataDir=" + (dataDir == null ? "default" : dataDir))
-                + (advertise == null ? "" : ", advertise=" + advertise)
-                + (readReplica ? ", readReplica" : "")
-                + ", tls=" + (tls != null) + ", electionTimeoutMs=" + electionTimeoutMs
+        return "RaftOptions["
+                + (current.ephemeral
+                        ? "ephemeral"
+                        : "dataDir=" + (current.dataDir == null ? "default" : current.dataDir))
+                + (current.advertise == null ? "" : ", advertise=" + current.advertise)
+                + (current.readReplica ? ", readReplica" : "")
+                + ", tls=" + (current.tls != null) + ", electionTimeoutMs=" + current.electionTimeoutMs
                 + ", machines="
-                + machines.stream().map(machine -> machine.type().name()).toList() + "]";
+                + current.machines.stream()
+                        .map(machine -> machine.type().name())
+                        .toList() + "]";
     }
 
     private static void require(boolean condition, String message) {
         if (!condition) {
             throw new IllegalArgumentException(message);
         }
-    }
-
-    private static final class Builder {
-        private @Nullable Path dataDir;
-        private CustomLogStore.@Nullable Factory logStore;
-        private @Nullable Disk disk;
-        private boolean ephemeral;
-        private boolean leaveOnClose;
-        private @Nullable String advertise;
-        private boolean insecure;
-        private @Nullable TlsOptions tls;
-        private @Nullable Supplier<? extends Transport> transport;
-        private int electionTimeoutMs = 1_000;
-        private int maxEntryBytes = 1 << 20;
-        private Duration appendTimeout = Duration.ofSeconds(30);
-        private Duration joinTimeout = Duration.ofMinutes(1);
-        private long maxPendingBytes = 64 << 20;
-        private int segmentBytes = 32 << 20;
-        private @Nullable ThreadFactory threadFactory;
-        private boolean readReplica;
-        private @Nullable MemberId replaces;
-        private int priority;
-        private int maxProtocolLevel;
-        private int maxConnections; // 0 for the default
-        private boolean acceptMixedLog;
-        private @Nullable Duration removeSilentAfter;
-        private List<RegisteredMachine<?, ?>> machines = List.of();
-        private CompactionPolicy compaction = CompactionPolicy.bySize(64 << 20);
-        private long snapshotBytesPerSecond;
-        private long catchUpLogBytes; // 0 for the default
-        private long scrubBytesPerSecond = 1 << 20;
     }
 }
