@@ -114,6 +114,9 @@ class ResumptionTest {
             assertCannotResume(server.client, "/map", ids.get("/map"));
             assertCannotResume(server.client, "/events", ids.get("/events"));
             server.compact();
+        }
+        // A running server may still have the compacted entries in its buffer.
+        try (DurableServer server = new DurableServer(dir.resolve("a"), true, 2)) {
             assertCannotResume(server.client, "/log", ids.get("/log"), Problem.COMPACTED);
         }
     }

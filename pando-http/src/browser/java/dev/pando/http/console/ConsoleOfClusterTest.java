@@ -101,10 +101,16 @@ final class ConsoleOfClusterTest {
     /** The disk that this runs on may be slow now and then, and the console is right to say so. */
     private static final Pattern WELL = Pattern.compile("The cluster is healthy|The disk of this member is slow");
 
-    /** How much of the page has moved by itself, as browsers measure it; from 0.1 on people notice. */
+    /**
+     * How much of the page has moved by itself, as browsers measure it; from 0.1 on people notice. Movement within the
+     * history does not count, because each new event is meant to push the earlier ones down.
+     */
     private static final String COUNT_SHIFTS = """
             window.shifted = 0.0;
-            new PerformanceObserver((list) => list.getEntries().forEach((shift) => (window.shifted += shift.value)))
+            const isEvent = (source) => source.node?.parentElement?.closest("#history") != null;
+            new PerformanceObserver((list) => list.getEntries()
+              .filter((shift) => shift.sources.length === 0 || !shift.sources.every(isEvent))
+              .forEach((shift) => (window.shifted += shift.value)))
               .observe({ type: "layout-shift", buffered: true });""";
 
     /** The latest line of the history by which one of them leads: others, such as who is silent, may come before it and after. */
