@@ -29,8 +29,8 @@ public record Backup(ClusterId cluster, long lastIndex, long lastTerm, long byte
     /**
      * Reads a whole backup file, and checks its checksums and the order of its entries.
      *
-     * @throws InvalidDataException if the file is not a backup, is corrupt or is truncated
-     * @throws IOException if the file cannot be read, or needs a newer version of Pando
+     * @throws InvalidDataException if the backup is corrupt or truncated
+     * @throws IOException if the file cannot be read, is not a backup, or needs a newer version of Pando
      */
     public static Backup verify(Path file) throws IOException {
         Objects.requireNonNull(file, "file");
@@ -39,7 +39,7 @@ public record Backup(ClusterId cluster, long lastIndex, long lastTerm, long byte
             return new Backup(
                     found.cluster(), found.lastIndex(), found.lastTerm(), Files.size(file), found.snapshotIndex());
         } catch (BackupException e) {
-            if (e.isTooNew()) {
+            if (e.isUnknownFormat()) {
                 throw e;
             }
             throw new InvalidDataException(Failures.messageOf(e), e);

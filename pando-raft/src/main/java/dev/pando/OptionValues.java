@@ -14,27 +14,22 @@ import org.jspecify.annotations.Nullable;
 
 /** The values of a {@link RaftOptions}, with their defaults. Never modified once that instance has been created. */
 final class OptionValues {
-    @Nullable
-    Path dataDir;
+    @Nullable Path dataDir;
 
     CustomLogStore.@Nullable Factory logStore;
 
-    @Nullable
-    Disk disk;
+    @Nullable Disk disk;
 
     boolean ephemeral;
     boolean leaveOnClose;
 
-    @Nullable
-    String advertise;
+    @Nullable String advertise;
 
     boolean insecure;
 
-    @Nullable
-    TlsOptions tls;
+    @Nullable TlsOptions tls;
 
-    @Nullable
-    Supplier<? extends Transport> transport;
+    @Nullable Supplier<? extends Transport> transport;
 
     int electionTimeoutMs = 1_000;
     int maxEntryBytes = 1 << 20;
@@ -43,21 +38,18 @@ final class OptionValues {
     long maxPendingBytes = 64 << 20;
     int segmentBytes = 32 << 20;
 
-    @Nullable
-    ThreadFactory threadFactory;
+    @Nullable ThreadFactory threadFactory;
 
     boolean readReplica;
 
-    @Nullable
-    MemberId replaces;
+    @Nullable MemberId replaces;
 
     int priority;
     int maxProtocolLevel;
     int maxConnections; // 0 for the default
     boolean acceptMixedLog;
 
-    @Nullable
-    Duration removeSilentAfter;
+    @Nullable Duration removeSilentAfter;
 
     List<RegisteredMachine<?, ?>> machines = List.of();
     CompactionPolicy compaction = CompactionPolicy.bySize(64 << 20);

@@ -7,19 +7,19 @@ import org.jspecify.annotations.Nullable;
 public final class BackupException extends IOException {
     private static final long serialVersionUID = 1;
 
-    private final boolean isTooNew;
+    private final boolean isUnknownFormat;
 
     BackupException(String message) {
         this(message, null, false);
     }
 
-    BackupException(String message, @Nullable Throwable cause, boolean isTooNew) {
+    BackupException(String message, @Nullable Throwable cause, boolean isUnknownFormat) {
         super(message, cause);
-        this.isTooNew = isTooNew;
+        this.isUnknownFormat = isUnknownFormat;
     }
 
-    /** Returns whether the backup needs a newer version, and so may be intact. */
-    public boolean isTooNew() {
-        return isTooNew;
+    /** Returns whether the file is no backup or needs a newer version, so that nothing is known to be corrupt. */
+    public boolean isUnknownFormat() {
+        return isUnknownFormat;
     }
 }

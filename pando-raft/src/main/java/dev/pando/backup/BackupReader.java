@@ -95,7 +95,7 @@ public final class BackupReader implements AutoCloseable {
         this.in = new DataInputStream(checked);
         byte[] magic = in.readNBytes(BackupFormat.magic().length);
         if (!Arrays.equals(magic, BackupFormat.magic())) {
-            throw new BackupException(name + " is not a Pando backup: it has no backup header.");
+            throw new BackupException(name + " is not a Pando backup: it has no backup header.", null, true);
         }
         try {
             int format = in.readInt();

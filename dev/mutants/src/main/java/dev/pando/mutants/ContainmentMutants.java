@@ -70,7 +70,9 @@ final class ContainmentMutants {
                     "start-does-not-check-machines",
                     "A member resumes with state machines that contradict its data.",
                     RAFT.edit(
-                            "runtime/bootstrap/MemberBootstrap", "found -> checkMachines(found, path, backup != null)", "found -> {}")),
+                            "runtime/bootstrap/MemberBootstrap",
+                            "found -> checkMachines(found, path, backup != null)",
+                            "found -> {}")),
             Mutant.of(
                     "join-does-not-check-machines",
                     "A server that cannot run the cluster's state machines is admitted.",

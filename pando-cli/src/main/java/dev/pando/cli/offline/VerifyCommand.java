@@ -38,8 +38,8 @@ import picocli.CommandLine.Mixin;
         },
         exitCodeList = {
             " 0:no corruption; crash leftovers that the next start cleans up do not count",
-            " 1:data is corrupt, the member would not start, or the file is not an intact backup",
-            " 2:invalid options or arguments, or the directory is in use, unreadable or in a newer format"
+            " 1:data is corrupt, the member would not start, or the backup is corrupt or truncated",
+            " 2:invalid options or arguments, or the data is in use, unreadable or in an unknown format"
         })
 public final class VerifyCommand implements Callable<Integer> {
     private final CliContext environment;
