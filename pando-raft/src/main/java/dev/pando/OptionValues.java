@@ -25,6 +25,7 @@ final class OptionValues {
 
     @Nullable String advertise;
 
+    List<String> peers = List.of();
     boolean insecure;
 
     @Nullable TlsOptions tls;
@@ -65,6 +66,7 @@ final class OptionValues {
         copy.ephemeral = ephemeral;
         copy.leaveOnClose = leaveOnClose;
         copy.advertise = advertise;
+        copy.peers = peers;
         copy.insecure = insecure;
         copy.tls = tls;
         copy.transport = transport;

@@ -1,5 +1,7 @@
 package dev.pando;
 
+import dev.pando.runtime.bootstrap.PeerList;
+import dev.pando.runtime.bootstrap.PeerLauncher;
 import dev.pando.backup.BackupReader;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.CatalogEntry;
@@ -97,6 +99,64 @@ public final class RaftOptions {
      */
     public Member resume(String listen) {
         return MemberLauncher.start(MemberBootstrap.Intent.RESUME, this, listen, List.of());
+    }
+
+    /**
+     * Sets the members that {@link #run} forms a cluster of. Give every member the same list, in any order.
+     *
+     * @param addresses each as {@code host}, {@code host:port} or a comma-separated list of them; the default port is
+     *     10240
+     * @throws IllegalArgumentException if there is no address or more than 100, or one is invalid or listed twice
+     */
+    public RaftOptions peers(List<String> addresses) {
+        List<String> peers = PeerList.normalize(addresses);
+        return with(b -> b.peers = peers);
+    }
+
+    /** Like {@link #peers(List)}. */
+    public RaftOptions peers(String... addresses) {
+        return peers(Arrays.asList(addresses));
+    }
+
+    /**
+     * Runs one of the {@link #peers}, with the same call on every host and at every start:
+     *
+     * <ul>
+     *   <li>If the data directory holds a member, resumes it.
+     *   <li>Otherwise joins the peers' cluster. If a member was at this address and has lost its data, replaces it.
+     *   <li>If every peer is running and has no data, one of them bootstraps the cluster and the others join it. The new
+     *       cluster accepts writes once it has two voters.
+     * </ul>
+     *
+     * <p>The member's address is the {@linkplain #advertise(String) advertised} one, or else the peer whose host is this
+     * machine; of several, the first whose port is free. A member whose address is not listed joins but never bootstraps.
+     *
+     * <p>The call has no timeout, because peers may be started in any order. It logs what it waits for. To give up,
+     * interrupt the thread.
+     *
+     * @throws IllegalStateException if no peers are set
+     * @throws JoinException if the cluster rejects the member
+     * @throws StartException if no peer is on this machine, or the address or a TLS file is unusable
+     * @throws InvalidDataException if the data directory is unusable or does not fit the registered state machines
+     */
+    public Member run() {
+        return PeerLauncher.run(this, null, null);
+    }
+
+    /** Like {@link #run()}, but listens on this address, as for {@link #start}, instead of the peer's port. */
+    public Member run(String listen) {
+        return PeerLauncher.run(this, Objects.requireNonNull(listen, "listen"), null);
+    }
+
+    /**
+     * Like {@link #run()}, but bootstraps from a backup, as {@link #restore(String, Path, long)} does. Every peer must
+     * make this call. Only the peer whose address sorts first reads the file, and only if no peer has data.
+     *
+     * @param listen null for the peer's port
+     */
+    public Member runOrRestore(@Nullable String listen, Path backup, long advanceIndexBy) {
+        Objects.requireNonNull(backup, "backup");
+        return PeerLauncher.run(this, listen, new PeerLauncher.Restore(backup, advanceIndexBy));
     }
 
     /**
@@ -521,6 +581,11 @@ public final class RaftOptions {
         return current.advertise;
     }
 
+    /** Returns the peers as sorted {@code host:port} addresses; empty if none are set. */
+    public List<String> peers() {
+        return current.peers;
+    }
+
     public boolean isInsecure() {
         return current.insecure;
     }
@@ -636,6 +701,7 @@ public final class RaftOptions {
                         ? "ephemeral"
                         : "dataDir=" + (current.dataDir == null ? "default" : current.dataDir))
                 + (current.advertise == null ? "" : ", advertise=" + current.advertise)
+                + (current.peers.isEmpty() ? "" : ", peers=" + current.peers)
                 + (current.readReplica ? ", readReplica" : "")
                 + ", tls=" + (current.tls != null) + ", electionTimeoutMs=" + current.electionTimeoutMs
                 + ", machines="

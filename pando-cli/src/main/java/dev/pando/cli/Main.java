@@ -1,5 +1,6 @@
 package dev.pando.cli;
 
+import dev.pando.cli.member.RunCommand;
 import dev.pando.cli.lab.bench.BenchCommand;
 import dev.pando.cli.lab.bench.JoinBenchCommand;
 import dev.pando.cli.lab.bench.SnapshotBenchCommand;
@@ -104,6 +105,7 @@ public final class Main implements Runnable {
     /** Builds the full command tree. The CLI reference and the completion script are generated from it. */
     public static CommandLine commandLine(CliContext environment) {
         CommandLine commands = new CommandLine(new Main())
+                .addSubcommand(new RunCommand(environment))
                 .addSubcommand(new MemberCommand.Start(environment))
                 .addSubcommand(new MemberCommand.Resume(environment))
                 .addSubcommand(new MemberCommand.Join(environment))

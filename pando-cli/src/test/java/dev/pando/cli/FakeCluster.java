@@ -215,6 +215,12 @@ public final class FakeCluster implements PandoFacade {
     }
 
     @Override
+    public Member run(RaftOptions options, String listen, Path backup, long advanceIndexBy) {
+        calls.add("run " + options.peers() + " on " + listen + " from " + backup + " plus " + advanceIndexBy);
+        return opener.apply(options);
+    }
+
+    @Override
     public PandoClient connect(List<String> via, Duration timeout, @Nullable TlsOptions tls) {
         calls.add("connect " + via + " for " + timeout);
         if (refusal != null) {

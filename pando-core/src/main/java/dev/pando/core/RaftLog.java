@@ -187,6 +187,10 @@ final class RaftLog extends ByValue {
         return configurations.wasRemoved(id);
     }
 
+    boolean hasRemovedAny() {
+        return configurations.hasRemovedAny();
+    }
+
     /** Returns the bytes of the uncommitted records that are in memory. */
     long uncommittedBytes() {
         return cache.bytesAfter(commitIndex);

@@ -1,5 +1,8 @@
 package dev.pando.transport;
 
+import java.util.Locale;
+import java.net.SocketException;
+import java.net.NetworkInterface;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -15,6 +18,9 @@ import java.util.stream.Stream;
  * @param port 0 to 65,535; 0 is valid only for listening and picks a free port
  */
 public record Address(String host, int port) {
+    /** The port of a peer whose address names none. */
+    public static final int DEFAULT_PORT = 10240;
+
     private static final int MAX_PORT = 0xffff;
     private static final int MAX_HOST_LENGTH = 253;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_]([A-Za-z0-9_.-]*[A-Za-z0-9_.])?");
@@ -82,6 +88,29 @@ public record Address(String host, int port) {
     }
 
     /**
+     * Parses a member's address, whose port may be left out: {@code host}, {@code [::1]} and {@code ::1} mean port
+     * {@value #DEFAULT_PORT}. Converts the host to lower case.
+     *
+     * @throws IllegalArgumentException if the text is not a valid address, or has no host or port 0
+     */
+    public static Address parsePeer(String address) {
+        String text = address.strip();
+        boolean isBareIpv6 = text.indexOf(':') != text.lastIndexOf(':')
+                && IPV6.matcher(text).matches();
+        boolean hasNoPort = NAME.matcher(text).matches() || (text.startsWith("[") && text.endsWith("]"));
+        Address parsed = isBareIpv6
+                ? new Address(text, DEFAULT_PORT)
+                : parse(hasNoPort ? text + ":" + DEFAULT_PORT : text);
+        if (parsed.host.isEmpty() || parsed.host.chars().allMatch(Character::isDigit)) {
+            throw invalid(text, "has no host");
+        }
+        if (parsed.port == 0 || parsed.host.equals("0.0.0.0") || parsed.host.equals("::")) {
+            throw invalid(text, "can be listened on, but not connected to");
+        }
+        return new Address(parsed.host.toLowerCase(Locale.ROOT), parsed.port);
+    }
+
+    /**
      * Splits comma-separated lists into single addresses, without white space around them and without empty ones. Does
      * not validate the addresses.
      */
@@ -145,6 +174,20 @@ public record Address(String host, int port) {
      */
     public boolean isLoopback() throws UnknownHostException {
         return resolve().stream().allMatch(InetAddress::isLoopbackAddress);
+    }
+
+    /** Returns whether the host resolves to an address of this machine; false if it does not resolve. Queries DNS. */
+    public boolean isLocal() {
+        try {
+            for (InetAddress resolved : resolve()) {
+                if (resolved.isLoopbackAddress() || NetworkInterface.getByInetAddress(resolved) != null) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (UnknownHostException | SocketException e) {
+            return false;
+        }
     }
 
     /** Returns the same host with another port, such as the one assigned for port 0. */

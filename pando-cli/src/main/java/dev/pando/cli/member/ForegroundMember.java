@@ -27,10 +27,12 @@ final class ForegroundMember {
     private final Optional<HttpServer> http;
     private final MemberOptions options;
     private final CliContext environment;
+    private final String restartAdvice;
     private final OwnUsage own = new OwnUsage();
     private volatile boolean closing;
 
-    ForegroundMember(Member member, Optional<HttpServer> http, MemberOptions options, CliContext environment) {
+    ForegroundMember(Member member, Optional<HttpServer> http, MemberOptions options, CliContext environment, String restartAdvice) {
+        this.restartAdvice = restartAdvice;
         this.member = member;
         this.http = http;
         this.options = options;
@@ -77,7 +79,7 @@ final class ForegroundMember {
                                 .formatted(name, member.self().address(), cluster(), data())
                         + http.map(server -> ", HTTP at " + server.uri()).orElse("");
             case "left" -> name + " left the cluster; its data directory cannot be resumed";
-            default -> name + " closed; restart it with `pando resume` and the same data directory";
+            default -> name + " closed; " + restartAdvice;
         };
     }
 
@@ -104,7 +106,7 @@ final class ForegroundMember {
     }
 
     private String data() {
-        return options.data().toAbsolutePath().normalize().toString();
+        return options.data(member.self().address()).toAbsolutePath().normalize().toString();
     }
 
     /**

@@ -1,5 +1,7 @@
 package dev.pando.cli.member;
 
+import dev.pando.cli.options.Placement;
+import dev.pando.cli.options.FixedPlacement;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.RaftException;
@@ -29,60 +31,79 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Base class of the commands that run a member in the foreground: {@code start}, {@code resume}, {@code join} and
- * {@code replace}.
+ * Base class of the commands that run a member in the foreground: {@code run}, {@code start}, {@code resume},
+ * {@code join} and {@code replace}.
  */
 public abstract class MemberCommand implements Callable<Integer> {
     private final CliContext environment;
 
     @Mixin
-    private MemberOptions options = new MemberOptions();
+    private MemberOptions options;
 
-    MemberCommand(CliContext environment) {
+    MemberCommand(CliContext environment, Placement placement) {
         this.environment = environment;
+        this.options = new MemberOptions(placement);
     }
 
     final MemberOptions options() {
         return options;
     }
 
-    final Path data() {
-        return options.data();
-    }
-
     final CliContext environment() {
         return environment;
     }
 
-    abstract Member open(PandoFacade library, RaftOptions raftOptions, String listen);
+    abstract Member open(PandoFacade library, RaftOptions raftOptions);
+
+    /** Completes the line that is printed when the member has closed. */
+    abstract String restartAdvice();
 
     @Override
     public Integer call() {
         RaftOptions raftOptions = options.raftOptions();
         Optional<HttpOptions> http = options.http().options(options.served(), options.tls());
-        Member member = open(environment.library(), raftOptions, options.listen());
+        Member member = open(environment.library(), raftOptions);
         Optional<HttpServer> server = http.map(given -> options.http().serve(member, given));
-        return new ForegroundMember(member, server, options, environment).run().code();
+        return new ForegroundMember(member, server, options, environment, restartAdvice()).run().code();
+    }
+
+    /** Base class of the commands that are given the member's address and data directory. */
+    public abstract static class AtFixedAddress extends MemberCommand {
+        private final FixedPlacement placement;
+
+        AtFixedAddress(CliContext environment) {
+            this(environment, new FixedPlacement());
+        }
+
+        private AtFixedAddress(CliContext environment, FixedPlacement placement) {
+            super(environment, placement);
+            this.placement = placement;
+        }
+
+        final Path data() {
+            return placement.data();
+        }
+
+        abstract Member open(PandoFacade library, RaftOptions raftOptions, String listen);
+
+        @Override
+        final Member open(PandoFacade library, RaftOptions raftOptions) {
+            return open(library, raftOptions, placement.listen());
+        }
+
+        @Override
+        final String restartAdvice() {
+            return "restart it with `pando resume` and the same data directory";
+        }
     }
 
     @Command(
             name = "start",
             description = "Starts the first member of a new cluster, in the foreground. If the data directory already"
                     + " holds a member, resumes that member instead of creating a second cluster.")
-    public static final class Start extends MemberCommand {
-        @Option(
-                names = "--restore",
-                paramLabel = "FILE",
-                description = "Initialize the new cluster from a backup. The data directory must be empty.")
-        private @Nullable Path backup;
-
-        @Option(
-                names = "--advance-index",
-                paramLabel = "N",
-                description = "With --restore: skip N indexes after the backup's last one, so that fencing tokens and"
-                        + " map versions never fall. Choose more than the original cluster can have written since"
-                        + " the backup, such as 1000000000.")
-        private @Nullable Long advanceIndexBy;
+    public static final class Start extends AtFixedAddress {
+        @Mixin
+        private RestoreOptions restore = new RestoreOptions();
 
         public Start(CliContext environment) {
             super(environment);
@@ -90,11 +111,8 @@ public abstract class MemberCommand implements Callable<Integer> {
 
         @Override
         Member open(PandoFacade library, RaftOptions raftOptions, String listen) {
-            Path file = backup;
-            long advanceBy = advanceIndexBy == null ? 0 : advanceIndexBy;
-            if (file == null && advanceIndexBy != null) {
-                throw new CommandException(ExitCode.USAGE, "--advance-index needs --restore FILE.");
-            }
+            Path file = restore.backup();
+            long advanceBy = restore.advanceIndexBy();
             if (file == null) {
                 return library.start(raftOptions, listen);
             }
@@ -106,8 +124,8 @@ public abstract class MemberCommand implements Callable<Integer> {
     @Command(
             name = "resume",
             description = "Resumes a member from its data directory, in the foreground. Never creates or joins a"
-                    + " cluster, so it fails safely if the disk is not mounted. Use it in service units.")
-    public static final class Resume extends MemberCommand {
+                    + " cluster, so it fails safely if the disk is not mounted.")
+    public static final class Resume extends AtFixedAddress {
         public Resume(CliContext environment) {
             super(environment);
         }
@@ -146,7 +164,7 @@ public abstract class MemberCommand implements Callable<Integer> {
             description = "Joins a cluster, in the foreground. Prints a line once the member has caught up and is a"
                     + " voter (or, with --replica, a read replica). If the data directory already holds a member,"
                     + " resumes it and completes any unfinished join.")
-    public static final class Join extends MemberCommand {
+    public static final class Join extends AtFixedAddress {
         @Mixin
         private JoinOptions join = new JoinOptions();
 
@@ -168,7 +186,7 @@ public abstract class MemberCommand implements Callable<Integer> {
                 "Does nothing while the old member still responds. If the data directory already holds"
                         + " a member, resumes it and completes any unfinished join."
             })
-    public static final class Replace extends MemberCommand {
+    public static final class Replace extends AtFixedAddress {
         /** Timeout for resolving the lost member's name through the cluster. */
         private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(10);
 

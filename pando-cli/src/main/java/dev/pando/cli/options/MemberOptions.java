@@ -20,20 +20,8 @@ public final class MemberOptions {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec command;
 
-    @Option(
-            names = "--listen",
-            required = true,
-            paramLabel = "[HOST]:PORT",
-            description = "The address to listen on. HOST defaults to loopback, or to all interfaces with"
-                    + " TLS or --insecure. Port 0 picks a free port.")
-    private String listen = "";
-
-    @Option(
-            names = "--data",
-            required = true,
-            paramLabel = "DIR",
-            description = "The member's data directory; start and join create it if needed.")
-    private Path data = Path.of("");
+    @Mixin
+    private Placement placement;
 
     @Option(
             names = "--advertise",
@@ -150,8 +138,8 @@ public final class MemberOptions {
     /** Set by {@link #raftOptions}; null before that call, and without {@code --map}. */
     private @Nullable ServedMap served;
 
-    public String listen() {
-        return listen;
+    public MemberOptions(Placement placement) {
+        this.placement = placement;
     }
 
     /** Returns the TLS options, or null without TLS. */
@@ -159,8 +147,9 @@ public final class MemberOptions {
         return tls.options();
     }
 
-    public Path data() {
-        return data;
+    /** Returns the data directory of the member that runs at this address. */
+    public Path data(String advertised) {
+        return placement.data(advertised);
     }
 
     public boolean json() {
@@ -182,10 +171,7 @@ public final class MemberOptions {
 
     /** Builds the member's options. A value that the library rejects is a usage error. */
     public RaftOptions raftOptions() {
-        RaftOptions options = tuning.options().dataDir(data);
-        if (advertise != null) {
-            options = options.advertise(advertise);
-        }
+        RaftOptions options = tuning.options();
         if (removeSilentAfter != null) {
             options = options.removeSilentAfter(removeSilentAfter);
         }
@@ -195,6 +181,7 @@ public final class MemberOptions {
                     "--compact-after requires --map; without a map, the application compacts the log");
         }
         try {
+            options = placement.applyTo(advertise == null ? options : options.advertise(advertise));
             RaftOptions capped = maxProtocolLevel == null ? options : options.maxProtocolLevel(maxProtocolLevel);
             RaftOptions limited = maxConnections == null ? capped : capped.maxConnections(maxConnections);
             return withStore(withSecurity(limited).priority(priority));

@@ -42,6 +42,14 @@ public interface PandoFacade {
         }
 
         @Override
+        public Member run(RaftOptions options, @Nullable String listen, @Nullable Path backup, long advanceIndexBy) {
+            if (backup != null) {
+                return options.runOrRestore(listen, backup, advanceIndexBy);
+            }
+            return listen == null ? options.run() : options.run(listen);
+        }
+
+        @Override
         public PandoClient connect(List<String> via, Duration timeout, @Nullable TlsOptions tls) {
             return tls == null ? PandoClient.connect(via, timeout) : PandoClient.connect(via, timeout, tls);
         }
@@ -69,6 +77,12 @@ public interface PandoFacade {
     Member resume(RaftOptions options, String listen);
 
     Member join(RaftOptions options, String listen, List<String> via);
+
+    /**
+     * @param listen null for the peer's port
+     * @param backup null to bootstrap an empty cluster
+     */
+    Member run(RaftOptions options, @Nullable String listen, @Nullable Path backup, long advanceIndexBy);
 
     /** @param tls null to connect without TLS */
     PandoClient connect(List<String> via, Duration timeout, @Nullable TlsOptions tls);

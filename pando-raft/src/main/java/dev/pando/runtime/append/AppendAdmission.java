@@ -1,5 +1,6 @@
 package dev.pando.runtime.append;
 
+import dev.pando.runtime.context.SeedWriteGate;
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
 import dev.pando.core.entry.EntryKind;
@@ -222,6 +223,11 @@ final class AppendAdmission {
         }
         if (owner != null && !node.configuration().contains(owner)) {
             reject.accept(invalid("Member " + owner.brief() + " does not belong to the cluster."));
+            return;
+        }
+        String notFormed = SeedWriteGate.obstacle(node);
+        if (notFormed != null) {
+            reject.accept(busy(notFormed));
             return;
         }
         Refusal noSpace = owner == null ? closer.makeSpace(table) : null;

@@ -33,12 +33,16 @@ final class ListenAddresses {
             return mayBeAny(options) ? "0.0.0.0:" + address.port() : "127.0.0.1:" + address.port();
         }
         if (!mayBeAny(options) && !address.isLoopback()) {
-            throw new StartException("Without TLS a member listens on loopback only, and " + listen
+            throw notLoopback(listen);
+        }
+        return listen;
+    }
+
+    static StartException notLoopback(String address) {
+            return new StartException("Without TLS a member listens on loopback only, and " + address
                     + " is not a loopback address. Anyone who can reach the port would have full access. Configure"
                     + " certificates with tls() (--tls-cert, --tls-key, --tls-ca), or allow it with insecure()"
                     + " (--insecure) if the network is trusted.");
-        }
-        return listen;
     }
 
     /** Returns the address that other members and clients use to reach this member. */

@@ -122,6 +122,40 @@ public final class MemberBootstrap {
         });
     }
 
+    /**
+     * Finds out how a member with {@link RaftOptions#peers} must start, without waiting. The member's port and data
+     * directory stay in use until {@link #release} is called.
+     *
+     * @param restores whether the member would bootstrap from a backup
+     * @return completes with {@link Intent#RESUME} at once if the member has data; otherwise see {@link PeerDiscovery}
+     */
+    public CompletableFuture<Intent> discover(String listen, boolean restores) {
+        return releasingOnFailure(() -> {
+            CompletableFuture<Intent> decision = new CompletableFuture<>();
+            EventLoop loop = environment.loop("pando-discovery", decision::completeExceptionally);
+            cleanup.push(loop::close);
+            String address = ListenAddresses.toAdvertise(
+                    listen, ListenAddresses.parse(listen).port(), options);
+            PeerDiscovery discovery = new PeerDiscovery(
+                    loop, environment, config, log, BootstrapPlan.of(config, restores), address, decision);
+            Transport.Listening listening = bind(listen, discovery.acceptor());
+            cleanup.push(listening::close);
+            DataDirectory directory = open(dataDir(listening::port), Intent.JOIN, loop);
+            cleanup.push(() -> DataDirectories.close(directory, log));
+            if (directory.identity().isPresent()) {
+                decision.complete(Intent.RESUME);
+            } else {
+                loop.execute(discovery::start);
+            }
+            return decision;
+        });
+    }
+
+    /** Releases everything that has been acquired, even if the thread is interrupted. */
+    void release() {
+        cleanup.forEach(step -> Interrupts.runUninterruptibly(step::run));
+    }
+
     /** Whether a start failed because the log is corrupt, in which case {@link #repair} may help. */
     public static boolean isRepairable(RaftException failure) {
         return failure.getCause() instanceof CorruptLogException;
@@ -135,10 +169,10 @@ public final class MemberBootstrap {
         try {
             return steps.run();
         } catch (IOException e) {
-            cleanup.forEach(step -> Interrupts.runUninterruptibly(step::run));
+            release();
             throw new InvalidDataException(Failures.messageOf(e), e);
         } catch (RuntimeException e) {
-            cleanup.forEach(step -> Interrupts.runUninterruptibly(step::run));
+            release();
             throw e;
         }
     }
@@ -206,7 +240,7 @@ public final class MemberBootstrap {
         }
     }
 
-    private Transport.Listening bind(String listen, ConnectionAcceptor acceptor) {
+    private Transport.Listening bind(String listen, Transport.Acceptor acceptor) {
         try {
             return environment.transport().listen(ListenAddresses.toBind(listen, options), acceptor);
         } catch (IOException e) {

@@ -53,14 +53,25 @@ public final class MemberLauncher {
         if (intent == MemberBootstrap.Intent.JOIN) {
             requireValidAddress(via);
         }
+        return start(intent, options, listen, via, Timeouts.toMillis(options.joinTimeout()));
+    }
+
+    /** Starts a member of {@link RaftOptions#run}, which waits for its peers without a timeout. */
+    static Member startAmongPeers(MemberBootstrap.Intent intent, RaftOptions options, String listen, List<String> via) {
+        return start(intent, options, listen, via, Long.MAX_VALUE);
+    }
+
+    private static Member start(
+            MemberBootstrap.Intent intent, RaftOptions options, String listen, List<String> via, long timeoutMs) {
+        Function<MemberBootstrap, MemberBootstrap.Started> begin = startup -> startup.start(intent, listen, via);
         try {
-            return start(intent, options, listen, startup -> startup.start(intent, listen, via));
+            return launch(intent, options, listen, timeoutMs, begin);
         } catch (InvalidDataException e) {
             if (!MemberBootstrap.isRepairable(e)) {
                 throw e;
             }
             repairLog(options, listen, via, e);
-            return start(intent, options, listen, startup -> startup.start(intent, listen, via));
+            return launch(intent, options, listen, timeoutMs, begin);
         }
     }
 
@@ -80,12 +91,20 @@ public final class MemberLauncher {
 
     /** Starts the first member of a new cluster from a backup. */
     public static Member restore(RaftOptions options, String listen, BackupReader.Source backup, long advanceBy) {
+        checkAdvance(advanceBy);
+        return launch(
+                MemberBootstrap.Intent.START,
+                options,
+                listen,
+                Timeouts.toMillis(options.joinTimeout()),
+                startup -> startup.restore(listen, backup, advanceBy));
+    }
+
+    static void checkAdvance(long advanceBy) {
         if (advanceBy < 0 || advanceBy > BackupRestorer.MAX_ADVANCE) {
             throw new IllegalArgumentException(
                     "The index can be advanced by 0 to " + BackupRestorer.MAX_ADVANCE + ", not by " + advanceBy + ".");
         }
-        return start(
-                MemberBootstrap.Intent.START, options, listen, startup -> startup.restore(listen, backup, advanceBy));
     }
 
     /** Repairs the member's log from the other members' copies, and waits until the repair is complete. */
@@ -139,7 +158,7 @@ public final class MemberLauncher {
                 .completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS);
     }
 
-    private static InterruptedOperationException interrupted(Exception cause) {
+    static InterruptedOperationException interrupted(Exception cause) {
         return new InterruptedOperationException(
                 "The thread was interrupted while the member was starting. The member is stopped, and its port and"
                         + " data directory are free. Repeat the call to continue; before repeating a restore, empty"
@@ -159,17 +178,18 @@ public final class MemberLauncher {
                         + ". Start this member again when they are running.";
     }
 
-    private static Environment environment(RaftOptions options, String listen) {
+    static Environment environment(RaftOptions options, String listen) {
         ThreadFactory threads = options.threadFactory() != null ? options.threadFactory() : MemberLauncher::daemon;
         Transport transport = transport(options, listen, threads);
         Disk disk = options.isEphemeral() ? new InMemoryDisk() : options.disk();
         return new SystemEnvironment(threads, disk, transport);
     }
 
-    private static Member start(
+    private static Member launch(
             MemberBootstrap.Intent intent,
             RaftOptions options,
             String listen,
+            long timeoutMs,
             Function<MemberBootstrap, MemberBootstrap.Started> begin) {
         Objects.requireNonNull(listen, "listen");
         Interrupts.check("the member was started");
@@ -181,7 +201,7 @@ public final class MemberLauncher {
             throw Thread.currentThread().isInterrupted() ? interrupted(e) : e;
         }
         try {
-            return awaitReady(intent, options, started);
+            return awaitReady(intent, timeoutMs, started);
         } catch (RaftException e) {
             RaftException failure =
                     intent == MemberBootstrap.Intent.JOIN ? abandonJoin(e, started.member(), options) : e;
@@ -237,11 +257,10 @@ public final class MemberLauncher {
     }
 
     private static Member awaitReady(
-            MemberBootstrap.Intent intent, RaftOptions options, MemberBootstrap.Started started) {
+            MemberBootstrap.Intent intent, long timeoutMs, MemberBootstrap.Started started) {
         if (Thread.currentThread().isInterrupted()) { // even if the member is ready: a file channel may be closed
             throw interrupted(new InterruptedException());
         }
-        long timeoutMs = Timeouts.toMillis(options.joinTimeout());
         Futures.await(
                 started.ready(),
                 timeoutMs,

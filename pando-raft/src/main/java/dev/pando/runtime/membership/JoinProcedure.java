@@ -1,5 +1,7 @@
 package dev.pando.runtime.membership;
 
+import dev.pando.runtime.peer.StatusProbe;
+import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends join requests until this member belongs to the cluster or is closed. Tries each known address in turn, and the
  * leader's address first when a response names it. Duplicate requests are harmless. Runs on the node's event loop.
+ *
+ * <p>A member that has a list of peers first looks up who held its address, and asks to replace that predecessor.
  */
 final class JoinProcedure {
     private final NodeContext node;
@@ -40,6 +44,9 @@ final class JoinProcedure {
     /** The latest status or error from each address. Read by any thread. */
     private final Map<String, String> lastErrors = Collections.synchronizedMap(new LinkedHashMap<>());
 
+    private @Nullable StatusProbe lookup;
+    private @Nullable MemberId predecessor;
+    private @Nullable MemberId rejectedPredecessor;
     private @Nullable Attempt attempt;
     private final Backoff backoff;
     private boolean isStopped;
@@ -70,6 +77,9 @@ final class JoinProcedure {
 
     void stop() {
         isStopped = true;
+        if (lookup != null) {
+            lookup.cancel();
+        }
         if (attempt != null) {
             attempt.stop();
         }
@@ -107,7 +117,49 @@ final class JoinProcedure {
         if (isStopped || address == null) {
             return;
         }
-        attempt = new Attempt(address);
+        if (admission.replaced() == null && !node.config().options().peers().isEmpty()) {
+            lookup = new StatusProbe(
+                    node.loop(),
+                    resources.environment().transport(),
+                    address,
+                    resources.incarnation(),
+                    node.config().electionTimeoutNanos() * 10,
+                    result -> replacePredecessor(address, result));
+        } else {
+            attempt(address, admission.replaced());
+        }
+    }
+
+    private void replacePredecessor(String address, StatusProbe.Result result) {
+        Packet.StatusReply status = result.status();
+        if (status == null || status.leader() == null) {
+            failed(address, status == null ? result.detail() : status.obstacle(), null);
+            return;
+        }
+        ClusterId own = node.cluster();
+        if (!own.equals(ClusterId.UNKNOWN) && !own.equals(status.cluster())) {
+            failed(
+                    address,
+                    "It belongs to cluster " + status.cluster() + ", but this member began to join cluster " + own
+                            + ". If that cluster is lost, empty this member's data directory.",
+                    null);
+            return;
+        }
+        MemberId found = status.members().stream()
+                .filter(member -> member.address().equalsIgnoreCase(node.advertised())
+                        && !member.id().equals(node.self()))
+                .map(Packet.MemberStatus::id)
+                .findFirst()
+                .orElse(null);
+        if (found != null && !found.equals(predecessor)) {
+            node.log().warn("Member {} was at this address and has lost its data. Replacing it.", found.brief());
+        }
+        predecessor = found;
+        attempt(address, found);
+    }
+
+    private void attempt(String address, @Nullable MemberId replaced) {
+        attempt = new Attempt(address, replaced);
         attempt.start();
     }
 
@@ -123,12 +175,14 @@ final class JoinProcedure {
 
     private final class Attempt implements ConnectionHandler {
         private final String address;
+        private final @Nullable MemberId replaced;
         private @Nullable Connection connection;
         private EventLoop.@Nullable Timer timeout;
         private boolean isFinished;
 
-        Attempt(String address) {
+        Attempt(String address, @Nullable MemberId replaced) {
             this.address = address;
+            this.replaced = replaced;
         }
 
         void start() {
@@ -184,7 +238,7 @@ final class JoinProcedure {
                                 node.nextRequestId(),
                                 self,
                                 admission.isReplica(),
-                                admission.replaced(),
+                                replaced,
                                 levels.highest(),
                                 false,
                                 isUnchecked
@@ -204,7 +258,12 @@ final class JoinProcedure {
                 node.loop().schedule(node.config().electionTimeoutNanos() * 10, JoinProcedure.this::tryNext);
             } else if (packet instanceof Packet.Refused refused) {
                 Packet.Refusal rejection = refused.refusal();
-                if (rejection.code() == Packet.Refusal.Code.INVALID) {
+                // The entry that added a predecessor may have been overwritten since the lookup.
+                boolean mayBeStale = predecessor != null && !predecessor.equals(rejectedPredecessor);
+                if (rejection.code() == Packet.Refusal.Code.INVALID && mayBeStale) {
+                    rejectedPredecessor = predecessor;
+                    fail(rejection.detail(), null);
+                } else if (rejection.code() == Packet.Refusal.Code.INVALID) {
                     stop();
                     lifecycle.joinRejected(address + ": " + rejection.detail());
                 } else {

@@ -1,5 +1,6 @@
 package dev.pando.runtime.node;
 
+import dev.pando.runtime.context.SeedWriteGate;
 import dev.pando.Status;
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.RaftCore;
@@ -205,7 +206,8 @@ final class ClusterSurvey {
             return whyNoQuorum(members) + components.peers.describeRejection();
         }
         if (node.isLeader()) {
-            return diskObstacle(members);
+            String notFormed = SeedWriteGate.obstacle(node);
+            return notFormed != null ? notFormed : diskObstacle(members);
         }
         Packet.StatusReply leader = components.poller.ofLeader();
         return leader == null || leader.canCommit()

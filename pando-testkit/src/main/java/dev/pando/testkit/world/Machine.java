@@ -1,5 +1,8 @@
 package dev.pando.testkit.world;
 
+import dev.pando.runtime.bootstrap.PeerList;
+import dev.pando.runtime.bootstrap.PeerLauncher;
+import dev.pando.StartException;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
 import dev.pando.core.membership.MemberId;
@@ -291,6 +294,37 @@ public final class Machine {
                         disk.kill();
                         end();
                         then.accept(failure);
+                    }
+                }));
+    }
+
+    /**
+     * Starts a member as {@link RaftOptions#run} does. Its options must list the peers.
+     *
+     * @param failed called with the exception that prevented the start
+     */
+    public void run(Consumer<RaftException> failed) {
+        SimulatedProcess begun = begin(CoreObserver.NONE);
+        RaftOptions options = options(Admission.NONE);
+        List<String> others = PeerList.others(options, address());
+        CompletableFuture<MemberBootstrap.Intent> decision;
+        try {
+            decision = new MemberBootstrap(begun, options).discover(address(), false);
+        } catch (RaftException e) {
+            decision = CompletableFuture.failedFuture(e);
+        }
+        CompletableFuture<?> unused =
+                decision.whenComplete((intent, failure) -> world.time().schedule(pace.delayNanos(), () -> {
+                    if (process == begun && disk.isDead()) {
+                        endIfDiskIsDead();
+                    } else if (process == begun) {
+                        kill();
+                        RaftException thrown = failure != null
+                                ? new StartException("Discovery failed.", failure)
+                                : start(PeerLauncher.startIntent(intent, others), others);
+                        if (thrown != null) {
+                            failed.accept(thrown);
+                        }
                     }
                 }));
     }

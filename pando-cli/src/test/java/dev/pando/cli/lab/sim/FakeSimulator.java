@@ -119,6 +119,11 @@ final class FakeSimulator implements PandoFacade {
     }
 
     @Override
+    public Member run(RaftOptions options, String listen, Path backup, long advanceIndexBy) {
+        throw new AssertionError("no member is needed");
+    }
+
+    @Override
     public PandoClient connect(List<String> via, Duration timeout, @Nullable TlsOptions tls) {
         throw new AssertionError("no client is needed");
     }

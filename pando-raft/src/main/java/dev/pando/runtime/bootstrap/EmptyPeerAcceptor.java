@@ -1,0 +1,122 @@
+package dev.pando.runtime.bootstrap;
+
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
+import dev.pando.internal.EventLoop;
+import dev.pando.runtime.context.NodeConfig;
+import dev.pando.transport.Connection;
+import dev.pando.transport.ConnectionHandler;
+import dev.pando.transport.Hello;
+import dev.pando.transport.Packet;
+import dev.pando.transport.Transport;
+import dev.pando.transport.Verdict;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Accepts connections during {@link PeerDiscovery}. Tells the other peers that this one has no data, and tells clients
+ * what it is waiting for. Called on the transport's threads.
+ */
+final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
+    /** How long a connection from a cluster's member keeps this peer from counting as empty. */
+    private static final int CLAIM_ELECTION_TIMEOUTS = 10;
+
+    private final EventLoop loop;
+    private final NodeConfig config;
+    private final BootstrapPlan plan;
+    private final String address;
+    private final long incarnation;
+
+    /** Null until the data directory is known to be empty, and again once discovery has ended. */
+    private volatile @Nullable String waitingFor;
+
+    private volatile @Nullable Claim claim;
+
+    /** A connection from a member of a cluster, which may be unlisted and have data. */
+    private record Claim(ClusterId cluster, long atNanos) {}
+
+    EmptyPeerAcceptor(EventLoop loop, NodeConfig config, BootstrapPlan plan, String address, long incarnation) {
+        this.loop = loop;
+        this.config = config;
+        this.plan = plan;
+        this.address = address;
+        this.incarnation = incarnation;
+    }
+
+    /** @param explanation what this peer waits for; null if it is not known to be empty */
+    void setWaitingFor(@Nullable String explanation) {
+        waitingFor = explanation;
+    }
+
+    /** Explains which existing cluster still counts on this address; null if none does. */
+    @Nullable
+    String describeClaim() {
+        Claim latest = claim;
+        return latest == null
+                        || loop.nanoTime() - latest.atNanos > CLAIM_ELECTION_TIMEOUTS * config.electionTimeoutNanos()
+                ? null
+                : "A member of cluster " + latest.cluster + " still connects to " + address
+                        + ", so that cluster's data exists. Recover it there, or stop that member.";
+    }
+
+    @Override
+    public int highestLevel() {
+        return config.highestLevel();
+    }
+
+    @Override
+    public Verdict greet(Hello hello) {
+        if (hello.incarnation() == incarnation) {
+            return new Verdict.Refusal(
+                    Verdict.Code.ITSELF,
+                    "This address leads to this process, whose own address is " + address
+                            + ". List and advertise each member under one address.");
+        }
+        if (hello.sender() != null) {
+            claim = new Claim(hello.cluster(), loop.nanoTime());
+        }
+        String explanation = waitingFor;
+        if (explanation == null) {
+            return new Verdict.Refusal(Verdict.Code.CLOSED, "The member is still starting. Retry shortly.");
+        }
+        boolean isProbe = !hello.isOfMember()
+                && hello.incarnation() != 0
+                && hello.cluster().equals(ClusterId.UNKNOWN);
+        if (!isProbe) {
+            return new Verdict.Refusal(Verdict.Code.CLOSED, "The member belongs to no cluster yet. " + explanation);
+        }
+        String claimed = describeClaim();
+        MemberId id = plan.emptyId(address);
+        return claimed != null
+                ? new Verdict.Refusal(Verdict.Code.CLOSED, claimed)
+                : new Verdict.Welcome(highestLevel(), ClusterId.UNKNOWN, id, 0, incarnation, 0);
+    }
+
+    @Override
+    public ConnectionHandler accepted(Connection connection, Hello hello) {
+        return this;
+    }
+
+    @Override
+    public void opened(Connection connection, Verdict.Welcome welcome) {
+        // Called only on the side that opened the connection.
+    }
+
+    /** Describes the plan, which the other peer shows if its own differs. */
+    @Override
+    public void received(Connection from, long group, Packet packet) {
+        if (packet instanceof Packet.Status status) {
+            String detail = "It runs as " + address + " with: " + plan.description() + ".";
+            from.send(
+                    group,
+                    new Packet.Refused(
+                            status.requestId(), new Packet.Refusal(Packet.Refusal.Code.NO_LEADER, null, detail)));
+        } else {
+            from.close();
+        }
+    }
+
+    @Override
+    public void closed(Connection connection, CloseReason reason) {
+        // There is no per-connection state to release.
+    }
+}

@@ -1,0 +1,98 @@
+package dev.pando.runtime.bootstrap;
+
+import dev.pando.Member;
+import dev.pando.RaftException;
+import dev.pando.RaftOptions;
+import dev.pando.StartException;
+import dev.pando.backup.BackupReader;
+import dev.pando.internal.Futures;
+import dev.pando.internal.Interrupts;
+import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
+import dev.pando.runtime.context.NodeConfig;
+import dev.pando.runtime.env.MemberLogger;
+import java.net.BindException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements {@link RaftOptions#run}: picks the member's place among its peers, finds out how it must start, and starts
+ * it. Runs on the caller's thread.
+ */
+public final class PeerLauncher {
+    private PeerLauncher() {}
+
+    /** The backup to bootstrap from, and the number of indexes to skip after it. */
+    public record Restore(Path backup, long advanceBy) {
+        public Restore {
+            MemberLauncher.checkAdvance(advanceBy);
+        }
+    }
+
+    public static Member run(RaftOptions options, @Nullable String listen, @Nullable Restore restore) {
+        if (options.peers().isEmpty()) {
+            throw new IllegalStateException("To run a member, list the cluster's members with peers().");
+        }
+        List<OwnAddress> candidates = OwnAddress.candidates(options, listen);
+        for (OwnAddress own : candidates) {
+            try {
+                return runAt(own, options.advertise(own.advertised()), restore);
+            } catch (StartException e) {
+                if (candidates.size() == 1 || !(e.getCause() instanceof BindException)) {
+                    throw e;
+                }
+            }
+        }
+        throw new StartException("The ports of all peers on this machine are in use: "
+                + candidates.stream().map(OwnAddress::advertised).toList()
+                + ". Either these members are already running, or another program uses their ports.");
+    }
+
+    private static Member runAt(OwnAddress own, RaftOptions options, @Nullable Restore restore) {
+        List<String> others = PeerList.others(options, own.advertised());
+        if (options.isReadReplica() && others.size() < options.peers().size()) {
+            throw new StartException("The read replica at " + own.advertised() + " is listed among the peers, which"
+                    + " are the voters. Remove it from the list, and give its address with advertise() (--advertise).");
+        }
+        Intent intent = discover(own.listen(), options, restore != null);
+        if (restore != null && intent == Intent.START) {
+            return MemberLauncher.restore(
+                    options, own.listen(), BackupReader.Source.of(restore.backup()), restore.advanceBy());
+        }
+        if (restore != null && intent == Intent.RESUME) {
+            new MemberLogger(NodeConfig.GROUP)
+                    .warn(
+                            "The backup {} is not restored, because this member has data. To restore it, empty the"
+                                    + " data directories of all peers.",
+                            restore.backup());
+        }
+        return MemberLauncher.startAmongPeers(startIntent(intent, others), options, own.listen(), others);
+    }
+
+    /** A member with data starts as for a join, which completes an unfinished one and finds peers that have moved. */
+    public static Intent startIntent(Intent discovered, List<String> others) {
+        return discovered == Intent.RESUME && !others.isEmpty() ? Intent.JOIN : discovered;
+    }
+
+    private static Intent discover(String listen, RaftOptions options, boolean restores) {
+        Interrupts.check("the member was started");
+        MemberBootstrap bootstrap = new MemberBootstrap(MemberLauncher.environment(options, listen), options);
+        CompletableFuture<Intent> decision;
+        try {
+            decision = bootstrap.discover(listen, restores);
+        } catch (RaftException e) {
+            throw Thread.currentThread().isInterrupted() ? MemberLauncher.interrupted(e) : e;
+        }
+        try {
+            return Futures.await(
+                    decision,
+                    Long.MAX_VALUE,
+                    () -> new StartException("The peers did not respond."),
+                    MemberLauncher::interrupted);
+        } finally {
+            decision.cancel(false);
+            bootstrap.release();
+        }
+    }
+}

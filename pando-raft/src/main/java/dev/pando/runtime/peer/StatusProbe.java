@@ -1,0 +1,83 @@
+package dev.pando.runtime.peer;
+
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.internal.EventLoop;
+import dev.pando.runtime.context.NodeConfig;
+import dev.pando.transport.Connection;
+import dev.pando.transport.ConnectionHandler;
+import dev.pando.transport.Hello;
+import dev.pando.transport.Packet;
+import dev.pando.transport.Transport;
+import dev.pando.transport.Verdict;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects once to an address, as a client, and requests the status of whatever runs there. Runs on the given event loop,
+ * including the callback.
+ */
+public final class StatusProbe implements ConnectionHandler {
+    private final Consumer<Result> onResult;
+    private final EventLoop.Timer timeout;
+    private final Connection connection;
+    private Verdict.@Nullable Welcome welcome;
+    private boolean isFinished;
+
+    /**
+     * The probe's result.
+     *
+     * @param welcome the response to the handshake; null if it failed
+     * @param status null if none was received
+     * @param detail why there is no status
+     */
+    public record Result(Verdict.@Nullable Welcome welcome, Packet.@Nullable StatusReply status, String detail) {}
+
+    /** @param incarnation the incarnation of the probing process */
+    public StatusProbe(
+            EventLoop loop,
+            Transport transport,
+            String address,
+            long incarnation,
+            long timeoutNanos,
+            Consumer<Result> onResult) {
+        this.onResult = onResult;
+        this.timeout = loop.schedule(timeoutNanos, () -> finish(null, "There was no response in time."));
+        Hello hello = new Hello(ProtocolLevel.LOWEST, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 0, 0, incarnation);
+        this.connection = transport.connect(address, hello, LoopHandlers.on(loop, this));
+    }
+
+    /** Ends the probe without calling back. */
+    public void cancel() {
+        isFinished = true;
+        timeout.cancel();
+        connection.close();
+    }
+
+    private void finish(Packet.@Nullable StatusReply status, String detail) {
+        if (!isFinished) {
+            cancel();
+            onResult.accept(new Result(welcome, status, detail));
+        }
+    }
+
+    @Override
+    public void opened(Connection opened, Verdict.Welcome accepted) {
+        welcome = accepted;
+        opened.send(NodeConfig.GROUP, new Packet.Status(1, false));
+    }
+
+    @Override
+    public void received(Connection from, long group, Packet packet) {
+        if (packet instanceof Packet.StatusReply status) {
+            finish(status, "");
+        } else if (packet instanceof Packet.Refused refused) {
+            finish(null, refused.refusal().detail());
+        }
+    }
+
+    @Override
+    public void closed(Connection old, CloseReason reason) {
+        finish(null, reason.detail());
+    }
+}

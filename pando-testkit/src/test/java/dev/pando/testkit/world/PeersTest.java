@@ -1,0 +1,170 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.SimulatedCluster.append;
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Appended;
+import dev.pando.Peer;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Members that are all started with the same list of peers. */
+final class PeersTest {
+    private final SupervisedPeers peers = new SupervisedPeers(3, 1);
+    private final SimulatedCluster cluster = peers.cluster;
+    private final Machine first = peers.machines.get(0);
+    private final Machine second = peers.machines.get(1);
+    private final Machine third = peers.machines.get(2);
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 5})
+    void emptyPeersFormOneCluster(int count) {
+        SupervisedPeers some = new SupervisedPeers(count, count);
+
+        some.runAllUntilFormed();
+
+        assertThat(some.clusters).hasSize(1);
+        assertThat(some.cluster.await(append(some.machines.get(0), "x")).index()).isPositive();
+    }
+
+    @Test
+    void aMajorityOfEmptyPeersWaitsForTheLastOne() {
+        peers.run(first);
+        peers.run(second);
+        cluster.runFor(120_000);
+
+        assertThat(peers.machines).noneMatch(peers::hasData);
+        peers.runAllUntilFormed();
+    }
+
+    @Test
+    void peersWithDifferentOptionsWriteNothing() {
+        peers.configure(third, options -> options.electionTimeout(Duration.ofSeconds(2)));
+        peers.machines.forEach(peers::run);
+        cluster.runFor(30_000);
+
+        assertThat(peers.machines).noneMatch(peers::hasData);
+    }
+
+    @Test
+    void peersWithDifferentListsWriteNothing() {
+        second.tune(options -> options.peers(second.address(), third.address()));
+        peers.machines.forEach(peers::run);
+        cluster.runFor(30_000);
+
+        assertThat(peers.machines).noneMatch(peers::hasData);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aPeerThatLostItsDiskReplacesItsPredecessor(int number) {
+        peers.runAllUntilFormed();
+        cluster.await(append(first, "kept"));
+        Machine lost = peers.machines.get(number);
+        Peer predecessor = member(lost).self();
+
+        peers.wipe(lost);
+        peers.runAllUntilFormed();
+
+        assertThat(member(lost).self()).isNotEqualTo(predecessor);
+        assertThat(peers.clusters).hasSize(1);
+        assertThat(cluster.readAll(lost)).anyMatch(entry -> new String(entry.payload(), UTF_8).equals("kept"));
+    }
+
+    @Test
+    void peersWithDataResume() {
+        peers.runAllUntilFormed();
+        List<Peer> before = member(first).roster().voters();
+
+        peers.machines.forEach(Machine::crash);
+        peers.runAllUntilFormed();
+
+        assertThat(member(first).roster().voters()).isEqualTo(before);
+    }
+
+    @Test
+    void twoEmptyPeersStayEmptyWhetherTheSurvivorIsDownOrHasNoLeader() {
+        peers.runAllUntilFormed();
+        third.crash();
+        peers.wipe(first);
+        peers.wipe(second);
+
+        peers.run(first);
+        peers.run(second);
+        cluster.runFor(30_000);
+        peers.run(third);
+        cluster.runFor(30_000);
+
+        assertThat(peers.machines).filteredOn(peers::hasData).containsExactly(third);
+    }
+
+    @Test
+    void anUnlistedMemberJoinsAndKeepsEmptyPeersFromBootstrapping() {
+        peers.runAllUntilFormed();
+        Machine unlisted = cluster.machine(peers);
+        peers.configure(unlisted, options -> options);
+        peers.run(unlisted);
+        cluster.runUntil(unlisted::isReady, 30_000, "the unlisted member is a voter");
+
+        peers.machines.forEach(peers::wipe);
+        peers.run(first);
+        peers.run(second);
+        cluster.runFor(10_000);
+        peers.run(third);
+        cluster.runFor(120_000);
+        assertThat(peers.machines).noneMatch(peers::hasData);
+
+        peers.wipe(unlisted);
+        peers.runAllUntilFormed();
+    }
+
+    @Test
+    void theSeedAcceptsNoWriteUntilASecondPeerHasJoined() {
+        peers.machines.forEach(peers::run);
+        cluster.runUntil(() -> first.member() != null, 30_000, "the first peer bootstraps");
+        second.kill();
+        third.kill();
+        cluster.runUntil(first::isReady, 30_000, "the seed leads");
+
+        CompletableFuture<Appended> early = append(first, "early");
+        cluster.runFor(10_000);
+        assertThat(early).isNotDone();
+        assertThat(member(first).status().obstacle()).contains("once a second of its peers has joined");
+
+        peers.run(second);
+        assertThat(cluster.await(early).index()).isPositive();
+    }
+
+    @Test
+    void aClusterThatShrankToOneVoterAcceptsWrites() {
+        peers.runAllUntilFormed();
+        cluster.await(member(third).leaveAsync());
+        cluster.await(member(second).leaveAsync());
+
+        assertThat(cluster.await(append(first, "alone")).index()).isPositive();
+    }
+
+    @Test
+    void aPeerReplacesItsPredecessorInAClusterOfTheFirstProtocolLevel() {
+        for (Machine machine : peers.machines) {
+            machine.tune(options -> options);
+            machine.setHighestLevel(ProtocolLevel.LOWEST);
+            cluster.up(machine, machine == first ? Intent.START : Intent.JOIN, first);
+        }
+
+        peers.wipe(first);
+        first.setHighestLevel(ProtocolLevel.HIGHEST);
+        peers.configure(first, options -> options);
+        peers.runAllUntilFormed();
+
+        assertThat(peers.clusters).hasSize(1);
+    }
+}
