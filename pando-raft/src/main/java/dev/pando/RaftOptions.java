@@ -1,7 +1,5 @@
 package dev.pando;
 
-import dev.pando.runtime.bootstrap.PeerList;
-import dev.pando.runtime.bootstrap.PeerLauncher;
 import dev.pando.backup.BackupReader;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.CatalogEntry;
@@ -12,6 +10,8 @@ import dev.pando.internal.Timeouts;
 import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.bootstrap.MemberLauncher;
+import dev.pando.runtime.bootstrap.PeerLauncher;
+import dev.pando.runtime.bootstrap.PeerList;
 import dev.pando.storage.CustomLogStore;
 import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
@@ -88,7 +88,7 @@ public final class RaftOptions {
 
     /**
      * Resumes a member from its data directory. This method never bootstraps or joins a cluster, so an unmounted disk
-     * cannot cause either by accident; use it in service units. A member that resumes at a new address registers that
+     * cannot cause either by accident. A member that resumes at a new address registers that
      * address with the cluster automatically. If all members have moved, resume them with {@link #join}, passing one
      * member's new address in {@code via}.
      *
@@ -151,11 +151,14 @@ public final class RaftOptions {
     /**
      * Like {@link #run()}, but bootstraps from a backup, as {@link #restore(String, Path, long)} does. Every peer must
      * make this call. Only the peer whose address sorts first reads the file, and only if no peer has data.
-     *
-     * @param listen null for the peer's port
      */
-    public Member runOrRestore(@Nullable String listen, Path backup, long advanceIndexBy) {
-        Objects.requireNonNull(backup, "backup");
+    public Member runOrRestore(Path backup, long advanceIndexBy) {
+        return PeerLauncher.run(this, null, new PeerLauncher.Restore(backup, advanceIndexBy));
+    }
+
+    /** Like {@link #runOrRestore(Path, long)}, but listens on this address instead of the peer's port. */
+    public Member runOrRestore(String listen, Path backup, long advanceIndexBy) {
+        Objects.requireNonNull(listen, "listen");
         return PeerLauncher.run(this, listen, new PeerLauncher.Restore(backup, advanceIndexBy));
     }
 

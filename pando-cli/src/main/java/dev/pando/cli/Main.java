@@ -1,6 +1,5 @@
 package dev.pando.cli;
 
-import dev.pando.cli.member.RunCommand;
 import dev.pando.cli.lab.bench.BenchCommand;
 import dev.pando.cli.lab.bench.JoinBenchCommand;
 import dev.pando.cli.lab.bench.SnapshotBenchCommand;
@@ -9,6 +8,7 @@ import dev.pando.cli.lab.demo.DemoCommand;
 import dev.pando.cli.lab.sim.ExploreCommand;
 import dev.pando.cli.lab.sim.SimCommand;
 import dev.pando.cli.member.MemberCommand;
+import dev.pando.cli.member.RunCommand;
 import dev.pando.cli.offline.DumpCommand;
 import dev.pando.cli.offline.RecoverCommand;
 import dev.pando.cli.offline.RepairCommand;

@@ -44,6 +44,35 @@ final class MemberCommandTest {
     }
 
     @Test
+    void runNeedsOnlyThePeers() {
+        assertThat(cli.run("run", "--peers", "b, A,c:7", "--exit-with-stdin")).isZero();
+
+        assertThat(cluster.calls).containsExactly("run [a:10240, b:10240, c:7] on null from null plus 0");
+        assertThat(cli.out())
+                .contains("data in " + Path.of("pando-data", "10240").toAbsolutePath() + "\n")
+                .endsWith("closed; restart it with the same command\n");
+    }
+
+    @Test
+    void runPassesOnAnAddressAndABackup() {
+        String line = "run --peers a --listen :7 --data /d --restore /b --advance-index 5 --exit-with-stdin";
+
+        assertThat(cli.run(line.split(" ", -1))).isZero();
+
+        assertThat(cluster.calls).containsExactly("run [a:10240] on :7 from /b plus 5");
+        assertThat(cli.out()).contains("data in /d\n");
+    }
+
+    @Test
+    void runRejectsAnInvalidListAsAUsageError() {
+        assertThat(cli.run("run", "--peers", "a,a")).isEqualTo(2);
+        assertThat(cli.err()).contains("a:10240 is listed twice");
+        assertThat(cli.run("run")).isEqualTo(2);
+        assertThat(cli.err()).contains("--peers");
+        assertThat(cluster.calls).isEmpty();
+    }
+
+    @Test
     void jsonSaysTheSame() {
         assertThat(cli.run("resume", "--listen", ":1", "--data", "/d/1", "--json", "--exit-with-stdin"))
                 .isZero();

@@ -1,11 +1,11 @@
 package dev.pando.transport;
 
-import java.util.Locale;
-import java.net.SocketException;
-import java.net.NetworkInterface;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -95,12 +95,11 @@ public record Address(String host, int port) {
      */
     public static Address parsePeer(String address) {
         String text = address.strip();
-        boolean isBareIpv6 = text.indexOf(':') != text.lastIndexOf(':')
-                && IPV6.matcher(text).matches();
+        boolean isBareIpv6 =
+                text.indexOf(':') != text.lastIndexOf(':') && IPV6.matcher(text).matches();
         boolean hasNoPort = NAME.matcher(text).matches() || (text.startsWith("[") && text.endsWith("]"));
-        Address parsed = isBareIpv6
-                ? new Address(text, DEFAULT_PORT)
-                : parse(hasNoPort ? text + ":" + DEFAULT_PORT : text);
+        Address parsed =
+                isBareIpv6 ? new Address(text, DEFAULT_PORT) : parse(hasNoPort ? text + ":" + DEFAULT_PORT : text);
         if (parsed.host.isEmpty() || parsed.host.chars().allMatch(Character::isDigit)) {
             throw invalid(text, "has no host");
         }

@@ -27,6 +27,9 @@ record JavaSnippet(Snippet snippet, String packageName, String className, boolea
     private static final Pattern HERE =
             Pattern.compile("\\b(start|join|resume|restore|advertise)\\((\"[\\w.]*:\\d+\")");
 
+    /** Matches a list of peers. The snippet's member becomes the only one, so that it does not wait for others. */
+    private static final Pattern PEERS = Pattern.compile("\\.peers\\(\"[^)]*\\)");
+
     private static final Pattern PORT = Pattern.compile("(?<!here\\()\":\\d+\"");
 
     private static final Pattern THERE = Pattern.compile("(?<!here\\()\"[\\w.-]+:\\d+\"");
@@ -73,7 +76,8 @@ record JavaSnippet(Snippet snippet, String packageName, String className, boolea
         if (text.contains("InProcessNetwork")) {
             return text; // its addresses are not sockets
         }
-        String here = HERE.matcher(text).replaceAll("$1(dev.pando.docs.Scene.here($2)");
+        String alone = PEERS.matcher(text).replaceAll(".peers(\":10240\")");
+        String here = HERE.matcher(alone).replaceAll("$1(dev.pando.docs.Scene.here($2)");
         here = PORT.matcher(here).replaceAll(found -> "dev.pando.docs.Scene.here(" + found.group() + ")");
         String there = THERE.matcher(here).replaceAll(found -> "dev.pando.docs.Scene.there(" + found.group() + ")");
         return PATH.matcher(there).replaceAll("dev.pando.docs.Scene.path(\"$1\")");

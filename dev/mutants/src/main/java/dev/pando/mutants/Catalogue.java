@@ -9,6 +9,7 @@ final class Catalogue {
                     ElectionMutants.ALL,
                     ReplicationMutants.ALL,
                     MembershipMutants.ALL,
+                    PeerListMutants.ALL,
                     VersionMutants.ALL,
                     TransferMutants.ALL,
                     ReadMutants.ALL,

@@ -31,7 +31,12 @@ final class ForegroundMember {
     private final OwnUsage own = new OwnUsage();
     private volatile boolean closing;
 
-    ForegroundMember(Member member, Optional<HttpServer> http, MemberOptions options, CliContext environment, String restartAdvice) {
+    ForegroundMember(
+            Member member,
+            Optional<HttpServer> http,
+            MemberOptions options,
+            CliContext environment,
+            String restartAdvice) {
         this.restartAdvice = restartAdvice;
         this.member = member;
         this.http = http;
@@ -106,7 +111,10 @@ final class ForegroundMember {
     }
 
     private String data() {
-        return options.data(member.self().address()).toAbsolutePath().normalize().toString();
+        return options.data(member.self().address())
+                .toAbsolutePath()
+                .normalize()
+                .toString();
     }
 
     /**

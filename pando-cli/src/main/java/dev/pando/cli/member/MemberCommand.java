@@ -1,13 +1,13 @@
 package dev.pando.cli.member;
 
-import dev.pando.cli.options.Placement;
-import dev.pando.cli.options.FixedPlacement;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
+import dev.pando.cli.options.FixedPlacement;
 import dev.pando.cli.options.MemberOptions;
 import dev.pando.cli.options.MemberSelector;
+import dev.pando.cli.options.Placement;
 import dev.pando.cli.options.TlsFileOptions;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
@@ -64,7 +64,9 @@ public abstract class MemberCommand implements Callable<Integer> {
         Optional<HttpOptions> http = options.http().options(options.served(), options.tls());
         Member member = open(environment.library(), raftOptions);
         Optional<HttpServer> server = http.map(given -> options.http().serve(member, given));
-        return new ForegroundMember(member, server, options, environment, restartAdvice()).run().code();
+        return new ForegroundMember(member, server, options, environment, restartAdvice())
+                .run()
+                .code();
     }
 
     /** Base class of the commands that are given the member's address and data directory. */

@@ -44,7 +44,9 @@ public interface PandoFacade {
         @Override
         public Member run(RaftOptions options, @Nullable String listen, @Nullable Path backup, long advanceIndexBy) {
             if (backup != null) {
-                return options.runOrRestore(listen, backup, advanceIndexBy);
+                return listen == null
+                        ? options.runOrRestore(backup, advanceIndexBy)
+                        : options.runOrRestore(listen, backup, advanceIndexBy);
             }
             return listen == null ? options.run() : options.run(listen);
         }

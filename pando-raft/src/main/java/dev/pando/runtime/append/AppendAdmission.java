@@ -1,6 +1,5 @@
 package dev.pando.runtime.append;
 
-import dev.pando.runtime.context.SeedWriteGate;
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
 import dev.pando.core.entry.EntryKind;
@@ -9,6 +8,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.OperatorEntries;
+import dev.pando.runtime.context.SeedWriteGate;
 import dev.pando.runtime.peer.LoopHandlers;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;

@@ -256,8 +256,7 @@ public final class MemberLauncher {
         }
     }
 
-    private static Member awaitReady(
-            MemberBootstrap.Intent intent, long timeoutMs, MemberBootstrap.Started started) {
+    private static Member awaitReady(MemberBootstrap.Intent intent, long timeoutMs, MemberBootstrap.Started started) {
         if (Thread.currentThread().isInterrupted()) { // even if the member is ready: a file channel may be closed
             throw interrupted(new InterruptedException());
         }

@@ -13,6 +13,7 @@ import dev.pando.runtime.env.MemberLogger;
 import java.net.BindException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ public final class PeerLauncher {
     /** The backup to bootstrap from, and the number of indexes to skip after it. */
     public record Restore(Path backup, long advanceBy) {
         public Restore {
+            Objects.requireNonNull(backup, "backup");
             MemberLauncher.checkAdvance(advanceBy);
         }
     }

@@ -20,8 +20,8 @@ public final class PeerList {
     public static List<String> normalize(List<String> addresses) {
         List<String> given = Address.split(addresses);
         if (given.isEmpty() || given.size() > MAX_PEERS) {
-            throw new IllegalArgumentException("List 1 to " + MAX_PEERS + " peers, such as host1,host2,host3; the list has "
-                    + given.size() + ".");
+            throw new IllegalArgumentException(
+                    "List 1 to " + MAX_PEERS + " peers, such as host1,host2,host3; the list has " + given.size() + ".");
         }
         SortedSet<String> peers = new TreeSet<>();
         for (String address : given) {

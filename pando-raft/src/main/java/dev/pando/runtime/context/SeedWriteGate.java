@@ -17,6 +17,8 @@ public final class SeedWriteGate {
                 && configuration.voters().size() == 1
                 && configuration.replicas().isEmpty()
                 && !node.core().hasRemovedAny();
-        return isSeed ? "The cluster accepts writes once a second of its peers has joined. Start the other peers." : null;
+        return isSeed
+                ? "The cluster accepts writes once a second of its peers has joined. Start the other peers."
+                : null;
     }
 }

@@ -1,8 +1,7 @@
 package dev.pando.runtime.membership;
 
-import dev.pando.runtime.peer.StatusProbe;
-import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.EventLoop;
@@ -11,6 +10,7 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.runtime.peer.ProtocolLevelManager;
+import dev.pando.runtime.peer.StatusProbe;
 import dev.pando.storage.directory.Admission;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Connection;
@@ -151,11 +151,15 @@ final class JoinProcedure {
                 .map(Packet.MemberStatus::id)
                 .findFirst()
                 .orElse(null);
-        if (found != null && !found.equals(predecessor)) {
-            node.log().warn("Member {} was at this address and has lost its data. Replacing it.", found.brief());
-        }
+        MemberId before = predecessor;
         predecessor = found;
-        attempt(address, found);
+        if (found != null && !found.equals(before)) {
+            node.log().warn("Member {} was at this address and has lost its data. Replacing it.", found.brief());
+            remaining.addFirst(address); // the leader first needs an election timeout without a response from it
+            node.loop().schedule(node.config().electionTimeoutNanos(), this::tryFirst);
+        } else {
+            attempt(address, found);
+        }
     }
 
     private void attempt(String address, @Nullable MemberId replaced) {

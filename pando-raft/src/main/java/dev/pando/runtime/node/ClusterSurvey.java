@@ -1,6 +1,5 @@
 package dev.pando.runtime.node;
 
-import dev.pando.runtime.context.SeedWriteGate;
 import dev.pando.Status;
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.RaftCore;
@@ -9,6 +8,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Quorum;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.SeedWriteGate;
 import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.Packet;

@@ -1,5 +1,6 @@
 package dev.pando.spring.boot;
 
+import java.util.List;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import java.util.function.BiFunction;
@@ -25,6 +26,7 @@ final class ConfiguredOptions {
     RaftOptions options() {
         set("data-dir", properties.dataDir(), RaftOptions::dataDir);
         set("advertise", properties.advertise(), RaftOptions::advertise);
+        set("peers", properties.peers().isEmpty() ? null : properties.peers(), this::withPeers);
         set("priority", properties.priority(), RaftOptions::priority);
         set("max-connections", properties.maxConnections(), RaftOptions::maxConnections);
         set("election-timeout", properties.electionTimeout(), RaftOptions::electionTimeout);
@@ -42,6 +44,13 @@ final class ConfiguredOptions {
             options = options.acceptMixedLog();
         }
         return options;
+    }
+
+    private RaftOptions withPeers(RaftOptions given, List<String> peers) {
+        if (properties.found() || !properties.join().isEmpty()) {
+            throw new IllegalArgumentException("pando.peers replaces pando.found and pando.join. Remove those two.");
+        }
+        return given.peers(peers);
     }
 
     private <T> void set(String name, @Nullable T value, BiFunction<RaftOptions, T, RaftOptions> change) {

@@ -24,9 +24,14 @@ final class MemberFactory implements FactoryBean<Member>, InitializingBean, Disp
     private final PandoProperties properties;
     private final RaftOptions options;
     private final ApplicationEventPublisher events;
+
+    /** Whether {@code pando.listen} is set. A peer listens on its own port otherwise, not on the default. */
+    private final boolean isListenSet;
+
     private @Nullable Member member;
 
-    MemberFactory(PandoProperties properties, RaftOptions options, ApplicationEventPublisher events) {
+    MemberFactory(PandoProperties properties, RaftOptions options, ApplicationEventPublisher events, boolean isListenSet) {
+        this.isListenSet = isListenSet;
         this.properties = properties;
         this.options = properties.leaveOnStop() ? options.leaveOnClose() : options;
         this.events = events;
@@ -51,10 +56,13 @@ final class MemberFactory implements FactoryBean<Member>, InitializingBean, Disp
     }
 
     /**
-     * Starts the member. Without {@code pando.found} or {@code pando.join} it only resumes existing data, so an
-     * unmounted disk cannot create a new cluster.
+     * Starts the member. Without {@code pando.peers}, {@code pando.found} or {@code pando.join} it only resumes existing
+     * data, so an unmounted disk cannot create a new cluster.
      */
     private Member start() {
+        if (!options.peers().isEmpty()) {
+            return isListenSet ? options.run(properties.listen()) : options.run();
+        }
         if (properties.found()) {
             return options.start(properties.listen());
         }

@@ -1,5 +1,6 @@
 package dev.pando.spring.boot;
 
+import org.springframework.boot.context.properties.bind.Binder;
 import dev.pando.Member;
 import dev.pando.RaftOptions;
 import org.springframework.beans.factory.ObjectProvider;
@@ -42,7 +43,8 @@ public class PandoAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(Member.class)
-    MemberFactory pandoMember(PandoProperties properties, RaftOptions options, ApplicationEventPublisher events) {
-        return new MemberFactory(properties, options, events);
+    MemberFactory pandoMember(PandoProperties properties, RaftOptions options, ApplicationEventPublisher events, Environment environment) {
+        boolean isListenSet = Binder.get(environment).bind("pando.listen", String.class).isBound();
+        return new MemberFactory(properties, options, events, isListenSet);
     }
 }

@@ -21,17 +21,17 @@ final class PandoFailureAnalyzer extends AbstractFailureAnalyzer<RaftException> 
 
     private static @Nullable String action(RaftException cause) {
         if (cause instanceof InvalidDataException) {
-            return "For a new member: start the cluster's first member once with pando.found=true, and the"
-                    + " others with pando.join=HOST:PORT of a running member. For an existing member: check that"
+            return "For a new member: list the cluster's members in pando.peers, or start the first once with"
+                    + " pando.found=true and the others with pando.join=HOST:PORT of a running member. For an existing member: check that"
                     + " pando.data-dir is the right directory and is mounted, and that the application has the"
                     + " same state machines as before (pando.maps and the like). A log with both raw entries and"
                     + " commands needs pando.accept-mixed-log=true.";
         } else if (cause instanceof JoinException) {
-            return "Check that a member is running and reachable at an address in pando.join, and that the"
+            return "Check that a member is running and reachable at an address in pando.peers or pando.join, and that the"
                     + " application has the cluster's state machines (pando.maps and the like). Then restart the"
                     + " application. The join continues where it stopped.";
         } else if (cause instanceof StartException) {
-            return "Change pando.listen or pando.advertise. Non-loopback addresses require pando.tls, or"
+            return "Change pando.peers, pando.listen or pando.advertise. Non-loopback addresses require pando.tls, or"
                     + " pando.insecure=true on a trusted network.";
         }
         return null;

@@ -44,6 +44,8 @@ import org.springframework.util.unit.DataSize;
  * @param acceptMixedLog Whether to open a log that holds both raw entries and commands. With state machines, the raw
  *     entries are given up; without them, the log is raw.
  * @param maxConnections Maximum number of connected clients. Default: 16384.
+ * @param peers The cluster's members, each as HOST or HOST:PORT, the same list on every instance. The member resumes,
+ *     joins, replaces its lost predecessor or, if no peer has data, bootstraps. Use it instead of join and found.
  */
 @ConfigurationProperties("pando")
 public record PandoProperties(
@@ -68,13 +70,14 @@ public record PandoProperties(
         @DefaultValue List<String> elections,
         @DefaultValue List<String> queues,
         @DefaultValue("false") boolean acceptMixedLog,
-        @Nullable Integer maxConnections) {
+        @Nullable Integer maxConnections,
+        @DefaultValue List<String> peers) {
 
     /** The constructor that Spring binds the properties with. */
     @ConstructorBinding
     public PandoProperties {}
 
-    /** Creates properties that do not accept a mixed log and have the default connection limit. */
+    /** Creates properties with the defaults for all later components. */
     public PandoProperties(
             boolean enabled,
             String listen,
@@ -118,7 +121,8 @@ public record PandoProperties(
                 elections,
                 queues,
                 false,
-                null);
+                null,
+                List.of());
     }
 
     /**

@@ -1,5 +1,7 @@
 package dev.pando.spring.boot;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import dev.pando.Peer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -83,6 +85,31 @@ final class ThreeInstancesTest {
         ConfigurableApplicationContext again = run("one", "--pando.listen=" + address);
         assertThat(colour(again)).isEqualTo("red");
         assertThat(member(again).roster().voters()).hasSize(3);
+    }
+
+    @Test
+    void anInstanceWithPeersListensOnItsOwnPortAndReplacesItsPredecessor() {
+        ConfigurableApplicationContext first = run("one", "--pando.listen=:0", "--pando.found=true");
+        String address = member(first).self().address();
+        run("two", "--pando.listen=:0", "--pando.join=" + address);
+        ConfigurableApplicationContext lost = run("lost", "--pando.listen=:0", "--pando.join=" + address);
+        settings(first).put("colour", "green".getBytes(UTF_8));
+        Peer predecessor = member(lost).self();
+        lost.close();
+
+        ConfigurableApplicationContext healed = run(
+                "empty",
+                "--pando.peers=" + address + ", " + predecessor.address(),
+                "--pando.advertise=" + predecessor.address());
+
+        assertThat(colour(healed)).isEqualTo("green");
+        assertThat(member(healed).roster().voters()).hasSize(3).doesNotContain(predecessor);
+    }
+
+    @Test
+    void peersExcludeFoundAndJoin() {
+        assertThatThrownBy(() -> run("one", "--pando.peers=localhost", "--pando.found=true"))
+                .hasStackTraceContaining("pando.peers replaces pando.found and pando.join");
     }
 
     @Test

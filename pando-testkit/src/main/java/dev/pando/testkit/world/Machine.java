@@ -1,14 +1,14 @@
 package dev.pando.testkit.world;
 
-import dev.pando.runtime.bootstrap.PeerList;
-import dev.pando.runtime.bootstrap.PeerLauncher;
-import dev.pando.StartException;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
+import dev.pando.StartException;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.EventLoop;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.runtime.bootstrap.PeerLauncher;
+import dev.pando.runtime.bootstrap.PeerList;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.storage.directory.Admission;

@@ -32,7 +32,8 @@ final class PeersTest {
         some.runAllUntilFormed();
 
         assertThat(some.clusters).hasSize(1);
-        assertThat(some.cluster.await(append(some.machines.get(0), "x")).index()).isPositive();
+        assertThat(some.cluster.await(append(some.machines.get(0), "x")).index())
+                .isPositive();
     }
 
     @Test
