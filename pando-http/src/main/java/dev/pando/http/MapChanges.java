@@ -212,7 +212,8 @@ final class MapChanges {
         return new ArrayList<>(keyWatchers.getOrDefault(key, Set.of()));
     }
 
-    private static ObjectNode json(String key, Optional<MapValue> value) {
+    /** Returns a key and its value as watches and listings show them. */
+    static ObjectNode json(String key, Optional<MapValue> value) {
         ObjectNode node = Json.object();
         node.put("key", key);
         node.put("version", value.map(MapValue::version).orElse(0L));

@@ -1,7 +1,10 @@
 package dev.pando.http;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Consistency;
 import dev.pando.Member;
+import dev.pando.recipes.MapPage;
 import dev.pando.recipes.MapUpdate;
 import dev.pando.recipes.MapValue;
 import dev.pando.recipes.MapWrite;
@@ -14,12 +17,15 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The {@code /map} endpoints, which are available if the member runs a replicated key-value map. */
+/** The endpoints of the map, which are available if the member runs a replicated key-value map. */
 final class MapEndpoints {
     static final String KEY_PATH = "/map/{key}";
 
     private static final Pattern VERSION = Pattern.compile("\"(0|[1-9][0-9]{0,17})\"");
     private static final long MAX_TTL_MS = 100L * 365 * 24 * 60 * 60 * 1_000;
+
+    private static final long DEFAULT_PAGE_KEYS = 1_000;
+    private static final long MAX_PAGE_KEYS = 10_000;
 
     /** The version of a key that has no value. */
     private static final long NONE = 0;
@@ -39,7 +45,8 @@ final class MapEndpoints {
                 Route.guarded("GET", "/map", this::all, "prefix"),
                 Route.guarded("GET", KEY_PATH, this::get, "consistency"),
                 Route.guarded("PUT", KEY_PATH, this::put, "ttlMs"),
-                Route.guarded("DELETE", KEY_PATH, this::delete));
+                Route.guarded("DELETE", KEY_PATH, this::delete),
+                Route.guarded("GET", "/keys", this::list, "prefix", "after", "limit", "consistency"));
     }
 
     private ServedMap served() {
@@ -99,7 +106,7 @@ final class MapEndpoints {
             exchange.then(service.within(map.getAsync(key, Consistency.LINEARIZABLE)), now -> watchKey(exchange, key));
             return;
         }
-        Consistency consistency = consistency(exchange.query("consistency").orElse("linearizable"));
+        Consistency consistency = consistency(exchange);
         exchange.then(service.within(map.getAsync(key, consistency)), found -> {
             MapValue value = found.orElseThrow(() -> noValue(key));
             exchange.header("ETag", tag(value.version()));
@@ -110,7 +117,25 @@ final class MapEndpoints {
         });
     }
 
-    private static Consistency consistency(String name) {
+    /** Responds with a page of keys. The map limits the page's size in bytes. */
+    private void list(Exchange exchange) {
+        CompletableFuture<MapPage<MapValue>> listed = map().listAfterAsync(
+                        exchange.query("prefix").orElse(""),
+                        exchange.queryNumber("limit", 1, MAX_PAGE_KEYS)
+                                .orElse(DEFAULT_PAGE_KEYS)
+                                .intValue(),
+                        exchange.query("after").orElse(""),
+                        consistency(exchange));
+        exchange.then(service.within(listed), page -> {
+            ObjectNode json = Json.object();
+            ArrayNode entries = json.putArray("entries");
+            page.entries().forEach((key, value) -> entries.add(MapChanges.json(key, Optional.of(value))));
+            exchange.respond(json.put("more", page.cursor().isPresent()));
+        });
+    }
+
+    private static Consistency consistency(Exchange exchange) {
+        String name = exchange.query("consistency").orElse("linearizable");
         for (Consistency consistency : Consistency.values()) {
             if (consistency.name().toLowerCase(Locale.ROOT).equals(name)) {
                 return consistency;

@@ -55,7 +55,7 @@ sealed interface MapCommand {
     /**
      * Queries a page of keys.
      *
-     * @param first the lowest key to return; starts with the prefix
+     * @param first the lowest key to return; not lower than the prefix
      * @param version the version of the map to read, or {@link #ANY} for the current one
      */
     record Page(String prefix, String first, int limit, long version) implements MapCommand {}

@@ -21,6 +21,13 @@ final class MapCursor {
         return new MapCommand.Page(text(prefix, "prefix"), prefix, checked(limit), MapCommand.ANY);
     }
 
+    /** Returns the query for the current keys that follow a key, which need not exist or start with the prefix. */
+    static MapCommand.Page pageAfter(String prefix, int limit, String afterKey) {
+        String next = text(afterKey, "afterKey").isEmpty() ? "" : afterKey + '\0';
+        String first = next.compareTo(text(prefix, "prefix")) > 0 ? next : prefix;
+        return new MapCommand.Page(prefix, first, checked(limit), MapCommand.ANY);
+    }
+
     static MapCommand.Page nextPage(String prefix, int limit, String cursor) {
         text(prefix, "prefix");
         int dot = required(cursor, "cursor").indexOf('.');

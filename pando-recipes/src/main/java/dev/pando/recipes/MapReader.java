@@ -53,8 +53,8 @@ final class MapReader {
         }
     }
 
-    CompletableFuture<MapPage<MapValue>> pageAsync(MapCommand.Page query) {
-        return Calls.map(read(query), MapReader::page);
+    CompletableFuture<MapPage<MapValue>> pageAsync(MapCommand.Page query, Consistency consistency) {
+        return Calls.map(read(query, consistency), MapReader::page);
     }
 
     private static MapPage<MapValue> page(MapBatch batch) {
@@ -70,7 +70,11 @@ final class MapReader {
 
     /** Runs a query as a linearizable read. Cancelling the future cancels the read. */
     CompletableFuture<MapBatch> read(MapCommand query) {
-        CompletableFuture<MapCommand.Result> call = machine.readAsync(query, Consistency.LINEARIZABLE);
+        return read(query, Consistency.LINEARIZABLE);
+    }
+
+    private CompletableFuture<MapBatch> read(MapCommand query, Consistency consistency) {
+        CompletableFuture<MapCommand.Result> call = machine.readAsync(query, consistency);
         CompletableFuture<MapBatch> result = call.newIncompleteFuture();
         follow(call, query, 0, result);
         return result;

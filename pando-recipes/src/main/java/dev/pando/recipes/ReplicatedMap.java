@@ -312,12 +312,23 @@ public final class ReplicatedMap {
 
     /** Asynchronous form of {@link #list(String, int)}, with no timeout. */
     public CompletableFuture<MapPage<MapValue>> listAsync(String prefix, int limit) {
-        return reader.pageAsync(MapCursor.firstPage(prefix, limit));
+        return reader.pageAsync(MapCursor.firstPage(prefix, limit), Consistency.LINEARIZABLE);
     }
 
     /** Asynchronous form of {@link #list(String, int, String)}, with no timeout. */
     public CompletableFuture<MapPage<MapValue>> listAsync(String prefix, int limit, String cursor) {
-        return reader.pageAsync(MapCursor.nextPage(prefix, limit, cursor));
+        return reader.pageAsync(MapCursor.nextPage(prefix, limit, cursor), Consistency.LINEARIZABLE);
+    }
+
+    /**
+     * Like {@link #listAsync(String, int)}, but starts after a key. Unlike a cursor, a key never expires, and each page
+     * shows the map as it is at that time.
+     *
+     * @param afterKey need not be in the map; empty to start with the first key
+     */
+    public CompletableFuture<MapPage<MapValue>> listAfterAsync(
+            String prefix, int limit, String afterKey, Consistency consistency) {
+        return reader.pageAsync(MapCursor.pageAfter(prefix, limit, afterKey), required(consistency, "consistency"));
     }
 
     /**

@@ -1,0 +1,112 @@
+package dev.pando.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.recipes.ReplicatedMap;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code GET /keys}. */
+class KeyListingTest {
+    private static ServedCluster cluster;
+    private static ReplicatedMap map;
+    private static Client client;
+
+    @BeforeAll
+    static void start() {
+        cluster = new ServedCluster(2, true);
+        map = ReplicatedMap.of(cluster.member(0), "settings");
+        client = cluster.client(1);
+        for (String key : List.of("o", "p/c", "p/a", "p/b ö", "p/b", "q")) {
+            map.put(key, new byte[0]);
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static String page(Client client, String query) {
+        Client.Answer answer = client.get("/keys?" + query);
+        assertThat(answer.status()).as(answer::text).isEqualTo(200);
+        return answer.json().findValuesAsText("key") + " more=" + answer.json().get("more");
+    }
+
+    @Test
+    void entriesLookLikeTheEventsOfAWatch() {
+        map.put("e/bytes", new byte[] {-1, 0}, Duration.ofHours(1));
+        map.put("e/text", new byte[] {'<', 'b', '>'});
+
+        JsonNode page = client.get("/keys?prefix=e/").json();
+
+        try (Client.Stream bytes = client.follow("/map/e/bytes");
+                Client.Stream text = client.follow("/map/e/text")) {
+            assertThat(page)
+                    .isEqualTo(Client.json("{\"entries\": [%s, %s], \"more\": false}"
+                            .formatted(bytes.next().data(), text.next().data())));
+        }
+        assertThat(OpenApi.of(client).violations("MapPage", page)).isEmpty();
+    }
+
+    @Test
+    void pagesContinueAfterAnyKey() {
+        assertThat(page(client, "prefix=p/&limit=2")).isEqualTo("[p/a, p/b] more=true");
+        assertThat(page(client, "prefix=p/&limit=2&after=p/b")).isEqualTo("[p/b ö, p/c] more=false");
+        assertThat(page(client, "prefix=p/&after=p/b+%C3%B6")).isEqualTo("[p/c] more=false");
+        assertThat(page(client, "prefix=p/&after=p/absent")).isEqualTo("[p/b, p/b ö, p/c] more=false");
+        assertThat(page(client, "prefix=p/&limit=1&after=a")).isEqualTo("[p/a] more=true");
+        assertThat(page(client, "prefix=p/&limit=1&after=")).isEqualTo("[p/a] more=true");
+        assertThat(page(client, "prefix=p/&after=pz")).isEqualTo("[] more=false");
+        assertThat(page(client, "after=p/c")).isEqualTo("[q] more=false");
+    }
+
+    @Test
+    void aPageOfLargeValuesEndsEarly() {
+        for (String key : List.of("large/1", "large/2", "large/3")) {
+            map.put(key, new byte[400_000]);
+        }
+
+        assertThat(page(client, "prefix=large/")).isEqualTo("[large/1, large/2] more=true");
+        assertThat(page(client, "prefix=large/&after=large/2")).isEqualTo("[large/3] more=false");
+    }
+
+    @Test
+    void invalidParametersAreRejected() {
+        assertThat(List.of("limit=0", "limit=10001", "limit=x", "consistency=eventual", "start=a"))
+                .extracting(query -> client.get("/keys?" + query).status())
+                .containsOnly(400);
+    }
+
+    @Test
+    void everyConsistencyLevelIsAccepted() {
+        assertThat(List.of("linearizable", "lease", "local"))
+                .extracting(level -> page(client, "prefix=q&consistency=" + level))
+                .containsOnly("[q] more=false");
+    }
+
+    @Test
+    void listingWorksAtProtocolLevelOne(@TempDir Path dir) {
+        try (DurableServer server = new DurableServer(dir.resolve("a"), true, 1)) {
+            server.client.send("PUT", "/map/k", "v");
+
+            assertThat(page(server.client, "")).isEqualTo("[k] more=false");
+        }
+    }
+
+    @Test
+    void withoutAMapTheProblemIsThatOfReadingAKey() {
+        try (ServedCluster ofLog = new ServedCluster(1, false)) {
+            Client.Answer answer = ofLog.client(0).get("/keys");
+
+            assertThat(answer.status()).isEqualTo(409);
+            assertThat(answer.json()).isEqualTo(ofLog.client(0).get("/map/k").json());
+        }
+    }
+}
