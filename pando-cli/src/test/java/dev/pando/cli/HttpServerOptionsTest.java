@@ -44,6 +44,46 @@ final class HttpServerOptionsTest {
         }
     }
 
+    @Test
+    void theReadTokenAloneAllowsReadsAndNoWrites() throws Exception {
+        Path file = Files.writeString(folder.resolve("read"), "\uFEFF" + TOKEN + " \r\n");
+        try (MemberInProcess seed = MemberInProcess.run(
+                "start",
+                folder.resolve("1"),
+                "--map",
+                "m",
+                "--http",
+                ":0",
+                "--http-read-token-file",
+                file.toString())) {
+            assertThat(send(seed, "GET", "metrics", "", TOKEN).statusCode()).isEqualTo(200);
+            assertThat(send(seed, "PUT", "map/a", "1", TOKEN).statusCode()).isEqualTo(403);
+            assertThat(send(seed, "PUT", "map/a", "1", "").statusCode()).isEqualTo(401);
+        }
+    }
+
+    @Test
+    void theReadTokenNeedsHttpAndMustDifferFromTheFullToken() throws Exception {
+        String full = Files.writeString(folder.resolve("full"), TOKEN + "\n").toString();
+        String read = Files.writeString(folder.resolve("read"), TOKEN + "\r\n").toString();
+        FakeCluster cluster = new FakeCluster();
+        Cli cli = new Cli(cluster);
+
+        assertThat(cli.run("start", "--listen", ":1", "--data", "/d", "--http-read-token-file", read))
+                .isEqualTo(ExitCode.USAGE.code());
+        assertThat(cli.err()).contains("--http-read-token-file requires --http");
+        assertThat(cli.run(
+                        "start",
+                        "--listen=:1",
+                        "--data=/d",
+                        "--http=:0",
+                        "--http-token-file=" + full,
+                        "--http-read-token-file=" + read))
+                .isEqualTo(ExitCode.USAGE.code());
+        assertThat(cli.err()).contains(full, read, "hold the same token").doesNotContain(TOKEN);
+        assertThat(cluster.calls).isEmpty();
+    }
+
     /** With the same files as the member itself. */
     @Test
     void aMemberThatSpeaksTlsDoesSoOverHttpToo() throws Exception {

@@ -1,8 +1,5 @@
 package dev.pando.http;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -12,7 +9,7 @@ import org.eclipse.jetty.server.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates requests and enforces the same-origin policy. A request needs the configured bearer token or a trusted
+ * Authenticates requests and enforces the same-origin policy. A request needs a configured bearer token or a trusted
  * client certificate. If neither a token nor TLS is configured, any process on this host is allowed. Requests by web
  * pages of other origins are always rejected, including through DNS rebinding, and those pages cannot embed the web
  * console in a frame.
@@ -34,22 +31,21 @@ final class Guard {
 
     private static final Pattern PORT = Pattern.compile(":[0-9]*$");
 
-    private final byte @Nullable [] tokenDigest;
+    private final BearerTokens tokens;
     private final @Nullable ReloadingTlsContext certificates;
     private final String ownHost;
     private final InvalidTokenTracker wrongTokens;
 
     /**
-     * @param token null if no token is accepted
      * @param certificates null without TLS
      * @param ownHost the host name in the listen address; empty if there is none
      */
     Guard(
-            @Nullable String token,
+            BearerTokens tokens,
             @Nullable ReloadingTlsContext certificates,
             String ownHost,
             InvalidTokenTracker wrongTokens) {
-        this.tokenDigest = token == null ? null : digest(token);
+        this.tokens = tokens;
         this.certificates = certificates;
         this.ownHost = ownHost.toLowerCase(Locale.ROOT);
         this.wrongTokens = wrongTokens;
@@ -96,7 +92,7 @@ final class Guard {
     }
 
     private boolean isAuthenticationOff() {
-        return tokenDigest == null && certificates == null;
+        return tokens.isEmpty() && certificates == null;
     }
 
     /**
@@ -104,46 +100,68 @@ final class Guard {
      * have changed.
      */
     boolean isStillAuthorized(Request request) {
-        return certificates == null || certificates.trusts(request) || hasToken(request);
+        return certificates == null || accessOf(request) != null;
     }
 
     /**
-     * Authenticates a request. The correct token is always accepted, however many invalid tokens came from its address.
+     * Authenticates a request, and checks that it may use the route. A correct token is always accepted, however many
+     * invalid tokens came from its address.
      *
-     * @throws ProblemException if authentication fails; the caller delays a {@link Problem#TOO_MANY_REQUESTS} response
+     * @throws ProblemException if either check fails; the caller delays a {@link Problem#TOO_MANY_REQUESTS} response
      */
-    void checkSender(Request request, Response response) {
-        if (isAuthenticationOff() || hasToken(request) || (certificates != null && certificates.trusts(request))) {
-            return;
+    void checkSender(Request request, Response response, Route route) {
+        Access access = accessOf(request);
+        if (access == null) {
+            throw unauthenticated(request, response);
         }
+        response.getHeaders().put(Access.HEADER, access.headerValue());
+        if (!access.allows(route)) {
+            response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer error=\"insufficient_scope\"");
+            throw new ProblemException(
+                    Problem.READ_ONLY,
+                    "The read-only token allows only GET and HEAD, not " + route.method() + " " + route.path() + "."
+                            + (tokens.hasFullToken() || certificates != null
+                                    ? ""
+                                    : " This server has no full token; set one with --http-token-file (in Java,"
+                                            + " HttpOptions.token)."));
+        }
+    }
+
+    /**
+     * Returns null if the request is not authenticated. A token takes precedence over a certificate, so that a proxy's
+     * or a browser's certificate does not widen the access of a caller who sends the read-only token.
+     */
+    private @Nullable Access accessOf(Request request) {
+        if (isAuthenticationOff()) {
+            return Access.FULL;
+        }
+        Access ofToken = tokens.accessOf(bearerToken(request));
+        return ofToken == null && certificates != null && certificates.trusts(request) ? Access.FULL : ofToken;
+    }
+
+    private ProblemException unauthenticated(Request request, Response response) {
         if (certificates != null) {
             // Close the connection, so that a client with a renewed certificate presents it on reconnecting.
             response.getHeaders().put(HttpHeader.CONNECTION, "close");
         }
-        if (tokenDigest == null) {
-            throw new ProblemException(
+        if (tokens.isEmpty()) {
+            return new ProblemException(
                     Problem.TOKEN_NEEDED,
                     "A trusted client certificate is required; this server does not accept tokens.");
         }
         if (bearerToken(request) == null) {
             response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer");
-            throw new ProblemException(Problem.TOKEN_NEEDED, "The request has no bearer token.");
+            return new ProblemException(Problem.TOKEN_NEEDED, "The request has no bearer token.");
         }
         String sender = ClientEndPoint.of(request).network().getHostAddress();
         response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer error=\"invalid_token\"");
         if (wrongTokens.areTooMany(sender)) {
-            throw new ProblemException(
+            return new ProblemException(
                     Problem.TOO_MANY_REQUESTS,
                     "The bearer token is invalid, and too many invalid tokens have come from " + sender + ".");
         }
         wrongTokens.add(sender);
-        throw new ProblemException(Problem.TOKEN_NEEDED, "The bearer token is invalid.");
-    }
-
-    private boolean hasToken(Request request) {
-        String bearerToken = bearerToken(request);
-        // Digests have a fixed length, and are compared in constant time.
-        return tokenDigest != null && bearerToken != null && MessageDigest.isEqual(tokenDigest, digest(bearerToken));
+        return new ProblemException(Problem.TOKEN_NEEDED, "The bearer token is invalid.");
     }
 
     /** Returns the request's bearer token, or null if it has none. */
@@ -184,13 +202,5 @@ final class Guard {
                 .put("Cross-Origin-Resource-Policy", "same-origin")
                 .put("Referrer-Policy", "no-referrer")
                 .put("X-Content-Type-Options", "nosniff");
-    }
-
-    private static byte[] digest(String token) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is unavailable, although every Java runtime must provide it.", e);
-        }
     }
 }

@@ -13,16 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Options for serving a member over HTTP. Immutable: each setter returns a modified copy. */
 public final class HttpOptions {
-    private static final int MIN_TOKEN_LENGTH = 16;
-    private static final int MAX_TOKEN_LENGTH = 1_000;
-
     /** A century. Stands for no timeout, and keeps deadlines in nanoseconds from overflowing. */
     private static final long MAX_TIMEOUT_MS = TimeUnit.DAYS.toMillis(100 * 365);
 
     static final HttpOptions DEFAULT =
-            new HttpOptions(null, null, null, null, 20_000, Duration.ofSeconds(30), Tuning.DEFAULTS);
+            new HttpOptions(BearerTokens.NONE, null, null, null, 20_000, Duration.ofSeconds(30), Tuning.DEFAULTS);
 
-    private final @Nullable String token;
+    private final BearerTokens tokens;
     private final @Nullable TlsOptions tls;
     private final @Nullable ServedMap map;
     private final @Nullable Supplier<String> metrics;
@@ -42,14 +39,14 @@ public final class HttpOptions {
     }
 
     private HttpOptions(
-            @Nullable String token,
+            BearerTokens tokens,
             @Nullable TlsOptions tls,
             @Nullable ServedMap map,
             @Nullable Supplier<String> metrics,
             int maxFollowers,
             Duration timeout,
             Tuning tuning) {
-        this.token = token;
+        this.tokens = tokens;
         this.tls = tls;
         this.map = map;
         this.metrics = metrics;
@@ -62,7 +59,7 @@ public final class HttpOptions {
      * Starts an HTTP server for a member. It runs until the member stops or {@link HttpServer#close} is called.
      *
      * @param listen the address as {@code host:port}, or {@code :port} for loopback; port 0 picks a free port
-     * @throws StartException if the address cannot be bound, or if it is not loopback and neither {@link #token} nor
+     * @throws StartException if the address cannot be bound, or if it is not loopback and neither a token nor
      *     {@link #tls} is set
      */
     public HttpServer start(Member member, String listen) {
@@ -77,13 +74,18 @@ public final class HttpOptions {
      * @param token an unguessable string of 16 to 1,000 printable ASCII characters, without spaces
      */
     public HttpOptions token(String token) {
-        boolean isVisible = token.chars().allMatch(c -> c > ' ' && c < 127);
-        if (token.length() < MIN_TOKEN_LENGTH || token.length() > MAX_TOKEN_LENGTH || !isVisible) {
-            throw new IllegalArgumentException("A bearer token must have " + MIN_TOKEN_LENGTH + " to "
-                    + MAX_TOKEN_LENGTH + " printable ASCII characters and no spaces; this one has " + token.length()
-                    + " characters.");
-        }
-        return new HttpOptions(token, tls, map, metrics, maxFollowers, timeout, tuning);
+        return new HttpOptions(tokens.with(Access.FULL, token), tls, map, metrics, maxFollowers, timeout, tuning);
+    }
+
+    /**
+     * Accepts a second token, which allows only {@code GET} and {@code HEAD}: all reads, streams and metrics. A request
+     * that sends it is read-only even if it also presents a client certificate. Requests without credentials are then
+     * rejected on loopback too, so with neither {@link #token} nor {@link #tls} the server accepts no writes.
+     *
+     * @param token as for {@link #token}, and different from that token
+     */
+    public HttpOptions readToken(String token) {
+        return new HttpOptions(tokens.with(Access.READ, token), tls, map, metrics, maxFollowers, timeout, tuning);
     }
 
     /**
@@ -95,19 +97,19 @@ public final class HttpOptions {
      */
     public HttpOptions tls(TlsOptions files) {
         Objects.requireNonNull(files, "files");
-        return new HttpOptions(token, files, map, metrics, maxFollowers, timeout, tuning);
+        return new HttpOptions(tokens, files, map, metrics, maxFollowers, timeout, tuning);
     }
 
     /** Serves a map at {@code /map}. The map must have been registered with the member's options. */
     public HttpOptions map(ServedMap served) {
         Objects.requireNonNull(served, "served");
-        return new HttpOptions(token, tls, served, metrics, maxFollowers, timeout, tuning);
+        return new HttpOptions(tokens, tls, served, metrics, maxFollowers, timeout, tuning);
     }
 
     /** Serves metrics at {@code /metrics}. The supplier is called per request and returns Prometheus text format. */
     public HttpOptions metrics(Supplier<String> scrape) {
         Objects.requireNonNull(scrape, "scrape");
-        return new HttpOptions(token, tls, map, scrape, maxFollowers, timeout, tuning);
+        return new HttpOptions(tokens, tls, map, scrape, maxFollowers, timeout, tuning);
     }
 
     /** Sets the maximum number of clients that stream the log, the map or the status at once. Default: 20,000. */
@@ -115,7 +117,7 @@ public final class HttpOptions {
         if (count < 1) {
             throw new IllegalArgumentException("maxFollowers must be at least 1, not " + count + ".");
         }
-        return new HttpOptions(token, tls, map, metrics, count, timeout, tuning);
+        return new HttpOptions(tokens, tls, map, metrics, count, timeout, tuning);
     }
 
     /**
@@ -128,11 +130,11 @@ public final class HttpOptions {
             throw new IllegalArgumentException("The HTTP request timeout must be at least 1 ms, not " + ms + " ms.");
         }
         Duration bounded = Duration.ofMillis(Math.min(ms, MAX_TIMEOUT_MS));
-        return new HttpOptions(token, tls, map, metrics, maxFollowers, bounded, tuning);
+        return new HttpOptions(tokens, tls, map, metrics, maxFollowers, bounded, tuning);
     }
 
     HttpOptions tuning(Tuning changed) {
-        return new HttpOptions(token, tls, map, metrics, maxFollowers, timeout, changed);
+        return new HttpOptions(tokens, tls, map, metrics, maxFollowers, timeout, changed);
     }
 
     HttpOptions keepAlive(Duration longest) {
@@ -147,11 +149,12 @@ public final class HttpOptions {
         return tuning(new Tuning(tuning.keepAlive(), max, tuning.nanoTime()));
     }
 
-    @Nullable String token() {
-        return token;
+    BearerTokens tokens() {
+        return tokens;
     }
 
-    @Nullable TlsOptions tls() {
+    @Nullable
+    TlsOptions tls() {
         return tls;
     }
 

@@ -101,7 +101,7 @@ public final class HttpServer implements AutoCloseable {
         this.mapChanges = options.map().map(map -> new MapChanges(ReplicatedMap.of(member, map.name()), threads));
         this.routes = routes(options);
         this.guard = new Guard(
-                options.token(),
+                options.tokens(),
                 trusted,
                 wanted.host(),
                 new InvalidTokenTracker(options.tuning().nanoTime()));
@@ -164,15 +164,16 @@ public final class HttpServer implements AutoCloseable {
             if (address.isLoopback() || options.tls() != null) {
                 return address;
             }
-            if (options.token() == null) {
+            if (options.tokens().isEmpty()) {
                 throw new StartException("Serving HTTP on the non-loopback address '" + listen
                         + "' requires a token or TLS. Set --http-token-file or --tls-cert (in Java, HttpOptions.token"
                         + " or HttpOptions.tls), or listen on loopback only with ':" + address.port() + "'.");
             }
             log.warn(
                     "The HTTP server at {} does not use TLS: anyone who can see the traffic can steal the bearer"
-                            + " token and control the cluster.",
-                    listen);
+                            + " token and {} the cluster.",
+                    listen,
+                    options.tokens().hasFullToken() ? "control" : "read");
         } catch (UnknownHostException e) {
             throw new StartException(Failures.messageOf(e), e);
         }

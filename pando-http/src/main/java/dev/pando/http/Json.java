@@ -28,6 +28,11 @@ final class Json {
 
     private Json() {}
 
+    /** Returns the size limit of the JSON that becomes one log entry. It allows for Base64 and some escapes. */
+    static int maxBodyBytes(int maxEntryBytes) {
+        return 2 * maxEntryBytes + 1_024;
+    }
+
     static ObjectNode object() {
         return MAPPER.createObjectNode();
     }

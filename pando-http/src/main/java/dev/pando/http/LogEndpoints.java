@@ -31,7 +31,7 @@ final class LogEndpoints {
         this.log = service.member().log();
         this.ids = ids;
         this.tail = new SharedTail(log, service.executor(), ids);
-        this.maxJsonBytes = 2 * log.maxEntryBytes() + 1_024;
+        this.maxJsonBytes = Json.maxBodyBytes(log.maxEntryBytes());
         this.hasMachines = service.member().status().machines().isPresent();
     }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Consistency;
 import dev.pando.Member;
 import dev.pando.recipes.MapPage;
+import dev.pando.recipes.MapTransaction;
 import dev.pando.recipes.MapUpdate;
 import dev.pando.recipes.MapValue;
 import dev.pando.recipes.MapWrite;
@@ -22,7 +23,7 @@ final class MapEndpoints {
     static final String KEY_PATH = "/map/{key}";
 
     private static final Pattern VERSION = Pattern.compile("\"(0|[1-9][0-9]{0,17})\"");
-    private static final long MAX_TTL_MS = 100L * 365 * 24 * 60 * 60 * 1_000;
+    static final long MAX_TTL_MS = 100L * 365 * 24 * 60 * 60 * 1_000;
 
     private static final long DEFAULT_PAGE_KEYS = 1_000;
     private static final long MAX_PAGE_KEYS = 10_000;
@@ -46,7 +47,8 @@ final class MapEndpoints {
                 Route.guarded("GET", KEY_PATH, this::get, "consistency"),
                 Route.guarded("PUT", KEY_PATH, this::put, "ttlMs"),
                 Route.guarded("DELETE", KEY_PATH, this::delete),
-                Route.guarded("GET", "/keys", this::list, "prefix", "after", "limit", "consistency"));
+                Route.guarded("GET", "/keys", this::list, "prefix", "after", "limit", "consistency"),
+                Route.guarded("POST", "/transaction", this::transact));
     }
 
     private ServedMap served() {
@@ -173,6 +175,30 @@ final class MapEndpoints {
                         : mismatch(key, result.version());
             }
             exchange.respond(204);
+        });
+    }
+
+    private void transact(Exchange exchange) {
+        MapTransaction<byte[]> transaction = map().transaction();
+        SessionEndpoints.Numbered numbered =
+                SessionEndpoints.numbered(exchange, service.member()).orElse(null);
+        int maxBytes = Json.maxBodyBytes(service.member().log().maxEntryBytes());
+        CompletableFuture<MapTransaction.Result> committed = exchange.withBody(maxBytes, service.bodies(), body -> {
+            TransactionJson.parse(body, transaction);
+            return numbered == null
+                    ? service.within(transaction.commitAsync())
+                    : service.within(transaction.commitAsync(numbered.session(), numbered.number()))
+                            .thenApply(result -> result.orElseThrow(numbered::reused));
+        });
+        exchange.then(committed, result -> {
+            if (!result.done()) {
+                String key = result.failedKey().orElseThrow();
+                throw new ProblemException(
+                                Problem.CONDITION_FAILED,
+                                "A condition on the key '" + Exchange.brief(key) + "' failed, so nothing was changed.")
+                        .with("key", key);
+            }
+            exchange.respond(Json.object().put("version", result.version()));
         });
     }
 

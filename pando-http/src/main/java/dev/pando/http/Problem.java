@@ -12,6 +12,7 @@ enum Problem {
             "Authentication required",
             "Send the token as `Authorization: Bearer TOKEN` or, with TLS, present a client certificate."),
     FOREIGN_PAGE(403, "Origin or host not allowed", "Open the web console directly at this server's address."),
+    READ_ONLY(403, "The token is read-only", "Send the full token or, with TLS, only a client certificate."),
     NOT_FOUND(404, "Not found", "See /openapi.json for the available resources."),
     NO_VALUE(404, "Key not found", "Check the key, or set it with PUT."),
     METHOD_NOT_ALLOWED(405, "Method not allowed", "Use a method listed in the Allow header."),
@@ -25,6 +26,8 @@ enum Problem {
             "The stream cannot be resumed",
             "Events may have been missed. Open a new stream without Last-Event-ID, then read the state again."),
     VERSION_MISMATCH(412, "Version mismatch", "Read the key again before retrying; `version` is its current version."),
+    CONDITION_FAILED(
+            412, "A condition of the transaction failed", "Read the key named in `key` again before retrying."),
     TOO_LARGE(413, "Request too large", "Split the request; `detail` gives the limit."),
     TOO_SLOW(408, "Request body too slow", "Send the body faster, or send smaller requests."),
     UNSUPPORTED_TYPE(415, "Unsupported content type", "Use a content type listed in `detail`."),

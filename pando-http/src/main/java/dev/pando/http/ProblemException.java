@@ -104,6 +104,11 @@ final class ProblemException extends RuntimeException {
         return this;
     }
 
+    ProblemException with(String field, String value) {
+        more.put(field, value);
+        return this;
+    }
+
     /** Returns a copy that is marked as possibly having taken effect. */
     ProblemException withPossibleEffect() {
         ProblemException changed = new ProblemException(problem, String.valueOf(getMessage()), true, this);

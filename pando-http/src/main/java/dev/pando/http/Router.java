@@ -48,7 +48,7 @@ final class Router extends Handler.Abstract.NonBlocking {
             String path = request.getHttpURI().getPath();
             Route route = find(request.getMethod(), path == null ? "/" : path, response);
             if (!route.isOpen()) {
-                guard.checkSender(request, response);
+                guard.checkSender(request, response, route);
                 connections.requestAuthorized(client);
                 Request.addCompletionListener(request, failure -> connections.ended(client));
             }

@@ -64,7 +64,7 @@ class DocumentationTest {
                     assertThat(address.find())
                             .as("%s calls localhost:8080 or host1:8080: %s", page, example.group(1))
                             .isTrue();
-                    HttpServer open = (address.group(3).startsWith("/map") ? ofMap : ofLog).server(0);
+                    HttpServer open = (address.group(3).matches("/(map|keys|transaction).*") ? ofMap : ofLog).server(0);
                     HttpServer remote = address.group(1) == null ? guarded : secure;
                     check(example, address.group(3), address.group(2).equals("host1") ? remote : open, api);
                 }

@@ -82,6 +82,24 @@ class HttpsTest {
     }
 
     @Test
+    void theReadTokenLimitsARequestEvenWithACertificate() throws Exception {
+        try (HttpServer server = options().readToken(TOKEN).start(member, ":0")) {
+            Client anonymous = new Client(server, trusting(AUTHORITY, null));
+            Client certified = new Client(server, trusting(AUTHORITY, AUTHORITY.client()));
+            String[] token = {"Authorization", "Bearer " + TOKEN};
+
+            assertThat(List.of(
+                            anonymous.get("/status", token),
+                            anonymous.send("POST", "/sessions", "", token),
+                            anonymous.send("POST", "/sessions", ""),
+                            certified.send("POST", "/sessions", "", token),
+                            certified.send("POST", "/sessions", "")))
+                    .extracting(answer -> answer.status() + " " + answer.header("Pando-Access"))
+                    .containsExactly("200 read", "403 read", "401 ", "403 read", "200 full");
+        }
+    }
+
+    @Test
     void withoutATokenOnlyCertificatesCount() throws Exception {
         try (HttpServer server = options().start(member, ":0")) {
             Client.Answer refused =

@@ -3,6 +3,9 @@ package dev.pando.recipes;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +22,19 @@ sealed interface MapCommand {
     /** Returns the key of a {@link Put} or {@link Remove}. */
     static String changedKey(MapCommand change) {
         return change instanceof Put put ? put.key() : ((Remove) change).key();
+    }
+
+    /**
+     * Returns the fingerprint of a command whose own fingerprint is 0. The result is never 0, and must stay the same in
+     * later versions, because a retry may go to an upgraded member.
+     */
+    static long fingerprintOf(MapCommand command) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(CODEC.encode(command));
+            return ByteBuffer.wrap(digest).getLong() | 1;
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("SHA-256 is unavailable, although every Java runtime must provide it.", e);
+        }
     }
 
     /**
@@ -46,8 +62,14 @@ sealed interface MapCommand {
      * position of the first condition that failed.
      *
      * @param changes {@link Put}s and {@link Remove}s that expect {@link #ANY} version
+     * @param fingerprint as for {@link Guarded}, or 0 for none
      */
-    record Transaction(List<KeyCondition> conditions, List<MapCommand> changes) implements MapCommand {}
+    record Transaction(List<KeyCondition> conditions, List<MapCommand> changes, long fingerprint)
+            implements MapCommand {
+        Transaction(List<KeyCondition> conditions, List<MapCommand> changes) {
+            this(conditions, changes, 0);
+        }
+    }
 
     /** Makes all later snapshots include the recent history; see {@link MapHistory}. Needs protocol level 2. */
     record PersistHistory() implements MapCommand {}
@@ -79,7 +101,7 @@ sealed interface MapCommand {
      *
      * @param number the key's version afterwards, or the size of the map
      * @param value the value that a lookup found, otherwise null
-     * @param fingerprint that of a {@link Guarded} command, otherwise 0
+     * @param fingerprint that of a {@link Guarded} command or a {@link Transaction}, otherwise 0
      * @param batch the response to a {@link Page} or {@link Changes} query, if the member knows the map's version
      */
     record Result(
@@ -170,9 +192,12 @@ sealed interface MapCommand {
                 guarded.condition().write(out);
                 out.writeLong(guarded.fingerprint());
             } else if (command instanceof Transaction transaction) {
-                out.writeByte('t');
+                out.writeByte(transaction.fingerprint() == 0 ? 't' : 'T');
                 Wire.writeList(out, transaction.conditions(), KeyCondition::write);
                 Wire.writeList(out, transaction.changes(), this::write);
+                if (transaction.fingerprint() != 0) {
+                    out.writeLong(transaction.fingerprint());
+                }
             } else if (command instanceof PersistHistory) {
                 out.writeByte('h');
             } else if (command instanceof Page page) {
@@ -201,10 +226,11 @@ sealed interface MapCommand {
             int kind = in.readByte();
             return switch (kind) {
                 case 'g' -> new Guarded(readChange(in.readByte(), in), VersionCondition.read(in), in.readLong());
-                case 't' ->
+                case 't', 'T' ->
                     new Transaction(
                             Wire.readList(in, KeyCondition::read),
-                            Wire.readList(in, each -> readChange(each.readByte(), each)));
+                            Wire.readList(in, each -> readChange(each.readByte(), each)),
+                            kind == 'T' ? in.readLong() : 0);
                 case 'h' -> new PersistHistory();
                 case 'k' -> new Page(Wire.readText(in), Wire.readText(in), in.readInt(), Wire.readNumber(in) - 1);
                 case 'w' ->

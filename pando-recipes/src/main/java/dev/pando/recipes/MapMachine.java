@@ -66,13 +66,13 @@ final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
         for (int i = 0; i < conditions.size(); i++) {
             KeyCondition condition = conditions.get(i);
             if (!condition.holdsFor(values.find(condition.key()))) {
-                return new MapCommand.Result(false, i, null);
+                return new MapCommand.Result(false, i, null, transaction.fingerprint());
             }
         }
         for (MapCommand change : transaction.changes()) {
             execute(context, change);
         }
-        return new MapCommand.Result(true, context.index(), null);
+        return new MapCommand.Result(true, context.index(), null, transaction.fingerprint());
     }
 
     private MapCommand.Result put(CommandContext context, MapCommand.Put put) {

@@ -3,6 +3,7 @@ package dev.pando.recipes;
 import static dev.pando.recipes.Arguments.required;
 import static dev.pando.recipes.Arguments.text;
 
+import dev.pando.ClientSession;
 import dev.pando.Codec;
 import dev.pando.Machine;
 import dev.pando.NotDoneException;
@@ -93,6 +94,21 @@ public final class MapTransaction<T> {
     public CompletableFuture<Result> commitAsync() {
         MapCommand.Transaction command = command();
         return Calls.map(machine.submitAsync(command), result -> result(command, result));
+    }
+
+    /**
+     * Like {@link #commitAsync()}, under a sequence number of a client session, for a server that commits on behalf of
+     * an external caller. A retry with the same number takes effect once and gets the same result.
+     *
+     * @return a future that is empty if the number was used for a different request; this transaction then has no effect
+     */
+    public CompletableFuture<Optional<Result>> commitAsync(ClientSession session, long number) {
+        MapCommand.Transaction plain = command();
+        long fingerprint = MapCommand.fingerprintOf(plain);
+        MapCommand command = new MapCommand.Transaction(plain.conditions(), plain.changes(), fingerprint);
+        return Calls.map(
+                required(session, "session").machine(machine.type(), number).submitAsync(command),
+                result -> result.fingerprint() == fingerprint ? Optional.of(result(plain, result)) : Optional.empty());
     }
 
     private MapCommand.Transaction command() {

@@ -8,9 +8,6 @@ import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -146,17 +143,10 @@ public final class MapWrite {
         return value == null ? new MapCommand.Remove(key, expected) : new MapCommand.Put(key, value, expected, ttlMs);
     }
 
-    /** The fingerprint must stay the same in later versions, because a retry may go to an upgraded member. */
     private MapCommand.Guarded guarded() {
         MapCommand change = change(MapCommand.ANY);
-        byte[] encoded = MapCommand.CODEC.encode(new MapCommand.Guarded(change, condition, 0));
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(encoded);
-            return new MapCommand.Guarded(
-                    change, condition, ByteBuffer.wrap(digest).getLong() | 1);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is unavailable, although every Java runtime must provide it.", e);
-        }
+        long fingerprint = MapCommand.fingerprintOf(new MapCommand.Guarded(change, condition, 0));
+        return new MapCommand.Guarded(change, condition, fingerprint);
     }
 
     @Override

@@ -39,6 +39,13 @@ public final class HttpServerOptions {
                     + " more). With TLS, a client certificate is also accepted.")
     private @Nullable Path tokenFile;
 
+    @Option(
+            names = "--http-read-token-file",
+            paramLabel = "FILE",
+            description = "Like --http-token-file, for a second token that allows only reads, streams and metrics."
+                    + " Writes then need the full token or a client certificate, also on loopback.")
+    private @Nullable Path readTokenFile;
+
     /**
      * Returns the HTTP options, or empty without {@code --http}. Call this before starting the member, so that usage
      * errors are reported first.
@@ -51,12 +58,24 @@ public final class HttpServerOptions {
             if (tokenFile != null) {
                 throw new CommandException(ExitCode.USAGE, "--http-token-file requires --http");
             }
+            if (readTokenFile != null) {
+                throw new CommandException(ExitCode.USAGE, "--http-read-token-file requires --http");
+            }
             return Optional.empty();
         }
         HttpOptions options =
                 map == null ? HttpServer.options() : HttpServer.options().map(map);
         options = tls == null ? options : options.tls(tls);
-        return Optional.of(tokenFile == null ? options : options.token(token(tokenFile)));
+        String token = tokenFile == null ? null : token(tokenFile);
+        String readToken = readTokenFile == null ? null : token(readTokenFile);
+        if (token != null && token.equals(readToken)) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    "--http-token-file " + tokenFile + " and --http-read-token-file " + readTokenFile
+                            + " hold the same token; generate a different token for each");
+        }
+        options = token == null ? options : options.token(token);
+        return Optional.of(readToken == null ? options : options.readToken(readToken));
     }
 
     private static String token(Path file) {
