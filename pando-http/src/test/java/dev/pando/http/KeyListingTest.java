@@ -3,6 +3,8 @@ package dev.pando.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.Member;
+import dev.pando.Raft;
 import dev.pando.recipes.ReplicatedMap;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,10 +87,22 @@ class KeyListingTest {
     }
 
     @Test
-    void everyConsistencyLevelIsAccepted() {
-        assertThat(List.of("linearizable", "lease", "local"))
-                .extracting(level -> page(client, "prefix=q&consistency=" + level))
-                .containsOnly("[q] more=false");
+    void onlyALocalListingWorksWithoutAQuorum(@TempDir Path dir) {
+        ServedMap served = new ServedMap("settings");
+        try (Member left =
+                served.register(Raft.options().dataDir(dir.resolve("left"))).start(":0")) {
+            ReplicatedMap.of(left, "settings").put("k", new byte[0]);
+            ReplicatedMap.register(Raft.options().dataDir(dir.resolve("away")), "settings")
+                    .join(":0", List.of(left.self().address()))
+                    .close();
+            HttpOptions options = HttpServer.options().map(served);
+            try (HttpServer server = options.start(left, ":0");
+                    HttpServer shortTimeout =
+                            options.timeout(Duration.ofMillis(1)).start(left, ":0")) {
+                assertThat(page(new Client(server), "consistency=local")).isEqualTo("[k] more=false");
+                assertThat(new Client(shortTimeout).get("/keys").status()).isIn(409, 503, 504);
+            }
+        }
     }
 
     @Test

@@ -79,6 +79,18 @@ final class MapFormatTest {
         }
     }
 
+    /** A retry may go to an upgraded member, which must compute the same fingerprint. */
+    @Test
+    void aNumberedTransactionEndsWithAStableFingerprint() {
+        List<MapCommand> changes = List.of(new MapCommand.Remove("a", MapCommand.ANY));
+        long fingerprint = MapCommand.fingerprintOf(new MapCommand.Transaction(List.of(), changes));
+        MapCommand command = new MapCommand.Transaction(List.of(), changes, fingerprint);
+        byte[] golden = hex("54 00 01 72 0161 00 3dd4d5dd78302391");
+
+        assertThat(MapCommand.CODEC.encode(command)).isEqualTo(golden);
+        assertThat(MapCommand.CODEC.decode(golden)).isEqualTo(command);
+    }
+
     @Test
     void onlyTheFirstReleasesCommandsAreAllowedAtLevel1() {
         assertThat(List.of(
