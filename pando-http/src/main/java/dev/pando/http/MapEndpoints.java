@@ -1,7 +1,11 @@
 package dev.pando.http;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Consistency;
 import dev.pando.Member;
+import dev.pando.recipes.MapPage;
+import dev.pando.recipes.MapTransaction;
 import dev.pando.recipes.MapUpdate;
 import dev.pando.recipes.MapValue;
 import dev.pando.recipes.MapWrite;
@@ -14,12 +18,15 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The {@code /map} endpoints, which are available if the member runs a replicated key-value map. */
+/** The endpoints of the map, which are available if the member runs a replicated key-value map. */
 final class MapEndpoints {
     static final String KEY_PATH = "/map/{key}";
 
     private static final Pattern VERSION = Pattern.compile("\"(0|[1-9][0-9]{0,17})\"");
-    private static final long MAX_TTL_MS = 100L * 365 * 24 * 60 * 60 * 1_000;
+    static final long MAX_TTL_MS = 100L * 365 * 24 * 60 * 60 * 1_000;
+
+    private static final long DEFAULT_PAGE_KEYS = 1_000;
+    private static final long MAX_PAGE_KEYS = 10_000;
 
     /** The version of a key that has no value. */
     private static final long NONE = 0;
@@ -39,7 +46,9 @@ final class MapEndpoints {
                 Route.guarded("GET", "/map", this::all, "prefix"),
                 Route.guarded("GET", KEY_PATH, this::get, "consistency"),
                 Route.guarded("PUT", KEY_PATH, this::put, "ttlMs"),
-                Route.guarded("DELETE", KEY_PATH, this::delete));
+                Route.guarded("DELETE", KEY_PATH, this::delete),
+                Route.guarded("GET", "/keys", this::list, "prefix", "after", "limit", "consistency"),
+                Route.guarded("POST", "/transaction", this::transact));
     }
 
     private ServedMap served() {
@@ -99,7 +108,7 @@ final class MapEndpoints {
             exchange.then(service.within(map.getAsync(key, Consistency.LINEARIZABLE)), now -> watchKey(exchange, key));
             return;
         }
-        Consistency consistency = consistency(exchange.query("consistency").orElse("linearizable"));
+        Consistency consistency = consistency(exchange);
         exchange.then(service.within(map.getAsync(key, consistency)), found -> {
             MapValue value = found.orElseThrow(() -> noValue(key));
             exchange.header("ETag", tag(value.version()));
@@ -110,7 +119,25 @@ final class MapEndpoints {
         });
     }
 
-    private static Consistency consistency(String name) {
+    /** Responds with a page of keys. The map limits the page's size in bytes. */
+    private void list(Exchange exchange) {
+        CompletableFuture<MapPage<MapValue>> listed = map().listAfterAsync(
+                        exchange.query("prefix").orElse(""),
+                        exchange.queryNumber("limit", 1, MAX_PAGE_KEYS)
+                                .orElse(DEFAULT_PAGE_KEYS)
+                                .intValue(),
+                        exchange.query("after").orElse(""),
+                        consistency(exchange));
+        exchange.then(service.within(listed), page -> {
+            ObjectNode json = Json.object();
+            ArrayNode entries = json.putArray("entries");
+            page.entries().forEach((key, value) -> entries.add(MapChanges.json(key, Optional.of(value))));
+            exchange.respond(json.put("more", page.cursor().isPresent()));
+        });
+    }
+
+    private static Consistency consistency(Exchange exchange) {
+        String name = exchange.query("consistency").orElse("linearizable");
         for (Consistency consistency : Consistency.values()) {
             if (consistency.name().toLowerCase(Locale.ROOT).equals(name)) {
                 return consistency;
@@ -148,6 +175,30 @@ final class MapEndpoints {
                         : mismatch(key, result.version());
             }
             exchange.respond(204);
+        });
+    }
+
+    private void transact(Exchange exchange) {
+        MapTransaction<byte[]> transaction = map().transaction();
+        SessionEndpoints.Numbered numbered =
+                SessionEndpoints.numbered(exchange, service.member()).orElse(null);
+        int maxBytes = Json.maxBodyBytes(service.member().log().maxEntryBytes());
+        CompletableFuture<MapTransaction.Result> committed = exchange.withBody(maxBytes, service.bodies(), body -> {
+            TransactionJson.parse(body, transaction);
+            return numbered == null
+                    ? service.within(transaction.commitAsync())
+                    : service.within(transaction.commitAsync(numbered.session(), numbered.number()))
+                            .thenApply(result -> result.orElseThrow(numbered::reused));
+        });
+        exchange.then(committed, result -> {
+            if (!result.done()) {
+                String key = result.failedKey().orElseThrow();
+                throw new ProblemException(
+                                Problem.CONDITION_FAILED,
+                                "A condition on the key '" + Exchange.brief(key) + "' failed, so nothing was changed.")
+                        .with("key", key);
+            }
+            exchange.respond(Json.object().put("version", result.version()));
         });
     }
 
