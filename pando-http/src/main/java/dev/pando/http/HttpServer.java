@@ -63,6 +63,7 @@ public final class HttpServer implements AutoCloseable {
     private static final long SHUTDOWN_IDLE_MS = 50;
 
     private final Server server;
+    private final GracefulHandler requests;
     private final Address address;
 
     /** Null without TLS. */
@@ -105,8 +106,9 @@ public final class HttpServer implements AutoCloseable {
                 trusted,
                 wanted.host(),
                 new InvalidTokenTracker(options.tuning().nanoTime()));
-        server.setHandler(new GracefulHandler(
-                new Router(routes, guard, connections, options.tuning().nanoTime())));
+        this.requests = new GracefulHandler(
+                new Router(routes, guard, connections, options.tuning().nanoTime()));
+        server.setHandler(requests);
         server.setErrorHandler(Router::reject);
         server.setStopTimeout(STOP_MS);
         this.address = wanted.withPort(start(connector(wanted), listen));
@@ -275,7 +277,22 @@ public final class HttpServer implements AutoCloseable {
         isClosed = true;
         service.followers()
                 .endAll(new ProblemException(Problem.CLOSED, "The server is shutting down; try another member."));
+        awaitRequests();
         stop();
+    }
+
+    /**
+     * Lets the requests in flight finish before the connections get their short idle timeout, which would fail a
+     * response that is just being written.
+     */
+    private void awaitRequests() {
+        boolean areDone = requests.shutdown()
+                .handle((done, failure) -> true)
+                .completeOnTimeout(false, STOP_MS, TimeUnit.MILLISECONDS)
+                .join(); // even if interrupted
+        if (!areDone) {
+            server.setStopTimeout(0);
+        }
     }
 
     private void stop() {

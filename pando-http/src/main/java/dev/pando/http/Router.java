@@ -1,5 +1,6 @@
 package dev.pando.http;
 
+import org.eclipse.jetty.http.HttpStatus;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -97,12 +98,13 @@ final class Router extends Handler.Abstract.NonBlocking {
         }
     }
 
-    /** Handles requests that Jetty rejects before routing, because they are malformed or their headers are too long. */
+    /** Handles requests that Jetty rejects before routing: malformed ones, and those that arrive during shutdown. */
     static boolean reject(Request request, Response response, Callback callback) {
         Object why = request.getAttribute(ErrorHandler.ERROR_MESSAGE);
-        ObjectNode problem =
-                ProblemException.invalid("Malformed request: " + why).json();
         int status = response.getStatus();
+        ObjectNode problem = status == HttpStatus.SERVICE_UNAVAILABLE_503
+                ? new ProblemException(Problem.CLOSED, "The server is shutting down; try another member.").json()
+                : ProblemException.invalid("Malformed request: " + why).json();
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, Exchange.PROBLEM);
         response.write(true, ByteBuffer.wrap(Json.bytes(problem.put("status", status))), callback);
         return true;
