@@ -1,6 +1,8 @@
 package dev.pando.cli;
 
+import dev.pando.cli.map.MapCommand;
 import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.ProcessArguments;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,7 +34,7 @@ final class ListArguments {
         CommandLine tree = commands.get();
         String[] arguments;
         try {
-            arguments = ArgumentFiles.expand(typed);
+            arguments = isMapCommand(tree, typed) ? expandBeforeData(typed) : ArgumentFiles.expand(typed);
         } catch (IOException e) {
             tree.getErr().println("pando: " + e.getMessage());
             return ExitCode.USAGE.code();
@@ -41,6 +43,21 @@ final class ListArguments {
         String[] separate = tidied(arguments, listOptions, false);
         String[] joined = tidied(arguments, listOptions, true);
         return tree.execute(Arrays.equals(separate, joined) || parses(commands.get(), separate) ? separate : joined);
+    }
+
+    private static boolean isMapCommand(CommandLine tree, String[] typed) {
+        return Stream.of(typed)
+                .flatMap(word -> Stream.ofNullable(tree.getSubcommands().get(word)))
+                .limit(1)
+                .anyMatch(command -> command.getCommandSpec().userObject() instanceof MapCommand);
+    }
+
+    /** Keeps the keys and values after {@code --} as they were typed, whichever files exist. */
+    private static String[] expandBeforeData(String[] typed) throws IOException {
+        List<String> words = List.of(ProcessArguments.restore(typed));
+        int end = words.contains(END_OF_OPTIONS) ? words.indexOf(END_OF_OPTIONS) : words.size();
+        String[] expanded = ArgumentFiles.expand(words.subList(0, end).toArray(String[]::new));
+        return Stream.concat(Stream.of(expanded), words.stream().skip(end)).toArray(String[]::new);
     }
 
     private static Stream<String> listOptions(CommandLine command) {

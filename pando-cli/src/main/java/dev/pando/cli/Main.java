@@ -7,6 +7,11 @@ import dev.pando.cli.lab.chaos.ChaosCommand;
 import dev.pando.cli.lab.demo.DemoCommand;
 import dev.pando.cli.lab.sim.ExploreCommand;
 import dev.pando.cli.lab.sim.SimCommand;
+import dev.pando.cli.map.DeleteCommand;
+import dev.pando.cli.map.GetCommand;
+import dev.pando.cli.map.ListCommand;
+import dev.pando.cli.map.PutCommand;
+import dev.pando.cli.map.WatchCommand;
 import dev.pando.cli.member.MemberCommand;
 import dev.pando.cli.offline.DumpCommand;
 import dev.pando.cli.offline.RecoverCommand;
@@ -109,6 +114,11 @@ public final class Main implements Runnable {
                 .addSubcommand(new MemberCommand.Join(environment))
                 .addSubcommand(new AppendCommand(environment))
                 .addSubcommand(new TailCommand(environment))
+                .addSubcommand(new GetCommand(environment))
+                .addSubcommand(new PutCommand(environment))
+                .addSubcommand(new DeleteCommand(environment))
+                .addSubcommand(new ListCommand(environment))
+                .addSubcommand(new WatchCommand(environment))
                 .addSubcommand(new StatusCommand(environment))
                 .addSubcommand(new MembersCommand(environment))
                 .addSubcommand(new LeaveCommand(environment))

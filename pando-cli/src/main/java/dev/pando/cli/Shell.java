@@ -2,8 +2,13 @@ package dev.pando.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.pando.MachineHaltedException;
 import dev.pando.PandoClient;
+import dev.pando.cli.map.DeleteCommand;
+import dev.pando.cli.map.GetCommand;
+import dev.pando.cli.map.ListCommand;
+import dev.pando.cli.map.MapAccess;
+import dev.pando.cli.map.PutCommand;
+import dev.pando.cli.map.WatchCommand;
 import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.remote.BackupCommand;
 import dev.pando.cli.remote.MembersCommand;
@@ -15,12 +20,11 @@ import dev.pando.cli.remote.StatusCommand;
 import dev.pando.cli.remote.TailCommand;
 import dev.pando.cli.remote.TransferCommand;
 import dev.pando.cli.support.CliContext;
-import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
-import dev.pando.recipes.ReplicatedMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jline.reader.Candidate;
 import org.jline.reader.Completer;
 import org.jline.reader.ParsedLine;
@@ -39,18 +43,23 @@ import picocli.CommandLine.Parameters;
  * cluster, all bound to one cluster, and a few shell-only commands. Not thread-safe.
  */
 final class Shell implements AutoCloseable {
+    private static final Pattern EMPTY_QUOTES = Pattern.compile("(?<=\\s)(['\"])\\1(?!\\S)");
+
+    /** Fills empty quotes while the line is parsed, because the parser drops empty words. No valid text contains it. */
+    private static final String EMPTY_MARK = "\udc00\udc00";
+
     private final CliContext environment;
     private final ClientOptions options;
-    private final String map;
+    private final @Nullable String map;
     private final Map<String, String> sharedOptions;
     private @Nullable PandoClient client;
     private boolean ended;
 
     /**
-     * @param map the name of the replicated map, if the members run one
+     * @param map the name of the replicated map, or null to find it in the cluster's catalog
      * @param sharedOptions the shell's connection options by name, which become the defaults of its commands
      */
-    Shell(CliContext environment, ClientOptions options, String map, Map<String, String> sharedOptions) {
+    Shell(CliContext environment, ClientOptions options, @Nullable String map, Map<String, String> sharedOptions) {
         this.sharedOptions = sharedOptions;
         this.environment = environment;
         this.options = options;
@@ -66,12 +75,16 @@ final class Shell implements AutoCloseable {
     int runLine(String line) {
         List<String> words;
         try {
-            words = new DefaultParser().parse(line, line.length()).words();
+            String marked = EMPTY_QUOTES.matcher(line).replaceAll("$1" + EMPTY_MARK + "$1");
+            words = new DefaultParser().parse(marked, marked.length()).words();
         } catch (SyntaxError e) {
             environment.err().println("pando shell: " + e.getMessage() + "; a closing quotation mark is missing");
             return ExitCode.USAGE.code();
         }
-        String[] arguments = words.stream().filter(word -> !word.isEmpty()).toArray(String[]::new);
+        String[] arguments = words.stream()
+                .filter(word -> !word.isEmpty())
+                .map(word -> word.replace(EMPTY_MARK, ""))
+                .toArray(String[]::new);
         boolean isBlank = arguments.length == 0 || arguments[0].startsWith("#");
         return isBlank ? ExitCode.OK.code() : ListArguments.execute(this::commands, arguments);
     }
@@ -97,9 +110,11 @@ final class Shell implements AutoCloseable {
                 .addSubcommand(new MembersCommand(environment))
                 .addSubcommand(new Append())
                 .addSubcommand(new TailCommand(environment))
-                .addSubcommand(new Get())
-                .addSubcommand(new Put())
-                .addSubcommand(new Delete())
+                .addSubcommand(new GetCommand(environment, mapAccess()))
+                .addSubcommand(new PutCommand(environment, mapAccess()))
+                .addSubcommand(new DeleteCommand(environment, mapAccess()))
+                .addSubcommand(new ListCommand(environment, mapAccess()))
+                .addSubcommand(new WatchCommand(environment, mapAccess()))
                 .addSubcommand(new TransferCommand(environment))
                 .addSubcommand(new RemoveCommand(environment))
                 .addSubcommand(new ReconfigureCommand(environment))
@@ -129,8 +144,8 @@ final class Shell implements AutoCloseable {
         return client().maxEntryBytes();
     }
 
-    private ReplicatedMap map() {
-        return ReplicatedMap.of(client(), map);
+    private MapAccess mapAccess() {
+        return MapAccess.inShell(this::client, map);
     }
 
     private void print(Object text) {
@@ -156,48 +171,6 @@ final class Shell implements AutoCloseable {
         @Override
         public void run() {
             print(client().append(String.join(" ", text).getBytes(UTF_8)).index());
-        }
-    }
-
-    @Command(name = "get", description = "Prints the value of a map key.")
-    private final class Get implements Runnable {
-        @Parameters(paramLabel = "KEY", description = "The key.")
-        private String key = "";
-
-        @Override
-        public void run() {
-            try {
-                print(map().get(key)
-                        .map(value -> new String(value.bytes(), UTF_8))
-                        .orElseThrow(() -> new CommandException("'" + key + "' has no value")));
-            } catch (MachineHaltedException e) { // unlike a write, a read has no outcome that could be unknown
-                throw new CommandException(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
-            }
-        }
-    }
-
-    @Command(name = "put", description = "Sets a map key and prints its new version.")
-    private final class Put implements Runnable {
-        @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
-        private String key = "";
-
-        @Parameters(index = "1", paramLabel = "VALUE", description = "The value; quote it if it contains spaces.")
-        private String value = "";
-
-        @Override
-        public void run() {
-            print(map().put(key, value.getBytes(UTF_8)));
-        }
-    }
-
-    @Command(name = "delete", description = "Removes a map key.")
-    private final class Delete implements Runnable {
-        @Parameters(paramLabel = "KEY", description = "The key.")
-        private String key = "";
-
-        @Override
-        public void run() {
-            print(map().remove(key) ? "deleted" : "'" + key + "' had no value");
         }
     }
 

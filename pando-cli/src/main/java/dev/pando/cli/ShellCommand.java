@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
             "Opens an interactive shell for one cluster. `help` lists the commands, Tab completes, the"
                     + " arrow keys browse the history, and Ctrl+D exits.",
             "If standard input is not a terminal, runs one command per line and exits with the code of"
-                    + " the first that fails."
+                    + " the first that fails. A `get` of a key that has no value counts as a failure, with code 1."
         })
 final class ShellCommand implements Callable<Integer> {
     /** Set by the {@code pando} script when standard input and output are a terminal. */
@@ -50,9 +50,10 @@ final class ShellCommand implements Callable<Integer> {
     @Option(
             names = "--map",
             paramLabel = "NAME",
-            defaultValue = "map",
-            description = "The map that `get`, `put` and `delete` use; must match the members' --map. Default: map.")
-    private String map = "map";
+            description =
+                    "The map that `get`, `put`, `delete`, `list` and `watch` use. Default: the cluster's only map, or"
+                            + " else the one named map.")
+    private @Nullable String map;
 
     ShellCommand(CliContext environment) {
         this.environment = environment;
@@ -82,7 +83,7 @@ final class ShellCommand implements Callable<Integer> {
         for (String line = lines.next(); line != null; line = lines.next()) {
             int code = shell.runLine(line);
             if (code != ExitCode.OK.code() || !shell.isOpen()) {
-                return code;
+                return code == ExitCode.NOT_FOUND.code() ? ExitCode.FAILED.code() : code;
             }
         }
         return ExitCode.OK.code();

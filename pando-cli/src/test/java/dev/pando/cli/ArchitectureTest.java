@@ -30,6 +30,7 @@ final class ArchitectureTest {
         "options,     options output support",
         "member,      member options output support",
         "remote,      remote options output support",
+        "map,         map options output support",
         "offline,     offline options output support",
         "lab.process, lab.process options output support",
         "lab.bench,   lab.bench lab.process options output support",

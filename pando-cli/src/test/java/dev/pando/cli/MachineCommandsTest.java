@@ -2,6 +2,7 @@ package dev.pando.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.pando.Codec;
@@ -9,12 +10,15 @@ import dev.pando.CommandContext;
 import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
 import dev.pando.Member;
+import dev.pando.NotDoneException;
+import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.StateMachine;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.PandoFacade;
+import dev.pando.recipes.ReplicatedMap;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -144,9 +148,10 @@ final class MachineCommandsTest {
     void tailAndDumpDoNotShowPandosEntriesAsCommands() {
         long index = halt().index();
         member.skip(index);
-        assertThat(cli.in("put k v".getBytes(UTF_8)).run("shell", "--via", via))
-                .as(cli.err())
-                .isEqualTo(1);
+        try (PandoClient client = PandoClient.connect(via)) {
+            assertThatThrownBy(() -> ReplicatedMap.of(client, "map").put("k", new byte[0]))
+                    .isInstanceOf(NotDoneException.class);
+        }
 
         assertThat(cli.run("tail", "--via", via)).isZero();
         assertThat(cli.out()).isEqualTo("first\npoison\n");

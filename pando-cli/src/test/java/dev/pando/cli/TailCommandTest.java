@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.cli.support.CliContext;
 import dev.pando.core.entry.Proposal;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
 final class TailCommandTest {
@@ -65,10 +68,66 @@ final class TailCommandTest {
     }
 
     @Test
-    void indexesBeginAtOne() {
-        assertThat(cli.run("tail", "--via", "h:1", "--from", "0")).isEqualTo(2);
+    void fromZeroMeansFromTheStart() {
+        cluster.add(Proposal.data("first".getBytes(UTF_8)));
 
-        assertThat(cli.err()).contains("--from must be at least 1, not 0");
+        assertThat(cli.run("tail", "--via", "h:1", "--from", "0")).isZero();
+
+        assertThat(cli.out()).isEqualTo("first\n");
+    }
+
+    /** The entries a to d are at the indexes 3, 404, 805 and 1206, with internal entries between and after them. */
+    @ParameterizedTest
+    @CsvSource({
+        "-n 0, ''",
+        "-n 1, d",
+        "-n3, bcd",
+        "--lines=4, abcd",
+        "-n 1M, abcd",
+        "-n 9223372036854775807, abcd",
+        "-n -2, cd",
+        "-n +2, bcd",
+        "-n +0, abcd",
+        "-n 3 --from 405, cd",
+        "-n 3 --from 5000, ''"
+    })
+    void linesCountsOnlyTheApplicationsEntries(String options, String expected) {
+        for (char payload = 'a'; payload <= 'd'; payload++) {
+            cluster.add(Proposal.data(new byte[] {(byte) payload}));
+            for (int i = 0; i < 400; i++) {
+                cluster.openSession();
+            }
+        }
+
+        assertThat(cli.run(("tail --via h:1 " + options).split(" ")))
+                .as(cli.err())
+                .isZero();
+        assertThat(cli.out().lines())
+                .containsExactlyElementsOf(
+                        expected.chars().mapToObj(Character::toString).toList());
+        assertThat(cli.run(("tail --via h:1 --json " + options).split(" "))).isZero();
+        assertThat(cli.out()).hasLineCount(expected.length());
+    }
+
+    @Test
+    void followingWithZeroLinesShowsOnlyWhatComes() {
+        cluster.add(Proposal.data("old".getBytes(UTF_8)));
+        ByteArrayOutputStream seen = new ByteArrayOutputStream();
+        PrintStream reader = new PrintStream(seen, false, UTF_8) {
+            @Override
+            public boolean checkError() {
+                if (seen.size() == 0) {
+                    cluster.add(Proposal.data("new".getBytes(UTF_8)));
+                }
+                return seen.size() > 0;
+            }
+        };
+        CliContext environment = new CliContext(cluster, InputStream.nullInputStream(), reader, reader, false);
+
+        assertThat(Main.execute(environment, "tail", "--via", "h:1", "-f", "-n", "0"))
+                .isZero();
+
+        assertThat(seen.toString(UTF_8)).isEqualTo("new\n");
     }
 
     @Test

@@ -3,7 +3,6 @@ package dev.pando.cli.offline;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Entry;
 import dev.pando.cli.options.OfflineOptions;
-import dev.pando.cli.output.EntryPrinter;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.ExitCode;
@@ -94,13 +93,13 @@ public final class DumpCommand implements Callable<Integer> {
                 node.put("session", entry.session() == 0 ? null : "%016x".formatted(entry.session()));
                 node.put("sequence", entry.session() == 0 ? null : entry.sequence());
                 node.put("machine", entry.machine());
-                EntryPrinter.putPayload(node, entry.payload());
+                Json.putBytes(node, "payload", entry.payload());
                 note.ifPresent(text -> node.put("note", text));
                 print(Json.line(node));
             } else if (note.isPresent()) {
                 print(entry.index() + " " + entry.term() + " " + kind + " (" + TerminalText.escape(note.get()) + ")");
             } else {
-                EntryPrinter.putPayload(node, entry.payload());
+                Json.putBytes(node, "payload", entry.payload());
                 String encoding = node.has("payload") ? "" : "base64 ";
                 print(entry.index() + " " + entry.term() + " " + kind + " " + encoding
                         + TerminalText.escapeControls(Json.line(node.elements().next())));

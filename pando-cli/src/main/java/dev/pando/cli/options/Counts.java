@@ -30,7 +30,7 @@ public final class Counts {
         return (int) parse(text, Integer.MIN_VALUE, Integer.MAX_VALUE);
     }
 
-    static long toLong(String text) {
+    public static long toLong(String text) {
         return parse(text, Long.MIN_VALUE, Long.MAX_VALUE);
     }
 

@@ -3,20 +3,22 @@ package dev.pando.cli.output;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Entry;
 import java.io.PrintStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.Locale;
 
 /** Prints Raft log entries for {@code pando tail}. */
 public interface EntryPrinter {
     void print(Entry entry);
 
+    /** Returns whether an application appended the entry, as opposed to Pando itself. */
+    static boolean isFromApplication(Entry entry) {
+        return entry.kind() == Entry.Kind.DATA && entry.note().isEmpty();
+    }
+
     /** Prints each application entry's raw payload and a newline, and skips internal entries. */
     static EntryPrinter plain(PrintStream out) {
         return entry -> {
-            if (entry.kind() == Entry.Kind.DATA && entry.note().isEmpty()) {
+            if (isFromApplication(entry)) {
                 byte[] payload = entry.payload();
                 out.write(payload, 0, payload.length);
                 out.write('\n');
@@ -38,23 +40,8 @@ public interface EntryPrinter {
         node.put("index", entry.index());
         node.put("term", entry.term());
         node.put("kind", entry.kind().name().toLowerCase(Locale.ROOT));
-        putPayload(node, entry.payload());
+        Json.putBytes(node, "payload", entry.payload());
         entry.note().ifPresent(note -> node.put("note", note));
         return node;
-    }
-
-    /** Adds the payload as {@code payload} if it is valid UTF-8, and as {@code payloadBase64} otherwise. */
-    static void putPayload(ObjectNode node, byte[] payload) {
-        try {
-            // A new decoder rejects malformed input, whereas new String(...) would replace it.
-            node.put(
-                    "payload",
-                    StandardCharsets.UTF_8
-                            .newDecoder()
-                            .decode(ByteBuffer.wrap(payload))
-                            .toString());
-        } catch (CharacterCodingException e) {
-            node.put("payloadBase64", Base64.getEncoder().encodeToString(payload));
-        }
     }
 }

@@ -6,6 +6,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 
 /** Helpers for writing and parsing single-line JSON. */
 public final class Json {
@@ -15,6 +19,21 @@ public final class Json {
 
     public static ObjectNode object() {
         return MAPPER.createObjectNode();
+    }
+
+    /** Adds the bytes as the field {@code name} if they are valid UTF-8, and as {@code nameBase64} otherwise. */
+    public static void putBytes(ObjectNode node, String name, byte[] bytes) {
+        try {
+            // A new decoder rejects malformed input, whereas new String(...) would replace it.
+            node.put(
+                    name,
+                    StandardCharsets.UTF_8
+                            .newDecoder()
+                            .decode(ByteBuffer.wrap(bytes))
+                            .toString());
+        } catch (CharacterCodingException e) {
+            node.put(name + "Base64", Base64.getEncoder().encodeToString(bytes));
+        }
     }
 
     /** Converts a record of numbers to JSON, replacing -1 (unknown) with null. */

@@ -1,19 +1,20 @@
 package dev.pando.cli.remote;
 
 import dev.pando.Entry;
-import dev.pando.Listener;
 import dev.pando.PandoClient;
 import dev.pando.cli.options.ClientOptions;
+import dev.pando.cli.options.Counts;
 import dev.pando.cli.output.EntryPrinter;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.ExitCode;
 import java.io.PrintStream;
-import java.time.Duration;
-import java.util.Iterator;
-import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -31,6 +32,9 @@ import picocli.CommandLine.Spec;
                     + " Timers, skips and rejected commands have a note."
         })
 public final class TailCommand implements Callable<Integer> {
+    /** How many entries {@code --follow} prints at most between checks of standard output. */
+    private static final int CHECK_INTERVAL = 1_024;
+
     private final CliContext environment;
 
     @Spec
@@ -43,11 +47,20 @@ public final class TailCommand implements Callable<Integer> {
     @Option(
             names = "--from",
             paramLabel = "N",
-            defaultValue = "1",
-            description = "The first index to print. Default: 1.")
-    private long from = 1;
+            description = "The first index to print. Default, or 0: the first that has not been compacted.")
+    private long from = LogReader.FROM_START;
 
-    @Option(names = "--follow", description = "Keep printing new entries until interrupted.")
+    @Option(
+            names = {"-n", "--lines"},
+            paramLabel = "N",
+            converter = Lines.Converter.class,
+            description = "Print only the last N entries, or with +N, start at the Nth. Internal entries are neither"
+                    + " counted nor printed, even with --json.")
+    private @Nullable Lines lines;
+
+    @Option(
+            names = {"-f", "--follow"},
+            description = "Keep printing new entries until interrupted.")
     private boolean follow;
 
     @Option(names = "--json", description = "Print entries of all kinds as JSON objects.")
@@ -59,41 +72,61 @@ public final class TailCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (from < 1) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "--from must be at least 1, not " + from);
+        if (from < 0) {
+            throw new CommandLine.ParameterException(spec.commandLine(), "--from must be at least 0, not " + from);
         }
-        PrintStream out = environment.out();
-        EntryPrinter printer = json ? EntryPrinter.json(out) : EntryPrinter.plain(out);
-        try (PandoClient connected = client.connect(environment.library());
-                Listener entries = connected.tail(from, follow)) {
-            if (follow) {
-                follow(entries, printer);
-            } else {
-                printAll(entries, printer);
-            }
+        try (PandoClient connected = client.connect(environment.library())) {
+            print(new LogReader(connected, from));
         }
-        out.flush();
+        environment.out().flush();
         return ExitCode.OK.code();
     }
 
-    private void printAll(Listener entries, EntryPrinter printer) {
-        Iterator<Entry> each = entries.iterator();
-        while (each.hasNext() && !environment.out().checkError()) {
-            printer.print(each.next());
+    /** Returns early once standard output is closed. */
+    private void print(LogReader log) {
+        PrintStream out = environment.out();
+        EntryPrinter printer = printer(out);
+        LogReader.Range range = lines == null || lines.isFromStart()
+                ? log.all()
+                : log.last(lines.count(), EntryPrinter::isFromApplication);
+        if (follow) {
+            Predicate<Entry> print = entry -> {
+                printer.print(entry);
+                // A follower of a busy log may never wait, and would not notice that its reader has left.
+                return entry.index() % CHECK_INTERVAL != 0 || !out.checkError();
+            };
+            log.follow(range.first(), print, () -> !out.checkError()); // the check also flushes
+        } else {
+            log.read(range.first(), entry -> {
+                if (entry.index() <= range.last()) {
+                    printer.print(entry);
+                }
+                return entry.index() < range.last() && !out.checkError();
+            });
         }
     }
 
-    /** Prints entries as they arrive, flushing before each wait. Returns once standard output is closed. */
-    private void follow(Listener entries, EntryPrinter printer) {
-        while (true) {
-            Optional<Entry> next = entries.poll(Duration.ZERO);
-            if (next.isEmpty()) {
-                if (environment.out().checkError()) {
-                    return;
-                }
-                next = Optional.of(entries.next());
+    private EntryPrinter printer(PrintStream out) {
+        EntryPrinter printer = json ? EntryPrinter.json(out) : EntryPrinter.plain(out);
+        if (lines == null) {
+            return printer;
+        }
+        AtomicLong toSkip = new AtomicLong(lines.isFromStart() ? lines.count() - 1 : 0);
+        return entry -> {
+            if (EntryPrinter.isFromApplication(entry) && toSkip.getAndDecrement() <= 0) {
+                printer.print(entry);
             }
-            printer.print(next.get());
+        };
+    }
+
+    /** The value of {@code -n}. As in tail(1), +N counts from the start, and N and -N from the end. */
+    record Lines(long count, boolean isFromStart) {
+        static final class Converter implements ITypeConverter<Lines> {
+            @Override
+            public Lines convert(String text) {
+                String number = text.strip();
+                return new Lines(Counts.toLong(number.replaceFirst("^[+-](?=\\p{Nd})", "")), number.startsWith("+"));
+            }
         }
     }
 }

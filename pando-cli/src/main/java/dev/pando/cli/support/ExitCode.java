@@ -12,7 +12,9 @@ public enum ExitCode {
     UNREACHABLE(4, "no member or no leader responded; retry"),
     REMOVED(5, "the member learned that it was removed from its cluster; later starts with its data exit with 1"),
     STORAGE(6, "the member stopped because a write or fsync failed; fix the disk, then resume it"),
-    DAMAGED(7, "the member stopped because data it needs is corrupt; resume it to repair the data");
+    DAMAGED(7, "the member stopped because data it needs is corrupt; resume it to repair the data"),
+    NOT_FOUND(8, "the key has no value"),
+    CONFLICT(9, "the key does not have the version given by --if-version; nothing was changed");
 
     private final int code;
     private final String meaning;

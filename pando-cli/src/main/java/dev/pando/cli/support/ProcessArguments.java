@@ -1,0 +1,93 @@
+package dev.pando.cli.support;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Protects arguments that are data from the JVM's decoding. The JVM replaces each byte that is invalid in the locale's
+ * character set, which in the C locale is every non-ASCII byte, so different keys would become the same.
+ */
+public final class ProcessArguments {
+    private static final String REPLACEMENT = "\ufffd";
+    private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
+
+    private ProcessArguments() {}
+
+    /**
+     * Decodes the arguments that have lost bytes again, as UTF-8. Returns them unchanged if they are not this process's
+     * arguments, or the system does not reveal the bytes.
+     *
+     * @throws IOException if such an argument is not UTF-8; the message is for the user
+     */
+    public static String[] restore(String... arguments) throws IOException {
+        if (Stream.of(arguments).noneMatch(ProcessArguments::hasReplacement) || !Files.isReadable(COMMAND_LINE)) {
+            return arguments;
+        }
+        List<byte[]> all = commandLine();
+        List<byte[]> own = all.subList(Math.max(0, all.size() - arguments.length), all.size());
+        if (own.size() != arguments.length
+                || !IntStream.range(0, own.size())
+                        .allMatch(i -> new String(own.get(i), localeCharset()).equals(arguments[i]))) {
+            return arguments;
+        }
+        String[] restored = arguments.clone();
+        for (int i = 0; i < restored.length; i++) {
+            if (hasReplacement(restored[i])) {
+                restored[i] = decode(own.get(i), i + 1);
+            }
+        }
+        return restored;
+    }
+
+    /** @throws CommandException if an argument has lost bytes to the locale, such as one from an argument file */
+    public static void checkDecoded(List<String> arguments) {
+        if (!localeCharset().equals(StandardCharsets.UTF_8)
+                && arguments.stream().anyMatch(ProcessArguments::hasReplacement)) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    "an argument has characters that the locale's character set, " + localeCharset()
+                            + ", cannot represent; set LC_ALL=C.UTF-8");
+        }
+    }
+
+    private static boolean hasReplacement(String argument) {
+        return argument.contains(REPLACEMENT);
+    }
+
+    private static Charset localeCharset() {
+        String name = System.getProperty("sun.jnu.encoding", "UTF-8");
+        return Charset.isSupported(name) ? Charset.forName(name) : StandardCharsets.UTF_8;
+    }
+
+    /** Returns the words of the command line, each of which the file ends with a zero byte. */
+    private static List<byte[]> commandLine() throws IOException {
+        String[] words =
+                Files.readString(COMMAND_LINE, StandardCharsets.ISO_8859_1).split("\0", -1);
+        return Stream.of(words)
+                .limit(words.length - 1)
+                .map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
+                .toList();
+    }
+
+    private static String decode(byte[] argument, int position) throws IOException {
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(argument))
+                    .toString();
+        } catch (CharacterCodingException e) {
+            throw new IOException(
+                    "argument " + position + " is not valid UTF-8. Keys must be text; pass a binary value on standard"
+                            + " input.",
+                    e);
+        }
+    }
+}
