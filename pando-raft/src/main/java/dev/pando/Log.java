@@ -20,6 +20,14 @@ public interface Log {
     /** Returns the last index in this member's log. Entries after {@link #committed} may still be replaced. */
     long head();
 
+    /**
+     * Returns the first index that this member has not compacted, which is {@link #head} + 1 if it holds no entries.
+     * Listen from it to read all that is retained.
+     */
+    default long firstIndex() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement firstIndex().");
+    }
+
     /** Returns the highest index known to be committed. It never decreases while the member runs. */
     long committed();
 

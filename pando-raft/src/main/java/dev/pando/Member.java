@@ -106,6 +106,25 @@ public interface Member extends AutoCloseable {
     }
 
     /**
+     * Takes a snapshot of this member's state machines now, and deletes the log segments that it covers. The future
+     * fails with {@link NotDoneException} if the log is raw, a state machine is halted or the disk is full.
+     */
+    default CompletableFuture<Compaction> compactAsync() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement compactAsync().");
+    }
+
+    /**
+     * Permanently deletes the segments of this member's raw log that have no entry after an index. The future fails with
+     * {@link NotDoneException} if the index is not committed, the log has state machines, the snapshot holds events from
+     * {@link Log#compact}, or the disk is full.
+     *
+     * @throws IllegalArgumentException if the index is below 1
+     */
+    default CompletableFuture<Compaction> compactAsync(long upTo) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement compactAsync().");
+    }
+
+    /**
      * Returns the status of this member and what it knows of the others. This call is cheap and sends no request. A
      * stopped member reports no leader, and its {@link Status#obstacle} says why it stopped.
      */

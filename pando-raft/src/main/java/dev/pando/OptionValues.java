@@ -36,7 +36,7 @@ final class OptionValues {
     Duration appendTimeout = Duration.ofSeconds(30);
     Duration joinTimeout = Duration.ofMinutes(1);
     long maxPendingBytes = 64 << 20;
-    int segmentBytes = 32 << 20;
+    int segmentBytes; // 0 for the default
 
     @Nullable ThreadFactory threadFactory;
 
@@ -55,6 +55,8 @@ final class OptionValues {
     CompactionPolicy compaction = CompactionPolicy.bySize(64 << 20);
     long snapshotBytesPerSecond;
     long catchUpLogBytes; // 0 for the default
+    long retainBytes; // 0 for no limit
+    @Nullable Duration retainAge;
     long scrubBytesPerSecond = 1 << 20;
 
     OptionValues copy() {
@@ -86,6 +88,8 @@ final class OptionValues {
         copy.compaction = compaction;
         copy.snapshotBytesPerSecond = snapshotBytesPerSecond;
         copy.catchUpLogBytes = catchUpLogBytes;
+        copy.retainBytes = retainBytes;
+        copy.retainAge = retainAge;
         copy.scrubBytesPerSecond = scrubBytesPerSecond;
         return copy;
     }

@@ -163,7 +163,8 @@ public interface PandoClient extends AutoCloseable {
      * Streams committed entries from one member, starting at an index. If that member is lost, unresponsive or cut off
      * from the leader, the stream fails over to another one, with no timeout.
      *
-     * @param fromIndex the first index to deliver. 0 means the beginning, like 1, and never skips compacted entries
+     * @param fromIndex the first index to deliver. 0 means the beginning, like 1, and never skips compacted entries: the
+     *     listener ends with {@link CompactedException}, or {@link ClosedException} if the member is at protocol level 1
      * @param follow whether to wait for more entries at the end of the log. If false, at the end of the log
      *     {@link Listener#iterator} ends, {@link Listener#poll} returns empty and {@link Listener#next} throws
      *     {@link ClosedException}
@@ -347,6 +348,24 @@ public interface PandoClient extends AutoCloseable {
     /** Asynchronous form of {@link #retire}. Cancelling the future stops the wait, not the operation. */
     default CompletableFuture<Void> retireAsync(String machine) {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement retireAsync().");
+    }
+
+    /**
+     * Makes one member run {@link Member#compactAsync()}, and waits for the result. Each member compacts its own log.
+     *
+     * @param member from {@link #members}
+     * @throws NotDoneException if the member rejects the request or is at protocol level 1
+     * @throws NoLeaderException if the member is unreachable; the request was not sent
+     * @throws OutcomeUnknownException if the request was sent but is not confirmed within 10 minutes, the connection is
+     *     lost, the thread is interrupted (its interrupt status stays set), or this client is closed; retry the call
+     */
+    default Compaction compact(Peer member) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement compact().");
+    }
+
+    /** Like {@link #compact(Peer)}, for a raw log: runs {@link Member#compactAsync(long)}. */
+    default Compaction compact(Peer member, long upTo) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement compact().");
     }
 
     /**

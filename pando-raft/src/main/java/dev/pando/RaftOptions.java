@@ -371,8 +371,9 @@ public final class RaftOptions {
     }
 
     /**
-     * Sets the size of log segment files: 8 KiB to 1 GiB, default 32 MiB. Compaction deletes whole segments, so the log
-     * may keep up to one segment of entries that the snapshot already covers.
+     * Sets the size of log segment files: 8 KiB to 1 GiB, default 32 MiB, or a quarter of {@link #retainBytes(long)} if
+     * that is less. Compaction deletes whole segments, so the log may keep up to one segment of entries that the
+     * snapshot already covers.
      */
     public RaftOptions segmentBytes(int bytes) {
         require(
@@ -486,6 +487,28 @@ public final class RaftOptions {
         return with(b -> b.compaction = policy);
     }
 
+    /**
+     * Makes this member delete the oldest entries of a raw log while at least this many bytes remain: 64 KiB or more.
+     * Default: no limit. Only whole segments of committed entries are deleted, whether or not they have been read.
+     * Retention pauses while the snapshot holds events from {@link Log#compact}. Cannot be combined with state machines.
+     */
+    public RaftOptions retainBytes(long bytes) {
+        require(bytes >= 64 << 10, "The retained size must be at least 64 KiB, but was " + bytes + " bytes.");
+        return with(b -> b.retainBytes = bytes);
+    }
+
+    /**
+     * Makes this member delete the entries of a raw log that are older than this: 1 s or more. Default: no limit. Age
+     * is replicated time, which ignores the system clock and stops while the cluster is down. Deletion may take another
+     * third of the age plus a few seconds. Otherwise like {@link #retainBytes(long)}; with both, either limit deletes.
+     */
+    public RaftOptions retainAge(Duration age) {
+        require(
+                Objects.requireNonNull(age, "age").compareTo(Duration.ofSeconds(1)) >= 0,
+                "The retained age must be at least 1 s, but was " + age + ".");
+        return with(b -> b.retainAge = age);
+    }
+
     /** Sets the factory for the member's threads. Default: daemon threads named {@code pando-PORT-...}. */
     public RaftOptions threadFactory(ThreadFactory factory) {
         Objects.requireNonNull(factory, "factory");
@@ -556,7 +579,10 @@ public final class RaftOptions {
     }
 
     public int segmentBytes() {
-        return current.segmentBytes;
+        if (current.segmentBytes != 0) {
+            return current.segmentBytes;
+        }
+        return (int) Math.min(32 << 20, current.retainBytes == 0 ? Long.MAX_VALUE : current.retainBytes / 4);
     }
 
     /** Returns the thread factory, or null for the default. */
@@ -608,6 +634,16 @@ public final class RaftOptions {
         return current.catchUpLogBytes != 0 ? current.catchUpLogBytes : isEphemeral() ? 64 << 20 : 1 << 30;
     }
 
+    /** Returns the size to which a raw log is trimmed, or 0 if there is no limit. */
+    public long retainBytes() {
+        return current.retainBytes;
+    }
+
+    /** Returns the age at which entries of a raw log are deleted, or null if there is no limit. */
+    public @Nullable Duration retainAge() {
+        return current.retainAge;
+    }
+
     /** Returns the scrub rate, or 0 if scrubbing is disabled. */
     public long scrubBytesPerSecond() {
         return current.scrubBytesPerSecond;
@@ -625,6 +661,10 @@ public final class RaftOptions {
     private RaftOptions with(Consumer<OptionValues> change) {
         OptionValues values = current.copy();
         change.accept(values);
+        require(
+                values.machines.isEmpty() || (values.retainBytes == 0 && values.retainAge == null),
+                "Retention by size or age applies only to a raw log, but state machines are registered. Their log is"
+                        + " compacted automatically; see compaction().");
         return new RaftOptions(values);
     }
 

@@ -238,7 +238,7 @@ final class SnapshotBackupTest {
                     .isInstanceOfSatisfying(CompactedException.class, e -> assertThat(e.snapshotIndex())
                             .isEqualTo(snapshotIndex));
             assertThatThrownBy(() -> take(client.tail(1, true), snapshotIndex))
-                    .isInstanceOf(ClosedException.class)
+                    .isInstanceOf(CompactedException.class)
                     .hasMessageContaining("Entry 1 was compacted");
         }
     }

@@ -18,6 +18,7 @@ import dev.pando.cli.options.PathConverter;
 import dev.pando.cli.options.SizeConverter;
 import dev.pando.cli.remote.AppendCommand;
 import dev.pando.cli.remote.BackupCommand;
+import dev.pando.cli.remote.CompactCommand;
 import dev.pando.cli.remote.LeaveCommand;
 import dev.pando.cli.remote.MembersCommand;
 import dev.pando.cli.remote.ReconfigureCommand;
@@ -120,6 +121,7 @@ public final class Main implements Runnable {
                 .addSubcommand(new MemberCommand.Replace(environment))
                 .addSubcommand(new RecoverCommand(environment))
                 .addSubcommand(new BackupCommand(environment))
+                .addSubcommand(new CompactCommand(environment))
                 .addSubcommand(new VerifyCommand(environment))
                 .addSubcommand(new DumpCommand(environment))
                 .addSubcommand(new RepairCommand(environment))

@@ -26,6 +26,7 @@ final class MainTest {
             "transfer",
             "skip",
             "retire",
+            "compact",
             "verify",
             "dump",
             "repair",

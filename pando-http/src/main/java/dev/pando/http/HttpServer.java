@@ -189,6 +189,7 @@ public final class HttpServer implements AutoCloseable {
         all.addAll(new MapEndpoints(service, mapChanges, ids).routes());
         all.addAll(new MemberEndpoints(service, statuses, timeline).routes());
         all.addAll(new MachineEndpoints(service).routes());
+        all.addAll(new CompactionEndpoint(service).routes());
         all.addAll(new PlainEndpoints(service, options.metrics()).routes());
         return List.copyOf(all);
     }

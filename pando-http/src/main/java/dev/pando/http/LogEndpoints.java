@@ -169,14 +169,14 @@ final class LogEndpoints {
         entries.begin(exchange.stream(format, entries, service.followers()));
     }
 
-    private static long from(Exchange exchange, long committed, boolean isFollowing) {
+    private long from(Exchange exchange, long committed, boolean isFollowing) {
         Optional<Long> from = exchange.queryNumber("from", 1, Long.MAX_VALUE);
         Optional<Long> last = exchange.queryNumber("last", 0, Long.MAX_VALUE);
         if (from.isPresent() && last.isPresent()) {
             throw ProblemException.invalid("Give either 'from' or 'last', not both.");
         }
-        return last.map(count -> Math.max(1, committed - count + 1))
+        return last.map(count -> Math.max(log.firstIndex(), committed - count + 1))
                 .or(() -> from)
-                .orElse(isFollowing ? committed + 1 : 1);
+                .orElse(isFollowing ? committed + 1 : log.firstIndex());
     }
 }

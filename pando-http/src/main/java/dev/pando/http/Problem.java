@@ -19,7 +19,7 @@ enum Problem {
     NOT_DONE(409, "Operation not performed", "Resolve the cause given in `detail`, then retry."),
     STALE_ROSTER(409, "The membership has changed", "Read /members, then retry if the change is still needed."),
     REJECTED(409, "The state machine rejected the command", "See `detail` for the reason."),
-    COMPACTED(410, "The entries were compacted", "Read from an index after `compactedIndex`."),
+    COMPACTED(410, "The entries were compacted", "Read from `firstIndex` or later."),
     CANNOT_RESUME(
             410,
             "The stream cannot be resumed",

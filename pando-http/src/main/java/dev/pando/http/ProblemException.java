@@ -61,6 +61,7 @@ final class ProblemException extends RuntimeException {
             ProblemException problem = new ProblemException(kindOf(raft), detail, raft.mayHaveTakenEffect(), raft);
             if (raft instanceof CompactedException compacted) {
                 problem.more.put("compactedIndex", compacted.snapshotIndex());
+                problem.more.put("firstIndex", compacted.firstIndex());
             }
             return problem;
         }

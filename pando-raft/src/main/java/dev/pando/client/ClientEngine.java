@@ -1,8 +1,10 @@
 package dev.pando.client;
 
 import dev.pando.ClosedException;
+import dev.pando.Compaction;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
+import dev.pando.Peer;
 import dev.pando.admin.AdminOperation;
 import dev.pando.client.append.AppendCompleter;
 import dev.pando.client.append.ClientAppend;
@@ -11,6 +13,7 @@ import dev.pando.client.append.ClientAppender;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.client.request.ClientQuery;
+import dev.pando.client.request.CompactRequest;
 import dev.pando.client.request.LeaveRequest;
 import dev.pando.client.request.PendingRequests;
 import dev.pando.client.tail.ExportConnection;
@@ -59,6 +62,7 @@ final class ClientEngine implements FailoverConnection.Owner {
     private final ClientAppender appender;
     private final PendingRequests requests;
     private final Collection<LeaveRequest> leaveRequests = new ArrayList<>();
+    private final Collection<CompactRequest> compactRequests = new ArrayList<>();
     private @Nullable CompletableFuture<FailoverConnection.Peer> connecting;
     private long lastRequestId = FailoverConnection.PING;
 
@@ -179,9 +183,7 @@ final class ClientEngine implements FailoverConnection.Owner {
 
     /** Follows the log after a snapshot, on the member that serves the snapshot. */
     BufferedListener tailAfter(long snapshotIndex, String address) {
-        TailStream tail = new TailStream(loop, transport, random, addresses, snapshotIndex + 1, true, tails::remove);
-        tail.asReplay();
-        return start(tail, address);
+        return start(new TailStream(loop, transport, random, addresses, snapshotIndex + 1, true, tails::remove), address);
     }
 
     /** Returns a connection for reading a snapshot or a backup. The caller must close it. */
@@ -227,6 +229,15 @@ final class ClientEngine implements FailoverConnection.Owner {
                 leaving = request.isInDoubt() ? peer : null;
             });
             request.connect();
+        });
+    }
+
+    CompletableFuture<Compaction> compact(Peer member, long upTo) {
+        return call(result -> {
+            CompactRequest request = new CompactRequest(loop, member, upTo, result);
+            compactRequests.add(request);
+            whenDone(result, () -> compactRequests.remove(request));
+            request.connect(transport, addresses.cluster());
         });
     }
 
@@ -334,6 +345,7 @@ final class ClientEngine implements FailoverConnection.Owner {
             appender.close("The client was closed.");
             completer.flush();
             List.copyOf(leaveRequests).forEach(request -> request.fail("The client was closed."));
+            List.copyOf(compactRequests).forEach(request -> request.fail("The client was closed."));
             requests.close(why);
             tails.forEach(tail -> tail.end("the client was closed."));
             exports.forEach(export -> export.close(why));

@@ -3,6 +3,7 @@ package dev.pando.client;
 import dev.pando.Appended;
 import dev.pando.Backup;
 import dev.pando.ClosedException;
+import dev.pando.Compaction;
 import dev.pando.InterruptedOperationException;
 import dev.pando.Listener;
 import dev.pando.Machine;
@@ -12,6 +13,7 @@ import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.OverloadedException;
 import dev.pando.PandoClient;
+import dev.pando.Peer;
 import dev.pando.RaftException;
 import dev.pando.Replay;
 import dev.pando.Status;
@@ -26,6 +28,7 @@ import dev.pando.client.tail.RemoteReplay;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
+import dev.pando.internal.CompactionIndex;
 import dev.pando.internal.Interrupts;
 import dev.pando.internal.QueryOutcome;
 import dev.pando.internal.StartIndex;
@@ -292,6 +295,26 @@ public final class RemoteClient implements PandoClient {
                 e -> new OutcomeUnknownException(
                         "The thread was interrupted while waiting for the member to leave. The member may still leave.",
                         e));
+    }
+
+    @Override
+    public Compaction compact(Peer member) {
+        return awaitCompaction(member, CompactionIndex.NONE);
+    }
+
+    @Override
+    public Compaction compact(Peer member, long upTo) {
+        return awaitCompaction(member, CompactionIndex.of(upTo));
+    }
+
+    private Compaction awaitCompaction(Peer member, long upTo) {
+        Address unused = Address.parse(Objects.requireNonNull(member, "member").address());
+        guards.machineCalls.check();
+        checkOpen();
+        return await(
+                engine.compact(member, upTo),
+                e -> new OutcomeUnknownException(
+                        "The thread was interrupted while waiting for compaction, which may continue.", e));
     }
 
     @Override

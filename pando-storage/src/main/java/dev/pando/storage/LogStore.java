@@ -69,6 +69,30 @@ public interface LogStore extends AutoCloseable {
     long compact(long upTo) throws IOException;
 
     /**
+     * Returns the highest index, at most {@code upTo}, at which {@link #compact} can end the deleted prefix of the log;
+     * no more than {@link #baseIndex} if it could delete nothing.
+     */
+    default long compactableUpTo(long upTo) {
+        return upTo;
+    }
+
+    /**
+     * Returns the highest index up to which the log is worth compacting while at least {@code bytes} of it remain;
+     * {@link #baseIndex} if there is none. May read entries.
+     */
+    default long compactableKeeping(long bytes) throws IOException {
+        return baseIndex();
+    }
+
+    /**
+     * Separates the stored entries from later ones if the active segment holds an entry up to this index, so that
+     * {@link #compact} can delete them. Does nothing on a full disk. Called by the log writer.
+     *
+     * @throws StorageException if it failed; the store is then unusable
+     */
+    default void seal(long upTo) throws IOException {}
+
+    /**
      * Stops serving all entries that the current snapshot covers. Used instead of {@link #compact} when some of them
      * are corrupt and no other member has them any more. Called by the log writer.
      *

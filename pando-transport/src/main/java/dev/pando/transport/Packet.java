@@ -590,7 +590,23 @@ public sealed interface Packet {
      * Ends a {@link Tail}, or answers {@link ExportEntries}, because the next entry was compacted. At protocol level 1
      * it is sent as {@link Refused}.
      */
-    record Compacted(long requestId, long snapshotIndex, String detail) implements Packet {}
+    record Compacted(long requestId, long snapshotIndex, String detail, long firstIndex) implements Packet {
+        /** For a log whose first available index follows the snapshot. */
+        public Compacted(long requestId, long snapshotIndex, String detail) {
+            this(requestId, snapshotIndex, detail, snapshotIndex + 1);
+        }
+    }
+
+    /**
+     * Asks the receiver to compact its own log. Answered by {@link CompactReply} or {@link Refused}. Needs protocol
+     * level 2.
+     *
+     * @param upTo the last index of a raw log that may be deleted; 0 for a log with state machines
+     */
+    record Compact(long requestId, long upTo) implements Packet {}
+
+    /** The state of the sender's log after {@link Compact}. */
+    record CompactReply(long requestId, long firstIndex, long snapshotIndex, long logBytes) implements Packet {}
 
     /**
      * Requests stored entries, committed or not, to repair the sender's corrupt log. Answered by {@link Stored} or

@@ -99,12 +99,15 @@ public final class MemberOptions {
                     + " and at least the snapshot's size. Default: 64MiB.")
     private @Nullable Long compactAfter;
 
+    @Mixin
+    private RetentionOptions retention = new RetentionOptions();
+
     @Option(
             names = "--segment",
             paramLabel = "SIZE",
             converter = SizeConverter.class,
-            description = "Log segment size, 8KiB to 1GiB. The log can exceed --compact-after by this much."
-                    + " Default: 32MiB.")
+            description = "Log segment size, 8KiB to 1GiB. The log can exceed --compact-after or --retain-size by"
+                    + " this much. Default: 32MiB, or a quarter of --retain-size if that is less.")
     private @Nullable Integer segment;
 
     @Option(
@@ -192,7 +195,7 @@ public final class MemberOptions {
         if (compactAfter != null && map == null) {
             throw new CommandLine.ParameterException(
                     command.commandLine(),
-                    "--compact-after requires --map; without a map, the application compacts the log");
+                    "--compact-after requires --map; for a raw log, use --retain-size or --retain-age");
         }
         try {
             RaftOptions capped = maxProtocolLevel == null ? options : options.maxProtocolLevel(maxProtocolLevel);
@@ -219,6 +222,7 @@ public final class MemberOptions {
         if (compactAfter != null) {
             options = options.compaction(CompactionPolicy.bySize(compactAfter));
         }
+        options = retention.applyTo(options);
         if (segment != null) {
             options = options.segmentBytes(segment);
         }

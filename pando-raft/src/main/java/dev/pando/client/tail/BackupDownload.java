@@ -2,6 +2,7 @@ package dev.pando.client.tail;
 
 import dev.pando.Backup;
 import dev.pando.ClosedException;
+import dev.pando.CompactedException;
 import dev.pando.Listener;
 import dev.pando.NotDoneException;
 import dev.pando.backup.BackupWriter;
@@ -74,7 +75,7 @@ public final class BackupDownload {
             while (writer.lastIndex() < last) {
                 writer.write(entries.next().encoded());
             }
-        } catch (ClosedException e) {
+        } catch (ClosedException | CompactedException e) {
             throw new ClosedException(
                     "The member is at protocol level 1, where a backup needs the whole log. To back up a compacted"
                             + " log, upgrade the members and unset maxProtocolLevel. " + e.getMessage(),

@@ -50,9 +50,6 @@ public final class TailStream implements FailoverConnection.Owner, BufferedListe
     /** Whether the tail request has been sent on the current connection. */
     private boolean isRunning;
 
-    /** Whether compacted entries end the stream with {@link CompactedException} instead of {@link ClosedException}. */
-    private boolean isReplay;
-
     private long requestId;
     private boolean isFinished;
 
@@ -76,11 +73,6 @@ public final class TailStream implements FailoverConnection.Owner, BufferedListe
 
     public BufferedListener listener() {
         return listener;
-    }
-
-    /** Makes this the stream of a {@link dev.pando.Replay}. Call it before {@link #start}. */
-    public void asReplay() {
-        isReplay = true;
     }
 
     /** @param address the address of the member to try first, or null for any */
@@ -147,12 +139,8 @@ public final class TailStream implements FailoverConnection.Owner, BufferedListe
     }
 
     private void onCompacted(Packet.Compacted compacted) {
-        if (isReplay) {
-            listener.fail(() -> new CompactedException(compacted.detail(), compacted.snapshotIndex()));
-            finish();
-        } else {
-            onRejection(new Packet.Refusal(Packet.Refusal.Code.INVALID, null, compacted.detail()));
-        }
+        listener.fail(() -> new CompactedException(compacted.detail(), compacted.snapshotIndex(), compacted.firstIndex()));
+        finish();
     }
 
     private void sendRequest() {

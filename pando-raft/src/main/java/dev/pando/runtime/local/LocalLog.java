@@ -15,6 +15,7 @@ import dev.pando.Replay;
 import dev.pando.Snapshot;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.BufferedListener;
+import dev.pando.internal.CompactionIndex;
 import dev.pando.internal.Failures;
 import dev.pando.internal.Futures;
 import dev.pando.internal.StartIndex;
@@ -80,6 +81,11 @@ public final class LocalLog implements Log {
     @Override
     public long head() {
         return components.statusPublisher.lastIndex();
+    }
+
+    @Override
+    public long firstIndex() {
+        return store.baseIndex() + 1;
     }
 
     @Override
@@ -289,9 +295,7 @@ public final class LocalLog implements Log {
 
     @Override
     public CompletableFuture<Void> compactAsync(long until, Iterable<byte[]> events) {
-        if (until < 1) {
-            throw new IllegalArgumentException("The index to compact up to must be 1 or greater, not " + until + ".");
-        }
+        long lastIndex = CompactionIndex.of(until);
         if (Objects.requireNonNull(events, "events") instanceof List<byte[]> list) { // others may be single-use
             list.forEach(event -> Objects.requireNonNull(event, "an element of events"));
         }
@@ -315,7 +319,7 @@ public final class LocalLog implements Log {
         Iterable<byte[]> stable = events instanceof ArrayList<byte[]> || events instanceof LinkedList<byte[]>
                 ? new ArrayList<>((List<byte[]>) events)
                 : events;
-        node.loop().execute(() -> components.compactor.begin(until, stable, done));
+        node.loop().execute(() -> components.compactor.begin(lastIndex, stable, done));
         return done;
     }
 

@@ -1,6 +1,7 @@
 package dev.pando.runtime.local;
 
 import dev.pando.ClientSession;
+import dev.pando.Compaction;
 import dev.pando.EntryTooLargeException;
 import dev.pando.InterruptedOperationException;
 import dev.pando.Log;
@@ -23,6 +24,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.internal.BlockingGuard;
+import dev.pando.internal.CompactionIndex;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.internal.Futures;
@@ -173,6 +175,26 @@ public final class LocalMember implements Member {
     @Override
     public CompletableFuture<Void> retireAsync(String machine) {
         return runAdmin(AdminOperation.retirement(machine), timeoutMs);
+    }
+
+    @Override
+    public CompletableFuture<Compaction> compactAsync() {
+        return compact(CompactionIndex.NONE);
+    }
+
+    @Override
+    public CompletableFuture<Compaction> compactAsync(long upTo) {
+        return compact(CompactionIndex.of(upTo));
+    }
+
+    private CompletableFuture<Compaction> compact(long upTo) {
+        CompletableFuture<Compaction> result = loops.snapshotsGuard.newFuture();
+        waiters.add(
+                result,
+                () -> result.completeExceptionally(Failures.closed(
+                        "The member is closed, and its log may not have been compacted.", stopCause())));
+        node.loop().execute(() -> components.compactions.begin(upTo, result));
+        return result;
     }
 
     @Override

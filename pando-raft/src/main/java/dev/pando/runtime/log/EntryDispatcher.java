@@ -220,13 +220,15 @@ public final class EntryDispatcher {
     }
 
     private CompactedException compacted(long index) {
+        long base = store.baseIndex();
         SnapshotStore.Snapshot snapshot = store.snapshots().current();
-        long covered = snapshot == null ? store.baseIndex() : snapshot.point().index();
+        long covered = snapshot == null ? base : snapshot.point().index();
         return new CompactedException(
-                "Entry " + index + " was compacted: the log begins after " + store.baseIndex()
-                        + ", and a snapshot up to " + covered
-                        + " replaces the earlier entries. Start from the snapshot with listenFromSnapshot().",
-                covered);
+                "Entry " + index + " was compacted: the first available index is " + (base + 1)
+                        + ". Read from there, or start from the snapshot, which covers the entries up to " + covered
+                        + ".",
+                covered,
+                base + 1);
     }
 
     /** One listener's position in the log. */

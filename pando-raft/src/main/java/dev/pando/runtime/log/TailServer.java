@@ -189,7 +189,7 @@ public final class TailServer {
                 sendOrClose(new Packet.TailEnd(requestId, lastIndex));
             } else if (cause instanceof CompactedException compacted) {
                 String detail = String.valueOf(compacted.getMessage());
-                sendOrClose(new Packet.Compacted(requestId, compacted.snapshotIndex(), detail));
+                sendOrClose(new Packet.Compacted(requestId, compacted.snapshotIndex(), detail, compacted.firstIndex()));
             } else {
                 connection.close();
             }

@@ -60,6 +60,7 @@ final class CommitPipeline implements SnapshotListener {
         observer.applies(core, entries);
         for (EntryRun run : Entries.runsOf(entries)) {
             components.sessions.apply(run);
+            components.retention.applied(run.first(), run.size());
             if (components.usage.applied(run.first())) {
                 checkFirstUse(run.first());
             }

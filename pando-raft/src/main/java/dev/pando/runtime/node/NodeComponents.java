@@ -31,8 +31,10 @@ import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.runtime.peer.ProtocolLevelManager;
 import dev.pando.runtime.repair.RepairCoordinator;
 import dev.pando.runtime.session.SessionTable;
+import dev.pando.runtime.snapshot.CompactionRequests;
 import dev.pando.runtime.snapshot.ExportServer;
 import dev.pando.runtime.snapshot.LogCompactor;
+import dev.pando.runtime.snapshot.LogRetention;
 import dev.pando.runtime.snapshot.SnapshotInstaller;
 import dev.pando.runtime.snapshot.SnapshotRouter;
 import dev.pando.runtime.statemachine.SkipHandler;
@@ -63,6 +65,7 @@ public final class NodeComponents {
     public final LeaderRequestRouter requests;
     public final MembershipLifecycle lifecycle;
     public final LogCompactor compactor;
+    public final CompactionRequests compactions;
     public final StatusPublisher statusPublisher;
 
     /** Null if no state machines are registered, and the application uses the log directly. */
@@ -91,6 +94,7 @@ public final class NodeComponents {
     final SnapshotRouter snapshots;
     final SnapshotInstaller installer;
     final ExportServer exports;
+    final LogRetention retention;
     final StatusPoller poller;
     final ReadinessCheck readiness;
     final PacketRouter packetRouter;
@@ -165,6 +169,9 @@ public final class NodeComponents {
         machines = config.options().machines().isEmpty()
                 ? null
                 : new StateMachineRunner(node, resources, monitor, repairCoordinator, compactor, this::toClient);
+        retention = new LogRetention(node, resources, compactor, repairCoordinator);
+        compactions = new CompactionRequests(
+                node, resources, compactor, retention, machines == null ? null : machines.snapshots()::takeNow);
         appends = new AppendRouter(node, sessions, memberSession, validator, peers, machines);
         timers = machines == null ? null : new TimerScheduler(node, machines, validator);
         divergence =

@@ -169,6 +169,7 @@ public final class RaftNode implements NodeContext {
         writer.tick();
         components.exports.tick(writer.diskFull() != null);
         components.compactor.tick(writer.diskFull() != null);
+        components.retention.tick();
         components.monitor.tick(writer.waitingNanos(), writer.diskFull());
         components.stalledLeader.tick(writer.waitingNanos(), writer.sinceNanos());
         components.lifecycle.tick();

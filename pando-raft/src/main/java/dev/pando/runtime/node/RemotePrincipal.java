@@ -66,6 +66,7 @@ record RemotePrincipal(Role role, @Nullable MemberId member, long process, int l
                 || packet instanceof Packet.ExportOpen
                 || packet instanceof Packet.ExportRead
                 || packet instanceof Packet.ExportEntries
+                || packet instanceof Packet.Compact
                 || packet instanceof Packet.Query
                 || packet instanceof Packet.Skip
                 || packet instanceof Packet.Leave;

@@ -113,6 +113,66 @@ public final class LogCompactor {
         proceed();
     }
 
+    /**
+     * Starts a snapshot without events, which gives up the raw entries that it covers. It fails with {@link
+     * NotDoneException} instead of replacing a snapshot that holds application state. Called on the node's event loop.
+     */
+    void discard(long lastIndex, CompletableFuture<Void> done) {
+        begin(
+                lastIndex,
+                snapshots -> {
+                    checkHoldsNoState(snapshots, lastIndex);
+                    return write(lastIndex, List.of(), snapshots);
+                },
+                done);
+    }
+
+    private static void checkHoldsNoState(SnapshotStore snapshots, long lastIndex) throws IOException {
+        try (SnapshotStore.Reader reader = snapshots.open()) {
+            if (reader == null || reader.snapshot().point().index() >= lastIndex) {
+                return;
+            }
+            SnapshotCodec.Input content = new SnapshotCodec.Input(reader);
+            content.sessions();
+            if (content.hasStateMachines() || content.event() != null) {
+                throw new NotDoneException("The snapshot up to index " + reader.snapshot().point().index()
+                        + " holds the application's state, which deleting later entries would lose. Compact this log"
+                        + " from the application, with Log.compact.");
+            }
+        }
+    }
+
+    /**
+     * Deletes the segments that the current snapshot covers and that an earlier compaction had to keep. Called on the
+     * node's event loop.
+     *
+     * @param done completes on the callback loop
+     */
+    void deleteCovered(CompletableFuture<Void> done) {
+        if (retention.isHolding()) {
+            isPostponed = true;
+            complete(done, null);
+        } else {
+            deleteSegments(() -> complete(done, null));
+        }
+    }
+
+    /** Runs {@link LogStore#seal}, and then a task on the node's event loop unless the node has stopped. */
+    void seal(long upTo, Runnable then) {
+        resources.loops().writer.execute(() -> {
+            try {
+                store.seal(upTo);
+                node.loop().execute(() -> {
+                    if (!node.isStopped()) {
+                        then.run();
+                    }
+                });
+            } catch (IOException e) {
+                node.loop().execute(() -> node.storageFailed(e));
+            }
+        });
+    }
+
     /** Starts the requests whose last entry is now durable. Called on the node's event loop. */
     public void proceed() {
         if (waiting.isEmpty()) {
@@ -218,12 +278,7 @@ public final class LogCompactor {
             monitor.tookSnapshot(current);
         }
         corruption.onNewSnapshot();
-        if (retention.isHolding()) {
-            isPostponed = true;
-            complete(done, null);
-        } else {
-            deleteSegments(() -> complete(done, null));
-        }
+        deleteCovered(done);
     }
 
     /** @param then runs on the writer loop, unless the disk fails */

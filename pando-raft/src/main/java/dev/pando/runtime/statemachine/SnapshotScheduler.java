@@ -1,6 +1,8 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.CompactionPolicy;
+import dev.pando.NotDoneException;
+import dev.pando.RaftException;
 import dev.pando.StateMachine;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.EntryRun;
@@ -66,6 +68,12 @@ public final class SnapshotScheduler {
 
     /** The minimum index of a snapshot that was requested regardless of the policy; -1 if none was. */
     private long requestedIndex = -1;
+
+    /** The callers of {@link #takeNow} that wait for the next snapshot. */
+    private final List<CompletableFuture<Void>> awaiting = new ArrayList<>();
+
+    /** The callers of {@link #takeNow} that the snapshot in progress serves. */
+    private final List<CompletableFuture<Void>> served = new ArrayList<>();
 
     SnapshotScheduler(
             NodeContext node,
@@ -145,6 +153,53 @@ public final class SnapshotScheduler {
             });
         }
         return canTake;
+    }
+
+    /**
+     * Takes a snapshot of all that is applied, after any that is in progress. Called by any thread.
+     *
+     * @param done completes on the state machine loop, unless the member stops
+     */
+    public void takeNow(CompletableFuture<Void> done) {
+        loop.execute(() -> {
+            awaiting.add(done);
+            takeAwaited();
+        });
+    }
+
+    private void takeAwaited() {
+        if (inProgress || awaiting.isEmpty() || machines.isStopped()) {
+            return;
+        }
+        served.addAll(awaiting);
+        awaiting.clear();
+        AppliedState state = machines.state();
+        if (state == null || !machines.isCaughtUp() || !halts.isEmpty()) {
+            report(new NotDoneException("A state machine is halted or being restored, so no snapshot can be taken."
+                    + " Check the member's status. Nothing has changed."));
+            return;
+        }
+        if (!machines.used().isEmpty()) {
+            requestOnLoop(state.index());
+        }
+        if (isRequested()) {
+            takeIfDue();
+        } else {
+            report(null);
+        }
+    }
+
+    private void report(@Nullable Throwable failure) {
+        for (CompletableFuture<Void> done : served) {
+            if (failure == null) {
+                done.complete(null);
+            } else if (failure instanceof RaftException) {
+                done.completeExceptionally(failure);
+            } else {
+                done.completeExceptionally(new NotDoneException("The snapshot failed: " + failure, failure));
+            }
+        }
+        served.clear();
     }
 
     /** Requests a snapshot regardless of the policy. The next {@link #takeIfDue} that can take one does. */
@@ -261,6 +316,10 @@ public final class SnapshotScheduler {
 
     private void finished(@Nullable Throwable failure) {
         inProgress = false;
+        report(failure);
+        if (!awaiting.isEmpty()) {
+            loop.execute(this::takeAwaited);
+        }
         notBeforeBytes = 0;
         if (failure == null || machines.isStopped()) {
             return;

@@ -70,6 +70,7 @@ final class RemotePrincipalTest {
                         "ExportOpen",
                         "ExportRead",
                         "ExportEntries",
+                        "Compact",
                         "Query",
                         "Leave",
                         "Skip",

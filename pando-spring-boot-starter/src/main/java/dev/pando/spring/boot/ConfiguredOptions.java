@@ -31,6 +31,8 @@ final class ConfiguredOptions {
         set("join-timeout", properties.joinTimeout(), RaftOptions::joinTimeout);
         set("append-timeout", properties.appendTimeout(), RaftOptions::appendTimeout);
         set("max-entry-size", properties.maxEntrySize(), (o, size) -> o.maxEntryBytes(Math.toIntExact(size.toBytes())));
+        set("retain-size", properties.retainSize(), (o, size) -> o.retainBytes(size.toBytes()));
+        set("retain-age", properties.retainAge(), RaftOptions::retainAge);
         if (properties.insecure()) {
             options = options.insecure();
         }

@@ -44,6 +44,8 @@ import org.springframework.util.unit.DataSize;
  * @param acceptMixedLog Whether to open a log that holds both raw entries and commands. With state machines, the raw
  *     entries are given up; without them, the log is raw.
  * @param maxConnections Maximum number of connected clients. Default: 16384.
+ * @param retainSize Size to which a raw log is trimmed by deleting its oldest entries, at least 64 KB. Default: no limit.
+ * @param retainAge Age at which the entries of a raw log are deleted, at least 1 s. Default: no limit.
  */
 @ConfigurationProperties("pando")
 public record PandoProperties(
@@ -68,7 +70,9 @@ public record PandoProperties(
         @DefaultValue List<String> elections,
         @DefaultValue List<String> queues,
         @DefaultValue("false") boolean acceptMixedLog,
-        @Nullable Integer maxConnections) {
+        @Nullable Integer maxConnections,
+        @Nullable DataSize retainSize,
+        @Nullable Duration retainAge) {
 
     /** The constructor that Spring binds the properties with. */
     @ConstructorBinding
@@ -118,6 +122,8 @@ public record PandoProperties(
                 elections,
                 queues,
                 false,
+                null,
+                null,
                 null);
     }
 

@@ -162,6 +162,17 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
+    void retentionIsAProperty() {
+        application()
+                .withPropertyValues("pando.found=true", "pando.retain-size=2MB", "pando.retain-age=7d")
+                .run(context -> {
+                    RaftOptions options = context.getBean(RaftOptions.class);
+                    assertThat(options.retainBytes()).isEqualTo(2 << 20);
+                    assertThat(options.retainAge()).hasDays(7);
+                });
+    }
+
+    @Test
     void customizersHaveTheLastWord() {
         application()
                 .withPropertyValues("pando.found=true", "pando.priority=3")

@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * blocks the node's loop.
  */
 public final class CustomLog implements LogStore {
+    private static final int SCAN_BYTES = 1 << 20;
+
     private final CheckedStore store;
     private final long group;
     private final TermIndex terms;
@@ -209,6 +211,33 @@ public final class CustomLog implements LogStore {
             throw fail(e);
         }
         return baseIndex;
+    }
+
+    /** Waits for an excess of a quarter, since each compaction costs a snapshot and a transaction. */
+    @Override
+    public long compactableKeeping(long bytes) throws IOException {
+        long index;
+        long excess;
+        synchronized (this) {
+            index = baseIndex;
+            excess = logBytes - bytes;
+        }
+        if (excess < bytes / 4) {
+            return index;
+        }
+        while (true) {
+            List<LogEntry> entries = index < lastIndex ? read(index + 1, Long.MAX_VALUE, SCAN_BYTES) : List.of();
+            for (LogEntry entry : entries) {
+                excess -= entry.length();
+                if (excess < 0) {
+                    return index;
+                }
+                index = entry.index();
+            }
+            if (entries.isEmpty()) {
+                return index;
+            }
+        }
     }
 
     @Override

@@ -234,6 +234,29 @@ public final class SegmentedLog implements LogStore {
     }
 
     @Override
+    public long compactableUpTo(long upTo) {
+        return chain.boundaryUpTo(upTo);
+    }
+
+    @Override
+    public long compactableKeeping(long bytes) {
+        return chain.boundaryKeeping(bytes);
+    }
+
+    @Override
+    public void seal(long upTo) throws IOException {
+        checkUsable();
+        try {
+            writer.seal(upTo);
+            recordNewSegment();
+        } catch (StorageFullException e) {
+            // The entries stay in the active segment.
+        } catch (IOException | RuntimeException | Error e) {
+            throw fail(e);
+        }
+    }
+
+    @Override
     public long beginAfterSnapshot() throws IOException {
         checkUsable();
         writer.beginAfterSnapshot();

@@ -67,9 +67,16 @@ final class ExportFrames {
         out.u64(compacted.requestId());
         out.u64(compacted.snapshotIndex());
         out.message(compacted.detail());
+        if (compacted.firstIndex() != compacted.snapshotIndex() + 1) {
+            out.u64(compacted.firstIndex());
+        }
     }
 
     private static Packet.Compacted compacted(Input in) throws WireFormatException {
-        return new Packet.Compacted(in.i64(), in.u63(), in.text());
+        long requestId = in.i64();
+        long snapshotIndex = in.u63();
+        String detail = in.text();
+        long firstIndex = in.remaining() == 0 ? snapshotIndex + 1 : in.u63();
+        return new Packet.Compacted(requestId, snapshotIndex, detail, firstIndex);
     }
 }

@@ -43,6 +43,7 @@ public final class FrameCodec {
                     StoredFrames.TYPES,
                     SnapshotFrames.TYPES,
                     ExportFrames.TYPES,
+                    CompactionFrames.TYPES,
                     ChecksumFrames.TYPES,
                     MachineFrames.TYPES)
             .flatMap(List::stream)

@@ -100,6 +100,9 @@ final class Samples {
         samples.put("ExportChunk", new Packet.ExportChunk(21, ByteBuffer.wrap(utf8("part"))));
         samples.put("ExportEntries", new Packet.ExportEntries(21, 11, 13));
         samples.put("Compacted", new Packet.Compacted(21, 14, "gone"));
+        samples.put("Compacted-first", new Packet.Compacted(21, 14, "gone", 9));
+        samples.put("Compact", new Packet.Compact(21, 14));
+        samples.put("CompactReply", new Packet.CompactReply(21, 9, 14, 4_096));
         samples.put("ResultChunk", new Packet.ResultChunk(SESSION, 9, 70_000, 65_536, utf8("part")));
         samples.put("QueryChunk", new Packet.QueryChunk(21, 70_000, 32_768, ByteBuffer.wrap(utf8("part"))));
         samples.put("QueryNull", new Packet.QueryNull(21));

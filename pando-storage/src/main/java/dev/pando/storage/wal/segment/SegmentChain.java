@@ -64,6 +64,29 @@ public final class SegmentChain {
         return bytes;
     }
 
+    /** Returns the last index of the newest sealed segment with no entry after this index, or else the base index. */
+    public synchronized long boundaryUpTo(long upTo) {
+        long boundary = base().index();
+        for (int i = 0; i < sealed.size() && sealed.get(i).limitIndex() - 1 <= upTo; i++) {
+            boundary = Math.max(boundary, sealed.get(i).limitIndex() - 1);
+        }
+        return boundary;
+    }
+
+    /** Returns the last index of the newest sealed segment that this many bytes follow, or else the base index. */
+    public synchronized long boundaryKeeping(long bytes) {
+        long boundary = base().index();
+        long remaining = bytes();
+        for (SealedSegment segment : sealed) {
+            remaining -= segment.end();
+            if (remaining < bytes) {
+                break;
+            }
+            boundary = Math.max(boundary, segment.limitIndex() - 1);
+        }
+        return boundary;
+    }
+
     /**
      * Removes segments from the start of the log. Never removes the active segment.
      *

@@ -171,10 +171,15 @@ final class BatchLayout {
 
     /** Moves on to a new segment and returns its minimum size. */
     private long newSegment(long entryBytes) {
-        long minBytes = headerBytes + FrameHeader.BYTES + FrameHeader.align(entryBytes) + reserveBytes(segmentBytes);
-        long aligned = SegmentFile.wholeBlocks(minBytes);
+        long aligned = minSegmentBytes(headerBytes, entryBytes, segmentBytes);
         position = headerBytes;
         limit = Math.max(aligned, segmentBytes) - reserveBytes(segmentBytes);
         return aligned;
+    }
+
+    /** Returns the size of the smallest segment that holds a header, one entry and the reserve. */
+    static long minSegmentBytes(int headerBytes, long entryBytes, int segmentBytes) {
+        return SegmentFile.wholeBlocks(
+                headerBytes + FrameHeader.BYTES + FrameHeader.align(entryBytes) + reserveBytes(segmentBytes));
     }
 }

@@ -339,6 +339,21 @@ public final class BatchWriter {
         delete(obsolete);
     }
 
+    /**
+     * Seals the active segment if it holds an entry up to this index.
+     *
+     * @throws StorageFullException if the disk is full; nothing has changed
+     */
+    public void seal(long upTo) throws IOException {
+        if (Math.min(upTo, end.index()) < chain.active().header().firstIndex()) {
+            return;
+        }
+        Map.@Nullable Entry<Long, LogEntry> configuration = configurations.lastEntry();
+        int headerBytes = SegmentHeader.lengthWith(configuration == null ? null : configuration.getValue());
+        roll(end.index() + 1, spares.take(BatchLayout.minSegmentBytes(headerBytes, 0, options.segmentBytes())));
+        settle();
+    }
+
     /** Deletes the segments that the current snapshot covers, oldest first, keeping all entries after {@code upTo}. */
     public void compact(long upTo) throws IOException {
         if (snapshots.isDamaged()) {

@@ -1,0 +1,133 @@
+package dev.pando.runtime.snapshot;
+
+import dev.pando.Compaction;
+import dev.pando.NotDoneException;
+import dev.pando.internal.CompactionIndex;
+import dev.pando.internal.EventLoop;
+import dev.pando.internal.Failures;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.NodeResources;
+import dev.pando.storage.LogStore;
+import dev.pando.storage.SnapshotStore;
+import dev.pando.transport.Connection;
+import dev.pando.transport.Packet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Compacts this member's log when an operator asks for it. Runs on the node's event loop. */
+public final class CompactionRequests {
+    /** How often a follower checks whether it has caught up with the index, spread over two election timeouts. */
+    private static final int ATTEMPTS = 40;
+
+    private final NodeContext node;
+    private final EventLoop callbacks;
+    private final LogStore store;
+    private final LogCompactor compactor;
+    private final LogRetention retention;
+    private final @Nullable Consumer<CompletableFuture<Void>> snapshotMachines;
+
+    /** @param snapshotMachines takes a snapshot of the state machines and completes the future; null without any */
+    public CompactionRequests(
+            NodeContext node,
+            NodeResources resources,
+            LogCompactor compactor,
+            LogRetention retention,
+            @Nullable Consumer<CompletableFuture<Void>> snapshotMachines) {
+        this.node = node;
+        this.callbacks = resources.loops().callbacks;
+        this.store = resources.store();
+        this.compactor = compactor;
+        this.retention = retention;
+        this.snapshotMachines = snapshotMachines;
+    }
+
+    public void fromClient(Connection connection, Packet.Compact request) {
+        CompletableFuture<Compaction> result = new CompletableFuture<>();
+        CompletableFuture<?> unused = result.whenComplete((log, failure) -> node.loop()
+                .execute(() -> node.respond(
+                        connection,
+                        failure == null
+                                ? new Packet.CompactReply(
+                                        request.requestId(), log.firstIndex(), log.snapshotIndex(), log.logBytes())
+                                : rejection(request, failure))));
+        begin(request.upTo(), result);
+    }
+
+    private Packet rejection(Packet.Compact request, Throwable failure) {
+        Packet.Refusal.Code code = node.isStopped() ? Packet.Refusal.Code.CLOSED : Packet.Refusal.Code.INVALID;
+        return new Packet.Refused(request.requestId(), new Packet.Refusal(code, null, Failures.messageOf(failure)));
+    }
+
+    /**
+     * @param upTo the last index of a raw log that may be deleted, or {@link CompactionIndex#NONE}
+     * @param result completes on the callback loop; may never complete if the member stops
+     */
+    public void begin(long upTo, CompletableFuture<Compaction> result) {
+        if (snapshotMachines != null && upTo != CompactionIndex.NONE) {
+            reject(
+                    result,
+                    "This log belongs to state machines, so it is compacted up to their current state. Leave out the"
+                            + " index.");
+        } else if (snapshotMachines != null) {
+            snapshotMachines.accept(then(result, () -> deleteCovered(snapshotIndex(), result)));
+        } else if (!retention.isRaw()) {
+            reject(result, "This member lacks the cluster's state machines. Register them (in the CLI, --map).");
+        } else if (upTo == CompactionIndex.NONE) {
+            reject(
+                    result,
+                    "Compacting a raw log deletes entries permanently, so it needs the last index to delete (in the"
+                            + " CLI, --up-to; over HTTP, upTo). The log is committed up to " + node.commitIndex() + ".");
+        } else {
+            discard(upTo, ATTEMPTS, result);
+        }
+    }
+
+    private void discard(long upTo, int attempts, CompletableFuture<Compaction> result) {
+        if (upTo <= node.appliedIndex()) {
+            compactor.discard(upTo, then(result, () -> deleteCovered(upTo, result)));
+        } else if (attempts == 0 || node.isStopped() || (node.isLeader() && node.hasAppliedOwnTerm())) {
+            reject(
+                    result,
+                    "Cannot compact up to index " + upTo + ": this member's committed entries end at "
+                            + node.appliedIndex() + ". Give an index up to that one.");
+        } else {
+            node.loop()
+                    .schedule(
+                            2 * node.config().electionTimeoutNanos() / ATTEMPTS,
+                            () -> discard(upTo, attempts - 1, result));
+        }
+    }
+
+    /** Seals the active segment first, because a small or idle log has no other. */
+    private void deleteCovered(long upTo, CompletableFuture<Compaction> result) {
+        compactor.seal(upTo, () -> compactor.deleteCovered(then(result, () -> report(result))));
+    }
+
+    private void report(CompletableFuture<Compaction> result) {
+        Compaction log = new Compaction(store.baseIndex() + 1, snapshotIndex(), store.logBytes());
+        callbacks.execute(() -> result.complete(log));
+    }
+
+    /** Returns the future of a step, which continues on the node's event loop or fails the result. */
+    private CompletableFuture<Void> then(CompletableFuture<Compaction> result, Runnable next) {
+        CompletableFuture<Void> step = new CompletableFuture<>();
+        CompletableFuture<?> unused = step.whenComplete((nothing, failure) -> {
+            if (failure == null) {
+                node.loop().execute(next);
+            } else {
+                callbacks.execute(() -> result.completeExceptionally(failure));
+            }
+        });
+        return step;
+    }
+
+    private void reject(CompletableFuture<Compaction> result, String why) {
+        callbacks.execute(() -> result.completeExceptionally(new NotDoneException(why + " Nothing has changed.")));
+    }
+
+    private long snapshotIndex() {
+        SnapshotStore.Snapshot current = store.snapshots().current();
+        return current == null ? 0 : current.point().index();
+    }
+}

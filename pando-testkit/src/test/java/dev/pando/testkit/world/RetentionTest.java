@@ -1,0 +1,291 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.SimulatedCluster.append;
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.Appended;
+import dev.pando.ClientSession;
+import dev.pando.CompactedException;
+import dev.pando.Entry;
+import dev.pando.Listener;
+import dev.pando.NotDoneException;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.Snapshot;
+import dev.pando.client.connection.KnownAddresses;
+import dev.pando.client.tail.ExportConnection;
+import dev.pando.core.entry.EntryKind;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.transport.Packet;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Retention by size and age, and compaction on request, in virtual time. */
+final class RetentionTest {
+    private static final int RETAINED_BYTES = 64 << 10;
+    private static final long MINUTE_MS = 60_000;
+    private static final RaftOptions BY_SIZE = Raft.options().retainBytes(RETAINED_BYTES);
+    private static final RaftOptions BY_AGE = Raft.options()
+            .retainAge(Duration.ofMinutes(10))
+            .segmentBytes(64 << 10)
+            .electionTimeout(Duration.ofSeconds(5));
+
+    private SimulatedCluster cluster;
+
+    /** The acknowledged payloads by index. */
+    private final NavigableMap<Long, String> acknowledged = new TreeMap<>();
+
+    private long write(Machine via, int count) {
+        for (int i = 0; i < count; i++) {
+            String payload = acknowledged.size() + "x".repeat(2_000);
+            acknowledged.put(cluster.await(append(via, payload)).index(), payload);
+            cluster.runFor(10);
+        }
+        return acknowledged.lastKey();
+    }
+
+    private static long first(Machine machine) {
+        return member(machine).log().firstIndex();
+    }
+
+    private static long logBytes(Machine machine) {
+        return member(machine).status().vitals().storage().logBytes();
+    }
+
+    private void assertHoldsAllFromItsFirstIndex(Machine machine) {
+        Map<Long, String> read = new TreeMap<>();
+        long first = first(machine);
+        try (Listener listener = member(machine).log().listen(first)) {
+            cluster.runFor(1_000);
+            for (Optional<Entry> next = listener.poll(Duration.ZERO);
+                    next.isPresent();
+                    next = listener.poll(Duration.ZERO)) {
+                if (next.get().encoded().kind() == EntryKind.DATA) {
+                    read.put(next.get().index(), new String(next.get().payload(), UTF_8));
+                }
+            }
+        }
+        assertThat(read).isEqualTo(acknowledged.tailMap(first, true));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void crashesALaggingFollowerAndAJoinerLoseNoRetainedEntry(long seed) {
+        cluster = SimulatedCluster.of(3, seed, BY_SIZE.retainAge(Duration.ofSeconds(60)));
+        Machine lagging = cluster.othersThan(cluster.leader()).get(0);
+        lagging.crash();
+        write(cluster.leader(), 80);
+        cluster.up(lagging, MemberBootstrap.Intent.RESUME);
+        cluster.runUntil(() -> !cluster.sources(lagging).isEmpty(), 10_000, "it has fetched a snapshot");
+        for (int round = 0; round < 12; round++) {
+            Machine victim = cluster.machines().get(cluster.random().nextInt(3));
+            Machine via = cluster.othersThan(victim).get(0);
+            write(via, 1 + cluster.random().nextInt(20));
+            cluster.runFor(cluster.random().nextInt(round % 3 == 0 ? 20_000 : 60));
+            victim.crash();
+            write(via, 5);
+            cluster.up(victim, MemberBootstrap.Intent.RESUME);
+        }
+        cluster.up(cluster.machine(), MemberBootstrap.Intent.JOIN, lagging);
+        write(lagging, 40);
+        cluster.runFor(2_000);
+
+        for (Machine machine : cluster.machines()) {
+            assertThat(logBytes(machine)).isBetween((long) RETAINED_BYTES, RETAINED_BYTES * 5L / 4);
+            assertHoldsAllFromItsFirstIndex(machine);
+        }
+    }
+
+    @Test
+    void uncommittedEntriesAreKeptBeyondBothLimits() {
+        cluster = SimulatedCluster.of(3, 1, BY_SIZE.retainAge(Duration.ofSeconds(1)));
+        Machine leader = cluster.leader();
+        long committed = write(leader, 1);
+        List<Machine> followers = cluster.othersThan(leader);
+        followers.forEach(Machine::crash);
+        for (int i = 0; i < 100; i++) {
+            CompletableFuture<?> unused = append(leader, "x".repeat(2_000));
+        }
+        cluster.runFor(10_000);
+
+        assertThat(logBytes(leader)).isGreaterThan(2L * RETAINED_BYTES);
+        assertThat(first(leader)).isLessThanOrEqualTo(committed + 1);
+        assertThat(cluster.failureOf(member(leader).compactAsync(committed + 1)))
+                .isInstanceOf(NotDoneException.class)
+                .hasMessageContaining("committed entries end at " + committed);
+    }
+
+    @Test
+    void anIdleLogExpiresAndThenStaysQuiet() {
+        cluster = SimulatedCluster.of(3, 1, BY_AGE);
+        long old = write(cluster.leader(), 3);
+        cluster.runFor(5 * MINUTE_MS);
+        long young = write(cluster.leader(), 1);
+
+        cluster.runFor(5 * MINUTE_MS - 1_000);
+        assertThat(cluster.machines()).allMatch(machine -> first(machine) == 1);
+        cluster.runFor(10 * MINUTE_MS / 3 + 1_000);
+        assertThat(cluster.machines()).allMatch(machine -> first(machine) > old && first(machine) <= young);
+        cluster.runFor(5 * MINUTE_MS);
+        assertThat(cluster.machines()).allMatch(machine -> first(machine) > young);
+
+        long head = member(cluster.leader()).log().head();
+        cluster.runFor(3 * MINUTE_MS);
+        assertThat(member(cluster.leader()).log().head()).isEqualTo(head);
+    }
+
+    @Test
+    void ageSurvivesRestartsThatAreMoreFrequentThanIt() {
+        cluster = SimulatedCluster.of(1, 1, BY_AGE);
+        Machine only = cluster.leader();
+        long last = write(only, 3);
+        for (int minutes = 3; minutes <= 15; minutes += 3) {
+            cluster.runFor(3 * MINUTE_MS);
+            only.crash();
+            cluster.up(only, MemberBootstrap.Intent.RESUME);
+            if (minutes < 10) {
+                assertThat(first(only)).isEqualTo(1);
+            }
+        }
+        assertThat(first(only)).isGreaterThan(last);
+    }
+
+    @Test
+    void aFollowerExpiresAnIdleLogThatItsLeaderKeeps() {
+        cluster = SimulatedCluster.of(3, 1, Raft.options().segmentBytes(64 << 10));
+        Machine leader = cluster.leader();
+        Machine follower = cluster.othersThan(leader).get(0);
+        cluster.restart(follower, options -> options.retainAge(Duration.ofSeconds(20)));
+        long last = write(leader, 3);
+        cluster.runFor(30_000);
+
+        assertThat(List.of(first(leader), first(follower))).containsExactly(1L, last + 1);
+    }
+
+    @Test
+    void aClockJumpAffectsOnlyRetention() {
+        cluster = SimulatedCluster.of(3, 1, BY_AGE);
+        Machine leader = cluster.leader();
+        write(leader, 3);
+        cluster.runFor(1_000);
+        cluster.othersThan(leader).get(0).jumpClock(Duration.ofDays(1).toNanos());
+        cluster.runFor(MINUTE_MS);
+        long last = write(cluster.leader(), 3);
+        cluster.runFor(MINUTE_MS);
+
+        for (Machine machine : cluster.machines()) {
+            assertThat(first(machine)).isLessThan(last - 1);
+            assertHoldsAllFromItsFirstIndex(machine);
+        }
+    }
+
+    @Test
+    void aRetriedAppendIsRecognizedAfterItsEntryIsDeletedAndARestart() {
+        cluster = SimulatedCluster.of(1, 1, BY_SIZE);
+        Machine only = cluster.leader();
+        ClientSession session = cluster.await(member(only).openClientSession(Duration.ofHours(1)));
+        List<byte[]> payload = List.of(new byte[1]);
+        List<Appended> where = cluster.await(session.append(1, payload));
+        write(only, 80);
+        only.crash();
+        cluster.up(only, MemberBootstrap.Intent.RESUME);
+
+        assertThat(first(only)).isGreaterThan(where.get(0).index());
+        assertThat(cluster.await(member(only).clientSession(session.id()).append(1, payload)))
+                .isEqualTo(where);
+    }
+
+    @Test
+    void aBackupInProgressKeepsItsEntriesUntilItEnds() {
+        cluster = SimulatedCluster.of(1, 1, BY_SIZE);
+        Machine only = cluster.leader();
+        write(only, 80);
+        cluster.runFor(1_000);
+        ExportConnection[] export = new ExportConnection[1];
+        cluster.machine()
+                .startClient((loop, transport) -> export[0] = new ExportConnection(
+                        loop,
+                        transport,
+                        new SplittableRandom(1),
+                        new KnownAddresses(List.of(only.address())),
+                        only::address,
+                        closed -> {}));
+        Packet.ExportOpened opened = (Packet.ExportOpened) cluster.await(
+                        export[0].call(id -> new Packet.ExportOpen(id, true), 0))
+                .packet();
+        write(only, 80);
+        assertThat(first(only)).isEqualTo(opened.point().index() + 1);
+
+        export[0].close();
+        cluster.runFor(2_000);
+        assertThat(logBytes(only)).isLessThanOrEqualTo(RETAINED_BYTES * 5L / 4);
+    }
+
+    @Test
+    void aListenerThatFallsBehindLearnsTheFirstIndex() {
+        cluster = SimulatedCluster.of(1, 1, BY_SIZE);
+        Machine only = cluster.leader();
+        try (Listener slow = member(only).log().listen(1, 1)) {
+            write(only, 80);
+            cluster.runFor(1_000);
+
+            assertThatThrownBy(() -> {
+                        for (int i = 0; i < 100; i++) {
+                            Optional<Entry> unused = slow.poll(Duration.ZERO);
+                            cluster.runFor(10);
+                        }
+                    })
+                    .isInstanceOfSatisfying(CompactedException.class, e -> assertThat(e.firstIndex())
+                            .isEqualTo(first(only)))
+                    .hasMessageContaining("the first available index is " + first(only) + ".");
+        }
+    }
+
+    @Test
+    void theApplicationsSnapshotIsNeverDiscarded() throws Exception {
+        cluster = SimulatedCluster.of(1, 1, BY_SIZE);
+        Machine only = cluster.leader();
+        long index = write(only, 1);
+        cluster.await(member(only).log().compactAsync(index, List.of(new byte[] {7})));
+        try (MemberLines lines = new MemberLines()) {
+            long last = write(only, 80);
+            cluster.runFor(30_000);
+            assertThat(cluster.failureOf(member(only).compactAsync(last)))
+                    .isInstanceOf(NotDoneException.class)
+                    .hasMessageContaining("holds the application's state");
+            assertThat(lines.take())
+                    .filteredOn(line -> line.contains("Retention cannot delete entries"))
+                    .hasSize(1);
+        }
+        try (Snapshot snapshot = member(only).log().snapshot().orElseThrow()) {
+            assertThat(snapshot).containsExactly(new byte[] {7});
+        }
+    }
+
+    @Test
+    void aFullDiskOnlyDelaysRetention() {
+        cluster = SimulatedCluster.of(1, 1, BY_AGE.retainAge(Duration.ofSeconds(5)));
+        Machine only = cluster.leader();
+        long last = write(only, 3);
+        only.disk().setCapacity(only.disk().used());
+        cluster.runFor(20_000);
+        assertThat(first(only)).isEqualTo(1);
+
+        only.disk().setCapacity(Long.MAX_VALUE);
+        cluster.runFor(20_000);
+        assertThat(first(only)).isGreaterThan(last);
+        write(only, 1);
+    }
+}
