@@ -31,6 +31,7 @@ final class MainTest {
             "transfer",
             "skip",
             "retire",
+            "compact",
             "verify",
             "dump",
             "repair",
