@@ -219,7 +219,7 @@ public final class Main implements Runnable {
     /** Returns suggestions for an unknown argument, best match first, or just a separator if there are none. */
     private static String suggestions(ParameterException error) {
         List<String> similar =
-                error instanceof UnmatchedArgumentException unmatched ? unmatched.getSuggestions() : List.of();
+                error instanceof UnmatchedArgumentException unmatched ? CommandSuggestions.of(unmatched) : List.of();
         return similar.isEmpty() ? "; " : ". Did you mean `" + String.join("` or `", similar) + "`? ";
     }
 

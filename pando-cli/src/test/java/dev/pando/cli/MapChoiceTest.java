@@ -25,6 +25,12 @@ final class MapChoiceTest {
         return options;
     }
 
+    /** Returns once the member has applied the retirement, which a linearizable read waits for. */
+    private static void retire(Member member, String name) {
+        member.retire(name);
+        assertThat(ReplicatedQueue.of(member, "jobs").size()).isZero();
+    }
+
     @Test
     void aRawLogHasNoMap() {
         try (Member member = withMaps().start("127.0.0.1:0")) {
@@ -55,11 +61,11 @@ final class MapChoiceTest {
                     .isZero();
             assertThat(cli.out()).isEqualTo("of map\nof a\n");
 
-            member.retire("map");
+            retire(member, "map");
             assertThat(cli.run("get", "k", "--via", via)).as(cli.err()).isZero();
             assertThat(cli.out()).isEqualTo("of a\n");
 
-            member.retire("a");
+            retire(member, "a");
             assertThat(cli.run("list", "--via", via)).isEqualTo(1);
             assertThat(cli.err())
                     .contains("has no map; it runs 'a' (retired), 'jobs' (pando/queue), 'map' (retired). Register");

@@ -100,7 +100,7 @@ final class LogReader {
                     }
                 }
             } catch (CompactedException e) {
-                floor = firstAvailable(next, e);
+                floor = Math.max(next + 1, e.firstIndex());
                 if (!maySkip || next > start) {
                     throw new CommandException(
                             ExitCode.FAILED,
@@ -110,13 +110,6 @@ final class LogReader {
                 }
             }
         }
-    }
-
-    /** A log may keep entries that its snapshot covers, so its first index is preferred to the snapshot's. */
-    private long firstAvailable(long compactedIndex, CompactedException failure) {
-        long afterSnapshot = Math.max(compactedIndex, failure.snapshotIndex()) + 1;
-        long reported = client.status().vitals().storage().firstIndex();
-        return reported > compactedIndex ? Math.min(reported, afterSnapshot) : afterSnapshot;
     }
 
     /** The positions of the matching entries in a range of indexes. */
