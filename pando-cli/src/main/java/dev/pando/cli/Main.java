@@ -7,6 +7,11 @@ import dev.pando.cli.lab.chaos.ChaosCommand;
 import dev.pando.cli.lab.demo.DemoCommand;
 import dev.pando.cli.lab.sim.ExploreCommand;
 import dev.pando.cli.lab.sim.SimCommand;
+import dev.pando.cli.map.DeleteCommand;
+import dev.pando.cli.map.GetCommand;
+import dev.pando.cli.map.ListCommand;
+import dev.pando.cli.map.PutCommand;
+import dev.pando.cli.map.WatchCommand;
 import dev.pando.cli.member.MemberCommand;
 import dev.pando.cli.member.RunCommand;
 import dev.pando.cli.offline.DumpCommand;
@@ -19,6 +24,7 @@ import dev.pando.cli.options.PathConverter;
 import dev.pando.cli.options.SizeConverter;
 import dev.pando.cli.remote.AppendCommand;
 import dev.pando.cli.remote.BackupCommand;
+import dev.pando.cli.remote.CompactCommand;
 import dev.pando.cli.remote.LeaveCommand;
 import dev.pando.cli.remote.MembersCommand;
 import dev.pando.cli.remote.ReconfigureCommand;
@@ -111,6 +117,11 @@ public final class Main implements Runnable {
                 .addSubcommand(new MemberCommand.Join(environment))
                 .addSubcommand(new AppendCommand(environment))
                 .addSubcommand(new TailCommand(environment))
+                .addSubcommand(new GetCommand(environment))
+                .addSubcommand(new PutCommand(environment))
+                .addSubcommand(new DeleteCommand(environment))
+                .addSubcommand(new ListCommand(environment))
+                .addSubcommand(new WatchCommand(environment))
                 .addSubcommand(new StatusCommand(environment))
                 .addSubcommand(new MembersCommand(environment))
                 .addSubcommand(new LeaveCommand(environment))
@@ -122,6 +133,7 @@ public final class Main implements Runnable {
                 .addSubcommand(new MemberCommand.Replace(environment))
                 .addSubcommand(new RecoverCommand(environment))
                 .addSubcommand(new BackupCommand(environment))
+                .addSubcommand(new CompactCommand(environment))
                 .addSubcommand(new VerifyCommand(environment))
                 .addSubcommand(new DumpCommand(environment))
                 .addSubcommand(new RepairCommand(environment))
@@ -209,7 +221,7 @@ public final class Main implements Runnable {
     /** Returns suggestions for an unknown argument, best match first, or just a separator if there are none. */
     private static String suggestions(ParameterException error) {
         List<String> similar =
-                error instanceof UnmatchedArgumentException unmatched ? unmatched.getSuggestions() : List.of();
+                error instanceof UnmatchedArgumentException unmatched ? CommandSuggestions.of(unmatched) : List.of();
         return similar.isEmpty() ? "; " : ". Did you mean `" + String.join("` or `", similar) + "`? ";
     }
 
