@@ -49,6 +49,8 @@
     <maven.compiler.parameters>true</maven.compiler.parameters>
 
     <slf4j.version>2.0.17</slf4j.version>
+    <logback.version>1.5.38</logback.version>
+    <logstash-encoder.version>8.1</logstash-encoder.version>
     <jspecify.version>1.0.0</jspecify.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.21.9</jackson.version>

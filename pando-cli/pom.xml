@@ -66,8 +66,14 @@
       <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-simple</artifactId>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <version>${logback.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>net.logstash.logback</groupId>
+      <artifactId>logstash-logback-encoder</artifactId>
+      <version>${logstash-encoder.version}</version>
     </dependency>
   </dependencies>
 
@@ -102,14 +108,15 @@
                   <resource>META-INF/NOTICE</resource>
                 </transformer>
               </transformers>
-              <!-- A licence or notice that several jars of one project share is included once. -->
               <filters>
                 <filter>
-                  <artifact>org.slf4j:slf4j-simple</artifact>
+                  <artifact>ch.qos.logback:*</artifact>
                   <excludes>
-                    <exclude>META-INF/LICENSE.txt</exclude>
+                    <exclude>META-INF/INDEX.LIST</exclude>
+                    <exclude>META-INF/services/jakarta.servlet.*</exclude>
                   </excludes>
                 </filter>
+                <!-- A licence or notice that several jars of one project share is included once. -->
                 <filter>
                   <artifact>com.fasterxml.jackson.core:jackson-annotations</artifact>
                   <excludes>

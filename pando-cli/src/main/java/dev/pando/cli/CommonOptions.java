@@ -1,6 +1,7 @@
 package dev.pando.cli;
 
-import dev.pando.cli.support.CommonFlags;
+import dev.pando.cli.logging.LogOptions;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Options that every command accepts. */
@@ -13,13 +14,7 @@ final class CommonOptions {
         // Handled by picocli.
     }
 
-    /** Sets the log level during parsing, because the level is read when the first logger is created. */
-    @Option(
-            names = CommonFlags.VERBOSE,
-            description = "Log progress and print stack traces. Default: warnings and one-line errors.")
-    void verbose(boolean on) {
-        if (on) {
-            System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
-        }
-    }
+    @Mixin
+    @SuppressWarnings("UnusedVariable") // read by picocli
+    private LogOptions logging = new LogOptions();
 }

@@ -7,6 +7,7 @@ import dev.pando.cli.lab.chaos.ChaosCommand;
 import dev.pando.cli.lab.demo.DemoCommand;
 import dev.pando.cli.lab.sim.ExploreCommand;
 import dev.pando.cli.lab.sim.SimCommand;
+import dev.pando.cli.logging.Logging;
 import dev.pando.cli.member.MemberCommand;
 import dev.pando.cli.offline.DumpCommand;
 import dev.pando.cli.offline.RecoverCommand;
@@ -31,7 +32,6 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommonFlags;
 import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
-import dev.pando.cli.support.TerminalStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -81,9 +81,7 @@ public final class Main implements Runnable {
     public static void main(String[] args) {
         shortenDnsCache();
         CliContext environment = CliContext.ofThisProcess();
-        if (environment.err() instanceof TerminalStream) {
-            System.setErr(environment.err()); // log lines and stack traces also quote users and peers
-        }
+        Logging.captureStandardError(environment);
         System.exit(execute(environment, args));
     }
 
@@ -147,6 +145,7 @@ public final class Main implements Runnable {
                 .setExecutionExceptionHandler((error, command, parsed) -> reportFailure(error, command, environment));
         Counts.register(commands);
         addCommonOptions(commands);
+        Logging.register(commands, environment);
         return commands;
     }
 
@@ -195,7 +194,7 @@ public final class Main implements Runnable {
         String message = String.valueOf(error.getMessage()).strip().replaceAll("\\s*\\R\\s*", " ");
         String sentence = message.endsWith(".") ? message.substring(0, message.length() - 1) : message;
         String help = "`" + (command + " --help").strip() + "` shows the usage.";
-        environment.err().println((command.isEmpty() ? "" : command + ": ") + sentence + suggestions(error) + help);
+        environment.error((command.isEmpty() ? "" : command + ": ") + sentence + suggestions(error) + help, null);
         return ExitCode.USAGE.code();
     }
 
@@ -214,10 +213,8 @@ public final class Main implements Runnable {
     private static int reportFailure(Exception error, CommandLine command, CliContext environment) {
         environment.out().flush();
         ErrorReport failure = ErrorReport.of(error);
-        environment.err().println(name(command) + ": " + failure.message());
-        if (command.getParseResult().hasMatchedOption(CommonFlags.VERBOSE)) {
-            error.printStackTrace(environment.err());
-        }
+        boolean isVerbose = CommonFlags.isVerbose(command.getCommandSpec());
+        environment.error(name(command) + ": " + failure.message(), isVerbose ? error : null);
         return failure.exitCode().code();
     }
 

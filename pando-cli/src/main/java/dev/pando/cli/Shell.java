@@ -68,7 +68,7 @@ final class Shell implements AutoCloseable {
         try {
             words = new DefaultParser().parse(line, line.length()).words();
         } catch (SyntaxError e) {
-            environment.err().println("pando shell: " + e.getMessage() + "; a closing quotation mark is missing");
+            environment.error("pando shell: " + e.getMessage() + "; a closing quotation mark is missing", null);
             return ExitCode.USAGE.code();
         }
         String[] arguments = words.stream().filter(word -> !word.isEmpty()).toArray(String[]::new);

@@ -26,6 +26,7 @@ final class ArchitectureTest {
     @ParameterizedTest
     @CsvSource({
         "support,     support",
+        "logging,     logging support",
         "output,      output support",
         "options,     options output support",
         "member,      member options output support",

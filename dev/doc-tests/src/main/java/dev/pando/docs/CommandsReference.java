@@ -31,7 +31,8 @@ final class CommandsReference {
         | Count | `10000`, `10,000`, `10k` |
 
         Results go to standard output and everything else to standard error. Only a terminal gets colours (unless
-        `NO_COLOR` is set), progress bars, and escapes in place of control characters.
+        `NO_COLOR` is set), progress bars, and escapes in place of control characters. Every command takes
+        `--verbose`, `--log-level` and `--log-format`: see [Logging](../operations/monitoring.md#logging).
 
         ## Exit codes
 
@@ -39,7 +40,7 @@ final class CommandsReference {
         | --- | --- |
         """;
 
-    private static final List<String> EVERYWHERE = List.of("--help", "--verbose");
+    private static final List<String> EVERYWHERE = List.of("--help", "--verbose", "--log-level", "--log-format");
 
     private CommandsReference() {}
 

@@ -123,7 +123,7 @@ final class ForegroundMember {
                 }
             }
         } catch (IOException e) {
-            environment.err().println("pando: cannot read standard input, shutting down: " + Failures.messageOf(e));
+            environment.error("pando: cannot read standard input, shutting down: " + Failures.messageOf(e), null);
         }
         closing = true;
         member.close();
@@ -137,7 +137,7 @@ final class ForegroundMember {
             member.close();
         } catch (RuntimeException e) {
             ErrorReport failure = ErrorReport.of(e);
-            environment.err().println("pando: " + failure.message());
+            environment.error("pando: " + failure.message(), null);
             exitCode = failure.exitCode();
         }
         environment.out().flush();

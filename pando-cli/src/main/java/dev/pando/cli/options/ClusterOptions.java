@@ -48,12 +48,19 @@ public final class ClusterOptions {
         return maxEntryBytes;
     }
 
-    /** Returns these settings, and {@code --verbose} if given, as arguments for a member process. */
+    /** Returns these settings, and the logging options that are set, as arguments for a member process. */
     public List<String> asArguments() {
         List<String> arguments = new ArrayList<>(List.of(
                 "--election-timeout", electionTimeout.toMillis() + "ms", "--max-entry", String.valueOf(maxEntryBytes)));
-        if (command.commandLine().getParseResult().hasMatchedOption(CommonFlags.VERBOSE)) {
+        CommandSpec parsed = command.commandLine().getCommandSpec();
+        if (CommonFlags.isVerbose(parsed)) {
             arguments.add(CommonFlags.VERBOSE);
+        }
+        for (String flag : List.of(CommonFlags.LOG_LEVEL, CommonFlags.LOG_FORMAT)) {
+            Object value = parsed.findOption(flag).getValue();
+            if (value != null) {
+                arguments.addAll(List.of(flag, value.toString()));
+            }
         }
         return arguments;
     }

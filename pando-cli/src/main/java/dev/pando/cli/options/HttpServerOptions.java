@@ -7,10 +7,8 @@ import dev.pando.cli.support.ExitCode;
 import dev.pando.http.HttpOptions;
 import dev.pando.http.HttpServer;
 import dev.pando.http.ServedMap;
-import dev.pando.micrometer.PandoMetrics;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.tls.TextFiles;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
@@ -89,8 +87,7 @@ public final class HttpServerOptions {
 
     /** Starts the HTTP server with the member's metrics at {@code /metrics}. Closes the member if that fails. */
     public HttpServer serve(Member member, HttpOptions options) {
-        PrometheusMeterRegistry metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        new PandoMetrics(member).bindTo(metrics);
+        PrometheusMeterRegistry metrics = MemberMetrics.of(member);
         try {
             return options.metrics(metrics::scrape).start(member, String.valueOf(listen));
         } catch (IllegalArgumentException | RaftException e) {

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The process context that a command runs in. Tests substitute their own.
@@ -15,7 +16,7 @@ import java.nio.charset.StandardCharsets;
  * @param in standard input
  * @param out standard output, for results; buffered, so flush any line that a script may be waiting for
  * @param err standard error, for progress, status messages and errors
- * @param terminal whether {@code err} is a terminal
+ * @param terminal whether {@code err} is a terminal that may show progress bars
  */
 public record CliContext(PandoFacade library, InputStream in, PrintStream out, PrintStream err, boolean terminal) {
 
@@ -23,6 +24,10 @@ public record CliContext(PandoFacade library, InputStream in, PrintStream out, P
     private static final String TERMINAL_PROPERTY = "pando.terminal";
 
     private static final int OUT_BUFFER_BYTES = 1 << 16;
+
+    public CliContext {
+        err = err instanceof ErrorStream ? err : new ErrorStream(err);
+    }
 
     /**
      * Returns this process's context. Output is UTF-8 in every locale, because payloads are printed unchanged. Each
@@ -41,6 +46,21 @@ public record CliContext(PandoFacade library, InputStream in, PrintStream out, P
                 terminal);
     }
 
+    @Override
+    public boolean terminal() {
+        return terminal && !errorStream().isFormatted();
+    }
+
+    /** Returns standard error, to set its format. */
+    public ErrorStream errorStream() {
+        return (ErrorStream) err;
+    }
+
+    /** Prints an error to standard error, with the stack trace of its cause unless that is null. */
+    public void error(String message, @Nullable Throwable cause) {
+        errorStream().error(message, cause);
+    }
+
     /** Returns whether standard output itself is a terminal, whatever the other streams are. */
     public boolean outIsTerminal() {
         return out instanceof TerminalStream;
@@ -53,6 +73,6 @@ public record CliContext(PandoFacade library, InputStream in, PrintStream out, P
 
     /** Returns standard error without escaping, for the CLI's own cursor movements only. */
     public PrintStream unescapedErr() {
-        return TerminalStream.unescaped(err);
+        return TerminalStream.unescaped(ErrorStream.unformatted(err));
     }
 }

@@ -11,7 +11,7 @@ import org.slf4j.spi.LoggingEventBuilder;
 /**
  * Writes a member's diagnostic messages to the SLF4J logger {@code dev.pando.Member}. Each line ends with
  * {@code member=… group=… term=…}, whatever the logging format, so that the lines of several members can be told apart
- * and compared. Thread-safe.
+ * and compared. The CLI's JSON log format takes its fields from that suffix. Thread-safe.
  *
  * <p>An error means that something has stopped or diverged, a warning needs an operator's attention, and the other
  * lines record cluster events.

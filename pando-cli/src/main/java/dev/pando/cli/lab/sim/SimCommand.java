@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,7 +42,6 @@ import picocli.CommandLine.Spec;
                     + " fingerprint (equal for equal seeds), commit, ok."
         })
 public final class SimCommand implements Callable<Integer> {
-    private static final String LOG_LEVEL = "org.slf4j.simpleLogger.defaultLogLevel";
     private static final int MAX_THREADS = 1024;
 
     private final CliContext environment;
@@ -95,7 +93,6 @@ public final class SimCommand implements Callable<Integer> {
                 range.isOne() || !run.isOfOneSeed(),
                 "--only-faults requires a single seed: use --seed without --seeds or --minutes");
         Optional<TraceFile> traceFile = traceFile(range);
-        quietMembers();
         Campaign campaign = new Campaign(
                 environment, options, new Campaign.Settings(range, threads, keepGoing, !noShrink, !json), this::show);
         Totals totals = campaign.run();
@@ -127,21 +124,10 @@ public final class SimCommand implements Callable<Integer> {
         return Optional.of(traceFile);
     }
 
-    /**
-     * Turns off the members' logging, which would print thousands of lines. Loggers read their level when the first one
-     * is created. That is forced here, because concurrent initialization by the worker threads causes warnings.
-     */
-    private static void quietMembers() {
-        if (System.getProperty(LOG_LEVEL) == null) {
-            System.setProperty(LOG_LEVEL, "off");
-        }
-        LoggerFactory.getILoggerFactory();
-    }
-
     private void show(Finding finding) {
         findings.add(finding);
         print(json ? Json.line(finding.json()) + System.lineSeparator() : finding.text() + System.lineSeparator());
-        if (spec.commandLine().getParseResult().hasMatchedOption(CommonFlags.VERBOSE)) {
+        if (CommonFlags.isVerbose(spec)) {
             finding.violation().printStackTrace(environment.err());
         }
     }

@@ -1,0 +1,110 @@
+// Starts two members and a Prometheus server on loopback, and checks that each dashboard query returns numbers.
+// Usage: node dashboard.mjs JAR DASHBOARD
+import { spawn } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+
+const TIMEOUT_MS = 120_000;
+const POLL_MS = 500;
+
+const [jar, dashboardFile] = process.argv.slice(2);
+const dashboard = JSON.parse(readFileSync(dashboardFile, "utf8"));
+const work = mkdtempSync(join(tmpdir(), "pando-dashboard-"));
+const children = [];
+
+/** Starts a server, and resolves to the first group of the pattern once its output matches. */
+function start(command, args, pattern) {
+  const child = spawn(command, args);
+  children.push({ child, closed: new Promise((resolve) => child.on("close", resolve)) });
+  let output = "";
+  return new Promise((resolve, reject) => {
+    const fail = (reason) => reject(new Error(`${command} ${reason}\n${output}`));
+    const read = (text) => {
+      output += text;
+      const match = pattern.exec(output);
+      if (match) resolve(match[1]);
+    };
+    child.stdout.on("data", read);
+    child.stderr.on("data", read);
+    child.on("error", (error) => fail(`could not be started: ${error.message}`));
+    child.on("close", (code) => fail(`exited with code ${code}`));
+    setTimeout(() => fail("did not start in time"), TIMEOUT_MS).unref();
+  });
+}
+
+/** Resolves to the member's "up" event. A small young generation makes it collect garbage, which creates the GC metrics. */
+async function startMember(command, ...more) {
+  const java = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, "bin", "java") : "java";
+  const jvm = ["-Xmx128m", "-Xmn2m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-jar", jar];
+  const options = ["--listen", "127.0.0.1:0", "--http", "127.0.0.1:0", "--data", join(work, command), "--json"];
+  const args = [...jvm, command, ...options, "--exit-with-stdin", ...more];
+  return JSON.parse(await start(java, args, /(\{"event":"up".*)\n/));
+}
+
+function startPrometheus(members) {
+  const config = join(work, "prometheus.yml");
+  const targets = members.map((member) => `127.0.0.1:${new URL(member.http).port}`);
+  const job = { job_name: "pando", scrape_interval: "2s", static_configs: [{ targets }] };
+  writeFileSync(config, JSON.stringify({ scrape_configs: [job] }));
+  const args = [`--config.file=${config}`, `--storage.tsdb.path=${join(work, "tsdb")}`, "--web.listen-address=127.0.0.1:0"];
+  return start("prometheus", args, /msg="Listening on".* address=(\S+)\s/);
+}
+
+/** Calls the Prometheus API. Returns no data while the server is starting, and throws if it rejects the query. */
+async function api(server, path, parameters) {
+  const response = await fetch(`http://${server}/api/v1/${path}?${new URLSearchParams(parameters)}`);
+  const body = await response.text();
+  if (response.status === 503) return undefined;
+  if (!response.ok) throw new Error(`Prometheus rejected ${JSON.stringify(parameters)}: ${body}`);
+  return JSON.parse(body).data;
+}
+
+/** Evaluates the variables and then the panels, as Grafana does. Returns the queries that have no data. */
+async function queriesWithoutData(server, targets) {
+  const values = { __rate_interval: "1m", __range: "1h" };
+  const expand = (query) => query.replace(/\$(\w+)/g, (text, name) => values[name] ?? text);
+  for (const variable of dashboard.templating.list.filter((each) => each.type === "query")) {
+    const [, selector, label] = /^label_values\((.*), (\w+)\)$/.exec(variable.query.query);
+    const found = await api(server, `label/${label}/values`, { "match[]": expand(selector) });
+    if (!found?.length) return [variable.query.query];
+    values[variable.name] = variable.multi ? `(${found.join("|")})` : found[0];
+  }
+  const missing = [];
+  for (const target of targets) {
+    const series = (await api(server, "query", { query: expand(target.expr) }))?.result ?? [];
+    const legendLabels = [...target.legendFormat.matchAll(/\{\{(\w+)}}/g)].map((match) => match[1]);
+    const isShown = ({ metric, value }) => Number.isFinite(Number(value[1])) && legendLabels.every((label) => label in metric);
+    if (!series.some(isShown)) missing.push(target.expr);
+  }
+  return missing;
+}
+
+async function append(member) {
+  const request = { method: "POST", headers: { "Content-Type": "application/octet-stream" }, body: "x".repeat(100_000) };
+  const response = await fetch(`http://127.0.0.1:${new URL(member.http).port}/log`, request);
+  await response.arrayBuffer(); // a failed append shows as a query without data
+}
+
+try {
+  const first = await startMember("start");
+  const server = await startPrometheus([first, await startMember("join", "--via", first.address)]);
+  const targets = dashboard.panels.flatMap((panel) => panel.targets ?? []);
+  const deadline = Date.now() + TIMEOUT_MS;
+  let missing;
+  do {
+    await append(first);
+    await delay(POLL_MS); // rates need two scrapes
+    missing = await queriesWithoutData(server, targets);
+  } while (missing.length > 0 && Date.now() < deadline);
+  if (missing.length > 0) throw new Error(`These queries return no data, or lack a label of their legend:\n${missing.join("\n")}`);
+  console.log(`dashboard: all ${targets.length} queries return data`);
+} catch (error) {
+  console.error(`dashboard: ${error.message}`);
+  process.exitCode = 1;
+} finally {
+  children.forEach(({ child }) => child.kill("SIGKILL"));
+  await Promise.all(children.map(({ closed }) => closed));
+  rmSync(work, { recursive: true, force: true });
+}

@@ -1,0 +1,87 @@
+package dev.pando.cli.logging;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import com.fasterxml.jackson.core.JsonGenerator;
+import dev.pando.cli.support.TerminalText;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import net.logstash.logback.composite.AbstractJsonProvider;
+import net.logstash.logback.encoder.LogstashEncoder;
+import org.jspecify.annotations.Nullable;
+
+/** The JSON log format: one object per line, with Logstash's field names. Thread-safe. */
+final class JsonLines {
+    /** The logger of the lines that commands print themselves. */
+    private static final String CLI_LOGGER = "dev.pando.cli";
+
+    /** Separate from SLF4J's context, because a command's own messages are printed at every log level. */
+    private static final LoggerContext CONTEXT = new LoggerContext();
+
+    private static final LogstashEncoder ENCODER = encoder();
+
+    private JsonLines() {}
+
+    /** Loads Jackson now. That takes long enough to delay an election if a member's first message has to do it. */
+    static void warmUp() {
+        var unused = ofMessage(org.slf4j.event.Level.INFO, "", null);
+    }
+
+    static String of(ILoggingEvent event) {
+        String json = new String(ENCODER.encode(event), StandardCharsets.UTF_8).strip();
+        return TerminalText.escapeControls(json) + System.lineSeparator();
+    }
+
+    /** Formats a line that a command prints to standard error. */
+    static String ofMessage(org.slf4j.event.Level level, String message, @Nullable Throwable cause) {
+        LoggingEvent event = new LoggingEvent(
+                CLI_LOGGER, CONTEXT.getLogger(CLI_LOGGER), Level.convertAnSLF4JLevel(level), message, cause, null);
+        event.setMDCPropertyMap(Map.of());
+        return of(event);
+    }
+
+    private static LogstashEncoder encoder() {
+        LogstashEncoder encoder = new LogstashEncoder();
+        encoder.setContext(CONTEXT);
+        encoder.setTimestampPattern(LogFormat.TIMESTAMP);
+        encoder.setFindAndRegisterJacksonModules(false);
+        encoder.getFieldNames().setVersion("[ignore]");
+        encoder.getFieldNames().setLevelValue("[ignore]");
+        encoder.addProvider(new MemberFields());
+        encoder.start();
+        return encoder;
+    }
+
+    /** Adds the member, group and term that end a member's messages as fields, each once it is known. */
+    private static final class MemberFields extends AbstractJsonProvider<ILoggingEvent> {
+        /** Matched against the message's template, so no quoted text can pose as these fields. */
+        private static final String SUFFIX = " member={} group={} term={}";
+
+        private static final String NOT_KNOWN = "?";
+
+        @Override
+        public void writeTo(JsonGenerator json, ILoggingEvent event) throws IOException {
+            Object[] arguments = event.getArgumentArray();
+            if (arguments == null
+                    || arguments.length < 3
+                    || !String.valueOf(event.getMessage()).endsWith(SUFFIX)) {
+                return;
+            }
+            String member = String.valueOf(arguments[arguments.length - 3]);
+            if (!member.equals(NOT_KNOWN)) {
+                json.writeStringField("member", member);
+            }
+            writeNumber(json, "group", String.valueOf(arguments[arguments.length - 2]));
+            writeNumber(json, "term", String.valueOf(arguments[arguments.length - 1]));
+        }
+
+        private static void writeNumber(JsonGenerator json, String field, String value) throws IOException {
+            if (!value.equals(NOT_KNOWN)) {
+                json.writeNumberField(field, Long.parseLong(value));
+            }
+        }
+    }
+}

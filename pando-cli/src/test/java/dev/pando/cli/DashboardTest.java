@@ -1,0 +1,105 @@
+package dev.pando.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.cli.output.Json;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import javax.management.NotificationEmitter;
+import javax.management.NotificationListener;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compares the Grafana dashboard with a scrape of real members. {@code dev/lint/dashboard} runs its queries. */
+@Timeout(120)
+final class DashboardTest {
+    private static final Path FILE = Path.of("..", "deploy", "grafana", "pando.json");
+    private static final Pattern SELECTOR = Pattern.compile("\\b((?:pando|jvm|process|system)_\\w+)(?:\\{([^}]*)})?");
+    private static final Pattern MATCHER = Pattern.compile("(\\w+)=~?\"([^\"]*)\"");
+    private static final Pattern GROUPING = Pattern.compile("by \\((\\w+)\\)");
+
+    @Test
+    void everyMetricAndLabelIsInAScrape(@TempDir Path folder) throws Exception {
+        JsonNode dashboard = Json.parse(Files.readString(FILE));
+        List<String> queries = new ArrayList<>(dashboard.findValuesAsText("expr"));
+        queries.addAll(dashboard.findValuesAsText("definition"));
+        List<String> scrape = new ArrayList<>();
+        try (MemberInProcess first = MemberInProcess.run("start", folder.resolve("1"), "--http", ":0");
+                MemberInProcess second =
+                        MemberInProcess.run("join", folder.resolve("2"), "--via", first.address(), "--http", ":0")) {
+            collectGarbage();
+            scrape.addAll(scrape(first));
+            scrape.addAll(scrape(second));
+        }
+
+        assertThat(queries).isNotEmpty().allSatisfy(query -> assertThat(
+                        SELECTOR.matcher(query).results())
+                .isNotEmpty()
+                .allSatisfy(selector -> assertThat(scrape.stream().anyMatch(line -> selects(query, selector, line)))
+                        .as("a sample for %s", selector.group())
+                        .isTrue()));
+    }
+
+    @Test
+    void everyPanelHasItsOwnIdAndUsesTheChosenDataSource() throws Exception {
+        JsonNode panels = Json.parse(Files.readString(FILE)).path("panels");
+
+        assertThat(panels.findValuesAsText("id")).hasSize(panels.size()).doesNotHaveDuplicates();
+        assertThat(panels)
+                .filteredOn(panel -> panel.has("targets"))
+                .extracting(panel -> panel.at("/datasource/uid").asText())
+                .containsOnly("${datasource}");
+    }
+
+    /** Returns whether a sample has the selector's name and labels, and the labels that the query groups by. */
+    private static boolean selects(String query, MatchResult selector, String sample) {
+        String matchers = selector.group(2) == null ? "" : selector.group(2);
+        return sample.split("[{ ]", 2)[0].equals(selector.group(1))
+                && MATCHER.matcher(matchers).results().allMatch(each -> hasLabel(sample, each.group(1), each.group(2)))
+                && GROUPING.matcher(query).results().allMatch(each -> hasLabel(sample, each.group(1), "$any"));
+    }
+
+    private static boolean hasLabel(String sample, String name, String value) {
+        return name.equals("instance") // added by Prometheus
+                || sample.contains(name + "=\"" + (value.startsWith("$") ? "" : value + "\""));
+    }
+
+    /** Creates the GC metrics. Listeners are notified in order, so the members' listeners run before this one. */
+    private static void collectGarbage() throws Exception {
+        CountDownLatch notified = new CountDownLatch(1);
+        NotificationListener listener = (notification, handback) -> {
+            if (String.valueOf(notification.getUserData()).contains("System.gc()")) {
+                notified.countDown();
+            }
+        };
+        List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
+        collectors.forEach(each -> ((NotificationEmitter) each).addNotificationListener(listener, null, null));
+        System.gc();
+        notified.await();
+        for (GarbageCollectorMXBean each : collectors) {
+            ((NotificationEmitter) each).removeNotificationListener(listener);
+        }
+    }
+
+    private static List<String> scrape(MemberInProcess member) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(member.http()).resolve("/metrics"))
+                .build();
+        return HttpClient.newHttpClient()
+                .send(request, BodyHandlers.ofLines())
+                .body()
+                .toList();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pando.cli.logging;
+
+import org.jspecify.annotations.NullMarked;
