@@ -27,6 +27,7 @@ import dev.pando.cli.remote.SkipCommand;
 import dev.pando.cli.remote.StatusCommand;
 import dev.pando.cli.remote.TailCommand;
 import dev.pando.cli.remote.TransferCommand;
+import dev.pando.cli.settings.Settings;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommonFlags;
 import dev.pando.cli.support.ErrorReport;
@@ -54,12 +55,7 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Entry point of the {@code pando} command-line tool. */
-@Command(
-        name = "pando",
-        versionProvider = Main.Version.class,
-        description = "A Raft replicated log. Start one member, then grow the cluster by joining others.",
-        synopsisSubcommandLabel = "COMMAND",
-        footer = {"", "Run `pando COMMAND --help` for details."})
+@Command(name = "pando", versionProvider = Main.Version.class)
 public final class Main implements Runnable {
     private static final int HELP_COLUMNS = 100;
     private static final Set<Class<?>> COUNT_TYPES = Set.of(int.class, Integer.class, long.class, Long.class);
@@ -98,11 +94,17 @@ public final class Main implements Runnable {
 
     /** Runs a command and returns its exit code. */
     static int execute(CliContext environment, String... args) {
-        return ListArguments.execute(() -> commandLine(environment), args);
+        Settings settings = new Settings(environment);
+        return ListArguments.execute(() -> commandLine(environment, settings), args);
     }
 
     /** Builds the full command tree. The CLI reference and the completion script are generated from it. */
     public static CommandLine commandLine(CliContext environment) {
+        return commandLine(environment, new Settings(environment));
+    }
+
+    /** A new command also needs a line in {@link Overview}. */
+    private static CommandLine commandLine(CliContext environment, Settings settings) {
         CommandLine commands = new CommandLine(new Main())
                 .addSubcommand(new MemberCommand.Start(environment))
                 .addSubcommand(new MemberCommand.Resume(environment))
@@ -132,8 +134,12 @@ public final class Main implements Runnable {
                 .addSubcommand(new ExploreCommand(environment))
                 .addSubcommand(new ShellCommand(environment))
                 .addSubcommand(new CompletionCommand(environment))
-                .addSubcommand(new VersionCommand(environment));
-        return prepared(commands, environment);
+                .addSubcommand(new VersionCommand(environment))
+                .addSubcommand(new HelpCommand());
+        prepared(commands, environment);
+        settings.install(commands);
+        Overview.install(commands);
+        return commands;
     }
 
     /** Applies the standard output streams, error handlers and help format to a command tree. */
@@ -193,9 +199,10 @@ public final class Main implements Runnable {
     private static int reportUsageError(ParameterException error, CliContext environment) {
         String command = name(error.getCommandLine());
         String message = String.valueOf(error.getMessage()).strip().replaceAll("\\s*\\R\\s*", " ");
-        String sentence = message.endsWith(".") ? message.substring(0, message.length() - 1) : message;
+        String sentence = Settings.withOrigins(message.replaceFirst("\\.$", ""), error.getCommandLine(), true);
+        String separator = sentence.endsWith("?") ? " " : suggestions(error);
         String help = "`" + (command + " --help").strip() + "` shows the usage.";
-        environment.err().println((command.isEmpty() ? "" : command + ": ") + sentence + suggestions(error) + help);
+        environment.err().println((command.isEmpty() ? "" : command + ": ") + sentence + separator + help);
         return ExitCode.USAGE.code();
     }
 
@@ -214,7 +221,8 @@ public final class Main implements Runnable {
     private static int reportFailure(Exception error, CommandLine command, CliContext environment) {
         environment.out().flush();
         ErrorReport failure = ErrorReport.of(error);
-        environment.err().println(name(command) + ": " + failure.message());
+        String message = Settings.withOrigins(failure.message(), command, failure.exitCode() == ExitCode.USAGE);
+        environment.err().println(name(command) + ": " + message);
         if (command.getParseResult().hasMatchedOption(CommonFlags.VERBOSE)) {
             error.printStackTrace(environment.err());
         }

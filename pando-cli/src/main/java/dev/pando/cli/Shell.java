@@ -106,7 +106,7 @@ final class Shell implements AutoCloseable {
                 .addSubcommand(new SkipCommand(environment))
                 .addSubcommand(new RetireCommand(environment))
                 .addSubcommand(new BackupCommand(environment))
-                .addSubcommand(new Help())
+                .addSubcommand(new HelpCommand())
                 .addSubcommand(new Exit());
         commands.setDefaultValueProvider(sameCluster());
         return Main.prepared(commands, environment);
@@ -198,15 +198,6 @@ final class Shell implements AutoCloseable {
         @Override
         public void run() {
             print(map().remove(key) ? "deleted" : "'" + key + "' had no value");
-        }
-    }
-
-    @Command(name = "help", description = "Lists the commands. Run `COMMAND --help` for details.")
-    private final class Help implements Runnable {
-        @Override
-        public void run() {
-            commands().usage(environment.unescapedOut());
-            environment.out().flush();
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.pando.cli;
 
 import dev.pando.cli.options.ClientOptions;
+import dev.pando.cli.settings.Settings;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.ExitCode;
 import java.io.IOException;
@@ -65,13 +66,13 @@ final class ShellCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns the connection options as the user typed them, by option name. */
+    /** Returns the connection options from flags, variables and the configuration file, by option name. */
     private Map<String, String> sharedOptions() {
         Map<String, String> sharedOptions = new HashMap<>();
         for (OptionSpec option : spec.options()) {
-            if (!option.originalStringValues().isEmpty()
-                    && !option.longestName().equals("--map")) {
-                sharedOptions.put(option.longestName(), String.join(",", option.originalStringValues()));
+            String value = Settings.asDefault(spec, option);
+            if (value != null && !option.longestName().equals("--map")) {
+                sharedOptions.put(option.longestName(), value);
             }
         }
         return sharedOptions;

@@ -28,6 +28,7 @@ final class ArchitectureTest {
         "support,     support",
         "output,      output support",
         "options,     options output support",
+        "settings,    settings options support",
         "member,      member options output support",
         "remote,      remote options output support",
         "offline,     offline options output support",

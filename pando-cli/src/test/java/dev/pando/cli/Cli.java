@@ -9,6 +9,8 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.util.HashMap;
+import java.util.Map;
 
 /** Runs commands in this process and captures what they print. */
 public final class Cli {
@@ -16,6 +18,7 @@ public final class Cli {
     private InputStream in = new ByteArrayInputStream(new byte[0]);
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+    private final Map<String, String> variables = new HashMap<>();
     private boolean outIsTerminal;
 
     public Cli(PandoFacade library) {
@@ -28,6 +31,12 @@ public final class Cli {
 
     Cli in(InputStream stream) {
         in = stream;
+        return this;
+    }
+
+    /** Sets an environment variable for the following commands. */
+    Cli variable(String name, String value) {
+        variables.put(name, value);
         return this;
     }
 
@@ -52,7 +61,8 @@ public final class Cli {
                 in,
                 outIsTerminal ? new TerminalStream(plain) : plain,
                 new PrintStream(err, true, UTF_8),
-                false);
+                false,
+                variables);
     }
 
     byte[] outBytes() {

@@ -39,12 +39,43 @@ final class MainTest {
 
     private final Cli cli = new Cli(new FakeCluster());
 
-    @Test
-    void helpListsEveryCommandAndExitCode() {
-        assertThat(cli.run("--help")).isZero();
+    @ParameterizedTest
+    @ValueSource(strings = {"help", "--help", "-h"})
+    void helpHasOneShortLineForEveryCommand(String argument) {
+        assertThat(cli.run(argument)).isZero();
 
-        assertThat(cli.out()).contains(COMMANDS);
-        assertThat(cli.out()).contains("Exit codes:");
+        List<String> lines = cli.out().lines().toList();
+        assertThat(lines).hasSizeLessThanOrEqualTo(45).allMatch(line -> line.length() <= 80);
+        assertThat(listedCommands(lines.stream()))
+                .as("the commands in Overview")
+                .containsExactlyInAnyOrderElementsOf(
+                        Main.commandLine(cli.environment()).getSubcommands().keySet());
+        assertThat(listedCommands(
+                        lines.stream().skip(lines.indexOf("Test:") + 1).takeWhile(line -> line.startsWith(" "))))
+                .containsExactly("demo", "bench", "chaos", "sim", "explore");
+    }
+
+    private static Stream<String> listedCommands(Stream<String> lines) {
+        return lines.filter(line -> line.startsWith(" "))
+                .map(line -> line.strip().split(" ", 2)[0]);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"status", "bench", "bench join", "help"})
+    void helpForACommandIsItsHelpOption(String command) {
+        cli.variable("PANDO_VIA", "h:1");
+        assertThat(cli.run((command + " --help").split(" "))).isZero();
+        String expected = cli.out();
+
+        assertThat(cli.run(("help " + command).split(" "))).isZero();
+
+        assertThat(cli.out()).startsWith("Usage: pando " + command).isEqualTo(expected);
+    }
+
+    @Test
+    void aCommandsHelpListsEveryExitCode() {
+        assertThat(cli.run("help", "start")).isZero();
+
         for (ExitCode code : ExitCode.values()) {
             assertThat(cli.out()).contains("   " + code.code() + "   ");
         }
@@ -87,7 +118,7 @@ final class MainTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"strat, start", "stats --via h:1, status", "tail --via h:1 --folow, --follow"})
+    @CsvSource({"strat, start", "help strat, start", "stats --via h:1, status", "tail --via h:1 --folow, --follow"})
     void whoMistypesIsToldWhatIsSpeltLikeIt(String arguments, String meant) {
         assertThat(cli.run(arguments.split(" "))).isEqualTo(2);
 

@@ -43,6 +43,13 @@ final class ShellTest {
     }
 
     @Test
+    void helpListsTheCommandsOrDescribesOne() {
+        assertThat(shell("help\nhelp tail\n")).isZero();
+
+        assertThat(cli.out()).containsSubsequence("Commands:", "transfer", "Usage:", "tail", "--follow");
+    }
+
+    @Test
     void exitEndsIt() {
         assertThat(shell("exit\nappend never\n")).isZero();
 

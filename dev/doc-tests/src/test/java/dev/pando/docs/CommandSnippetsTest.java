@@ -7,6 +7,7 @@ import dev.pando.cli.support.CliContext;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,8 @@ import picocli.CommandLine.ParameterException;
 final class CommandSnippetsTest {
     private static final Pattern CALL = Pattern.compile("(?:^|[\\s|;&(])(?:\\./)?pando ([a-z][^\\n|;&#>)]*)");
 
-    private static final CommandLine PROGRAM = Main.commandLine(CliContext.ofThisProcess());
+    private static final CommandLine PROGRAM =
+            Main.commandLine(CliContext.ofThisProcess().withVariables(Map.of()));
 
     @Test
     void everyDocumentedCommandLineParses() {

@@ -14,7 +14,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "leave",
         description = "Makes the member at --via leave its cluster, and waits until it has left. A leader transfers"
-                + " leadership first. The member's process exits, and its data cannot be resumed.")
+                + " leadership first. The member's process exits, and its data cannot be resumed."
+                + " --via must be a flag here, not a variable or a key.")
 public final class LeaveCommand implements Callable<Integer> {
     private final CliContext environment;
 

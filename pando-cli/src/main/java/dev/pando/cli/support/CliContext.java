@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 
 /**
  * The process context that a command runs in. Tests substitute their own.
@@ -16,13 +17,25 @@ import java.nio.charset.StandardCharsets;
  * @param out standard output, for results; buffered, so flush any line that a script may be waiting for
  * @param err standard error, for progress, status messages and errors
  * @param terminal whether {@code err} is a terminal
+ * @param variables the environment variables
  */
-public record CliContext(PandoFacade library, InputStream in, PrintStream out, PrintStream err, boolean terminal) {
+public record CliContext(
+        PandoFacade library,
+        InputStream in,
+        PrintStream out,
+        PrintStream err,
+        boolean terminal,
+        Map<String, String> variables) {
 
     /** Set by the {@code pando} script, which can detect a terminal. */
     private static final String TERMINAL_PROPERTY = "pando.terminal";
 
     private static final int OUT_BUFFER_BYTES = 1 << 16;
+
+    /** Creates a context without environment variables. */
+    public CliContext(PandoFacade library, InputStream in, PrintStream out, PrintStream err, boolean terminal) {
+        this(library, in, out, err, terminal, Map.of());
+    }
 
     /**
      * Returns this process's context. Output is UTF-8 in every locale, because payloads are printed unchanged. Each
@@ -38,7 +51,13 @@ public record CliContext(PandoFacade library, InputStream in, PrintStream out, P
                 System.in,
                 StandardStream.OUT.isTerminal() ? new TerminalStream(out) : out,
                 StandardStream.ERR.isTerminal() ? new TerminalStream(err) : err,
-                terminal);
+                terminal,
+                System.getenv());
+    }
+
+    /** Returns this context with other environment variables. */
+    public CliContext withVariables(Map<String, String> replacement) {
+        return new CliContext(library, in, out, err, terminal, replacement);
     }
 
     /** Returns whether standard output itself is a terminal, whatever the other streams are. */

@@ -94,7 +94,8 @@ public final class MemberProcess {
         arguments.addAll(placement.options());
         arguments.addAll(options);
         launchedNs = System.nanoTime();
-        Process launched = new ProcessBuilder(placement.program().with(arguments))
+        Process launched = withoutSettings(
+                        new ProcessBuilder(placement.program().with(arguments)))
                 .redirectError(ProcessBuilder.Redirect.appendTo(stderr().toFile()))
                 .start();
         process = launched;
@@ -186,6 +187,12 @@ public final class MemberProcess {
     /** Sends SIGCONT, which continues a paused process. */
     public void proceed() throws IOException, InterruptedException {
         signal("CONT");
+    }
+
+    /** Keeps the user's settings, which describe a real cluster, from a lab member. */
+    static ProcessBuilder withoutSettings(ProcessBuilder member) {
+        member.environment().keySet().removeIf(name -> name.startsWith("PANDO_"));
+        return member;
     }
 
     private void signal(String name) throws IOException, InterruptedException {

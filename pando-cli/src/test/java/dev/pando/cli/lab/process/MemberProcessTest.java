@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,6 +40,16 @@ final class MemberProcessTest {
         assertThat(member.id()).isEqualTo("1a2b3c4d000000000000000000000001");
         assertThat(member.address()).isEqualTo("127.0.0.1:4711");
         assertThat(member).hasToString("member 7 (1a2b3c4d, 127.0.0.1:4711)");
+    }
+
+    @Test
+    void itInheritsNoSettings() {
+        ProcessBuilder builder = new ProcessBuilder();
+        builder.environment().putAll(Map.of("PANDO_CONFIG", "real.conf", "PANDO_MAP", "m", "OTHER", "kept"));
+
+        assertThat(MemberProcess.withoutSettings(builder).environment())
+                .containsEntry("OTHER", "kept")
+                .doesNotContainKeys("PANDO_CONFIG", "PANDO_MAP");
     }
 
     @Test

@@ -1,0 +1,79 @@
+package dev.pando.cli;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import picocli.CommandLine;
+
+/** The top-level help: one line for each command, in groups. */
+final class Overview {
+    private static final String SECTION = "overview";
+    private static final String INDENT = "  ";
+
+    /** The text as it is printed. A command's line is indented, starts with its name and has at most 80 columns. */
+    private static final String TEXT = """
+        Usage: pando COMMAND [OPTIONS]    Runs and operates a Raft replicated log.
+        Run a member:
+          run          Start, join or resume, with the same command line on every member
+          start        Start the first member of a new cluster
+          join         Join a cluster as a voter or a read replica
+          resume       Restart a member from its data directory
+          replace      Join in place of a member whose data is lost
+        Read and write:
+          append       Append each line of a file to the log
+          tail         Print or follow the log's entries
+          get          Print the value of a map key
+          put          Set a map key
+          delete       Remove a map key
+          list         List the keys of a map
+          watch        Print changes to a map as they happen
+          shell        Open an interactive shell
+        Manage a cluster:
+          status       Show the cluster's health and recent events
+          members      List the members and their roles
+          leave        Make a running member leave
+          remove       Remove a permanently lost member
+          reconfigure  Apply several membership changes atomically
+          transfer     Transfer leadership
+          compact      Compact the log to free disk space
+          backup       Back up the cluster to a file
+          skip         Skip the command that halted a state machine
+          retire       Retire a state machine permanently
+        Work on a stopped member's data:
+          verify       Check a data directory or a backup
+          dump         Print the entries in the log
+          repair       Run crash recovery
+          recover      Create a new cluster after a quorum is permanently lost
+        Test:
+          demo         Run a local cluster through a crash and membership changes
+          bench        Measure throughput and latency
+          chaos        Inject faults into real processes and check the results
+          sim          Simulate whole clusters under random faults
+          explore      Model-check the Raft core
+        Other:
+          certs        Create a certificate authority and TLS certificates
+          completion   Print a completion script for bash and zsh
+          version      Show the version (also --version)
+          help         Show a command's options and exit codes: pando help COMMAND
+        """;
+
+    private Overview() {}
+
+    /** Replaces the root command's help, but not that of its subcommands. */
+    static void install(CommandLine root) {
+        Set<String> commands = root.getSubcommands().keySet();
+        root.getCommandSpec()
+                .usageMessage()
+                .sectionKeys(List.of(SECTION))
+                .sectionMap(Map.of(SECTION, help -> render(commands)));
+    }
+
+    private static String render(Set<String> commands) {
+        StringBuilder text = new StringBuilder();
+        TEXT.lines()
+                .filter(line -> !line.startsWith(INDENT)
+                        || commands.contains(line.strip().split(" ", 2)[0]))
+                .forEach(line -> text.append(line).append(System.lineSeparator()));
+        return text.toString();
+    }
+}

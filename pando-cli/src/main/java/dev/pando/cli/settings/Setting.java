@@ -1,0 +1,102 @@
+package dev.pando.cli.settings;
+
+import java.io.File;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.ArgSpec;
+
+/**
+ * A value from a variable or a configuration file. No shell has processed it, so this class removes quotes and expands
+ * {@code ~}.
+ *
+ * @param text the value as it was written
+ * @param origin the variable, or the file and line, for messages
+ * @param directory the base of a relative path, or null for the working directory
+ */
+record Setting(String text, String origin, @Nullable Path directory) {
+    private static final int DEFAULT_PORT = 10240;
+    private static final List<String> QUOTES = List.of("\"\"", "''", "\u201c\u201d", "\u2018\u2019");
+    private static final Pattern STARTS_WITH_IPV6 = Pattern.compile("\\[[\\p{XDigit}.]*:[\\p{XDigit}.]*:[^],]*].*");
+
+    /** An empty value leaves the option unset, because templates and container runtimes produce such values. */
+    boolean isEmpty() {
+        return plain().isEmpty();
+    }
+
+    /** Returns the value as it would be given to the argument on the command line. */
+    String valueFor(ArgSpec argument) {
+        if (argument.typeInfo().isBoolean()) {
+            return switch (plain().toLowerCase(Locale.ROOT)) {
+                case "yes", "on", "1" -> "true";
+                case "no", "off", "0" -> "false";
+                default -> plain();
+            };
+        }
+        if (argument.isMultiValue()) {
+            return items().collect(Collectors.joining(","));
+        }
+        return argument.type() == Path.class ? path() : plain();
+    }
+
+    /** Returns this list of peers with the default port added to each entry that has no port. */
+    Setting withPorts() {
+        return new Setting(items().map(Setting::withPort).collect(Collectors.joining(",")), origin, directory);
+    }
+
+    String path() {
+        String path = plain();
+        if (path.equals("~") || path.startsWith("~/") || path.startsWith("~" + File.separator)) {
+            return System.getProperty("user.home") + path.substring(1);
+        }
+        try {
+            return directory == null ? path : directory.resolve(Path.of(path)).toString();
+        } catch (IllegalArgumentException e) {
+            return path; // the argument's converter reports it
+        }
+    }
+
+    private String plain() {
+        return unquoted(text.replaceAll("^[\\h\\v]+|[\\h\\v]+$", ""));
+    }
+
+    /** Splits a list at commas and spaces. The list may be in brackets, as in YAML and TOML. */
+    Stream<String> items() {
+        String list = plain();
+        if (list.startsWith("[")
+                && list.endsWith("]")
+                && !STARTS_WITH_IPV6.matcher(list).matches()) {
+            list = list.substring(1, list.length() - 1);
+        }
+        return Stream.of(list.split("[,\\h\\v]+")).map(Setting::unquoted).filter(item -> !item.isEmpty());
+    }
+
+    private static String withPort(String peer) {
+        if (peer.startsWith("[")) {
+            return peer.endsWith("]") ? peer + ":" + DEFAULT_PORT : peer;
+        }
+        if (peer.indexOf(':') != peer.lastIndexOf(':')) {
+            return "[" + peer + "]:" + DEFAULT_PORT;
+        }
+        return peer.contains(":") ? peer : peer + ":" + DEFAULT_PORT;
+    }
+
+    private static String unquoted(String text) {
+        int length = quotedLength(text);
+        return length > 0 && length == text.length() ? text.substring(1, length - 1) : text;
+    }
+
+    /** Returns the length of the quotation that starts the text, including its marks, or 0 if there is none. */
+    static int quotedLength(String text) {
+        for (String marks : QUOTES) {
+            if (text.startsWith(marks.substring(0, 1))) {
+                return text.indexOf(marks.charAt(1), 1) + 1;
+            }
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,235 @@
+package dev.pando.cli.settings;
+
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.TerminalText;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.IDefaultValueProvider;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+
+/**
+ * The settings of one invocation of the CLI. picocli asks for the arguments that the command line omits, and gets them
+ * from a {@code PANDO_*} variable or else from the configuration file. Not thread-safe.
+ */
+public final class Settings {
+    private static final String CONFIG_FLAG = "--config";
+    private static final String CONFIG_VARIABLE = SettingKeys.variableOf(SettingKeys.CONFIG);
+
+    private static final String INSECURE = "insecure";
+    private static final Set<String> DIRECTORY = Set.of("tls-dir");
+    private static final Set<String> PEM_IDENTITY = Set.of("tls-cert", "tls-key");
+    private static final Set<String> PEM_TRUST = Set.of("tls-ca");
+    private static final Set<String> KEY_STORE =
+            Set.of("tls-keystore", "tls-keystore-password-file", "tls-key-alias", "tls-key-password-file");
+    private static final Set<String> TRUST_STORE = Set.of("tls-truststore", "tls-truststore-password-file");
+
+    /** In each list, the sets are alternatives: a key of one set overrides the other sets in the layers below. */
+    private static final List<List<Set<String>>> ALTERNATIVES =
+            List.of(List.of(DIRECTORY, PEM_IDENTITY, KEY_STORE), List.of(DIRECTORY, PEM_TRUST, TRUST_STORE));
+
+    private final CliContext environment;
+
+    /** The files by name. A command line may be parsed twice, but a pipe can be read only once. */
+    private final Map<String, Map<String, Setting>> files = new HashMap<>();
+
+    private @Nullable Map<String, Setting> variables;
+
+    public Settings(CliContext environment) {
+        this.environment = environment;
+    }
+
+    /** Gives {@code --config} and a default provider to each command of a tree that reads settings. */
+    public void install(CommandLine root) {
+        SettingKeys keys = new SettingKeys(root.getCommandSpec());
+        for (CommandLine subcommand : root.getSubcommands().values()) {
+            CommandSpec command = subcommand.getCommandSpec();
+            if (SettingKeys.readsSettings(command) && command.findOption(CONFIG_FLAG) == null) { // or it is an alias
+                command.addOption(OptionSpec.builder(CONFIG_FLAG)
+                        .paramLabel("FILE")
+                        .type(String.class)
+                        .description("Read options from this file of `key = value` lines, such as `tls-ca = ca.pem`."
+                                + " A variable, such as PANDO_TLS_CA, overrides the file, and a flag overrides both."
+                                + " Default: the variable " + CONFIG_VARIABLE + ".")
+                        .build());
+                command.defaultValueProvider(new Provider(command, keys));
+            }
+        }
+    }
+
+    /** Returns the value of an option from any layer, escaped for use as a picocli default, or null if it has none. */
+    public static @Nullable String asDefault(CommandSpec command, OptionSpec option) {
+        if (isGiven(option)) {
+            return escaped(String.join(",", option.originalStringValues()));
+        }
+        return command.defaultValueProvider() instanceof Provider provider ? provider.defaultValue(option) : null;
+    }
+
+    /**
+     * Adds to an error message where the settings that it mentions came from.
+     *
+     * @param isUsageError whether the message is about options, so that a name in it refers to one
+     */
+    public static String withOrigins(String message, CommandLine command, boolean isUsageError) {
+        if (!(command.getDefaultValueProvider() instanceof Provider provider)) {
+            return message;
+        }
+        String origins = provider.supplied.entrySet().stream()
+                .filter(each -> quotes(message, each.getValue()) || (isUsageError && names(message, each.getKey())))
+                .map(each -> each.getKey() + " is set by " + each.getValue().origin())
+                .collect(Collectors.joining(", "));
+        return origins.isEmpty()
+                ? message
+                : message.replaceFirst("\\.$", "") + " (" + TerminalText.escape(origins) + ")";
+    }
+
+    /** Addresses and paths are distinctive enough without quotation marks. */
+    private static boolean quotes(String message, Setting setting) {
+        return setting.items().anyMatch(item -> message.contains(item.matches(".*[:/].*") ? item : "'" + item + "'"));
+    }
+
+    /** The library's messages name an option in words, such as "maximum entry size". TLS options are checked as one. */
+    private static boolean names(String message, String key) {
+        List<String> words = List.of(message.toLowerCase(Locale.ROOT).split("[^a-z]+"));
+        return (key.startsWith("tls-") && message.contains("--tls-"))
+                || Stream.of(key.split("-")).allMatch(part -> words.stream().anyMatch(word -> word.startsWith(part)));
+    }
+
+    /** picocli expands {@code ${...}} in a default value, and reads two dollar signs as one. */
+    private static String escaped(String value) {
+        return value.replace("$", "$$");
+    }
+
+    private static boolean isGiven(@Nullable ArgSpec argument) {
+        return argument != null && !argument.originalStringValues().isEmpty();
+    }
+
+    /** Returns the variables' settings by key. An unknown variable is no error: scripts and Kubernetes set their own. */
+    private Map<String, Setting> variables(SettingKeys keys) {
+        if (variables == null) {
+            Map<String, Setting> found = new HashMap<>();
+            new TreeMap<>(environment.variables()).forEach((name, text) -> {
+                String key = SettingKeys.normalized(name);
+                Setting setting = new Setting(text, name, null);
+                if (!name.startsWith(SettingKeys.VARIABLE_PREFIX) || setting.isEmpty()) {
+                    return;
+                }
+                if (keys.contains(key) || key.equals(SettingKeys.CONFIG)) {
+                    found.put(key, setting);
+                } else if (keys.isFlagOnly(key)) {
+                    warn(name, "Give --" + key + " on the command line.");
+                } else {
+                    keys.misspelling(key)
+                            .ifPresent(meant -> warn(name, "Did you mean " + SettingKeys.variableOf(meant) + "?"));
+                }
+            });
+            variables = found;
+        }
+        return variables;
+    }
+
+    private void warn(String variable, String advice) {
+        environment.err().println("pando: ignoring " + variable + ", which is not a setting. " + advice);
+    }
+
+    /** Supplies the settings of one command. picocli calls it after it has parsed the command's flags. */
+    private final class Provider implements IDefaultValueProvider {
+        private final CommandSpec command;
+        private final SettingKeys keys;
+
+        /** The settings that picocli has received, by key. */
+        private final Map<String, Setting> supplied = new LinkedHashMap<>();
+
+        Provider(CommandSpec command, SettingKeys keys) {
+            this.command = command;
+            this.keys = keys;
+        }
+
+        @Override
+        public @Nullable String defaultValue(ArgSpec argument) {
+            if (hasFlag("help")) { // a broken file must not hide the help
+                return null;
+            }
+            Map<String, Setting> fromFile = file(); // checked even if the flags leave nothing to supply
+            String key = keys.keyOf(command, argument);
+            if (key == null || hasFlag(key)) {
+                return null;
+            }
+            Setting setting = find(key, fromFile);
+            if (setting == null && key.equals("via")) {
+                Setting peers = find("peers", fromFile);
+                setting = peers == null ? null : peers.withPorts();
+            }
+            if (setting == null) {
+                return null;
+            }
+            supplied.put(key, setting);
+            return escaped(setting.valueFor(argument));
+        }
+
+        private @Nullable Setting find(String key, Map<String, Setting> fromFile) {
+            Map<String, Setting> fromVariables = variables(keys);
+            if (hasAlternative(key, this::hasFlag) || (key.startsWith("tls-") && hasInsecureFlag())) {
+                return null;
+            }
+            if (fromVariables.containsKey(key)) {
+                return fromVariables.get(key);
+            }
+            return hasAlternative(key, fromVariables::containsKey) ? null : fromFile.get(key);
+        }
+
+        private boolean hasAlternative(String key, Predicate<String> isSet) {
+            if (key.equals(INSECURE)) {
+                return Stream.of(DIRECTORY, PEM_IDENTITY, KEY_STORE)
+                        .flatMap(Set::stream)
+                        .anyMatch(isSet);
+            }
+            return ALTERNATIVES.stream()
+                    .filter(sets -> sets.stream().anyMatch(set -> set.contains(key)))
+                    .flatMap(List::stream)
+                    .filter(set -> !set.contains(key))
+                    .flatMap(Set::stream)
+                    .anyMatch(isSet);
+        }
+
+        /** Only the flag overrides TLS settings, so that a stray variable cannot turn TLS off. */
+        private boolean hasInsecureFlag() {
+            OptionSpec insecure = command.findOption("--" + INSECURE);
+            return isGiven(insecure) && insecure.<Boolean>getValue();
+        }
+
+        /** An option that every command has may also precede the command's name. */
+        private boolean hasFlag(String key) {
+            return isGiven(command.findOption("--" + key))
+                    || isGiven(command.root().findOption("--" + key));
+        }
+
+        private Map<String, Setting> file() {
+            Setting variable = variables(keys).get(SettingKeys.CONFIG);
+            Setting name = hasFlag(SettingKeys.CONFIG)
+                    ? new Setting(command.findOption(CONFIG_FLAG).getValue(), CONFIG_FLAG, null)
+                    : variable;
+            if (name == null) {
+                return Map.of();
+            }
+            try {
+                return files.computeIfAbsent(name.text(), unused -> ConfigFile.read(name, keys));
+            } catch (IllegalArgumentException e) {
+                throw new ParameterException(
+                        command.commandLine(), TerminalText.escape(String.valueOf(e.getMessage())), e);
+            }
+        }
+    }
+}
