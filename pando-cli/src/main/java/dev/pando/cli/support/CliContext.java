@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,8 +18,15 @@ import org.jspecify.annotations.Nullable;
  * @param out standard output, for results; buffered, so flush any line that a script may be waiting for
  * @param err standard error, for progress, status messages and errors
  * @param terminal whether {@code err} is a terminal that may show progress bars
+ * @param variables the environment variables
  */
-public record CliContext(PandoFacade library, InputStream in, PrintStream out, PrintStream err, boolean terminal) {
+public record CliContext(
+        PandoFacade library,
+        InputStream in,
+        PrintStream out,
+        PrintStream err,
+        boolean terminal,
+        Map<String, String> variables) {
 
     /** Set by the {@code pando} script, which can detect a terminal. */
     private static final String TERMINAL_PROPERTY = "pando.terminal";
@@ -27,6 +35,11 @@ public record CliContext(PandoFacade library, InputStream in, PrintStream out, P
 
     public CliContext {
         err = err instanceof ErrorStream ? err : new ErrorStream(err);
+    }
+
+    /** Creates a context without environment variables. */
+    public CliContext(PandoFacade library, InputStream in, PrintStream out, PrintStream err, boolean terminal) {
+        this(library, in, out, err, terminal, Map.of());
     }
 
     /**
@@ -43,7 +56,13 @@ public record CliContext(PandoFacade library, InputStream in, PrintStream out, P
                 System.in,
                 StandardStream.OUT.isTerminal() ? new TerminalStream(out) : out,
                 StandardStream.ERR.isTerminal() ? new TerminalStream(err) : err,
-                terminal);
+                terminal,
+                System.getenv());
+    }
+
+    /** Returns this context with other environment variables. */
+    public CliContext withVariables(Map<String, String> replacement) {
+        return new CliContext(library, in, out, err, terminal, replacement);
     }
 
     @Override
