@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -106,6 +107,33 @@ final class LoggingTest {
         assertThat(line.path("level").asText()).isEqualTo("ERROR");
         assertThat(line.path("message").asText()).isEqualTo("pando start: The port is in use.");
         assertThat(line.path("stack_trace").asText()).contains("StartException", "\tat dev.pando.cli.");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "--config /missing", "--max-entry many"})
+    void aVariableSetsTheFormatOfWarningsAndErrorsAboutTheSettings(String more) {
+        cluster.opener = options -> {
+            throw new StartException("The port is in use.");
+        };
+        Map<String, String> variables = Map.of("PANDO_LOG_FORMAT", "json", "PANDO_LOG_LEVL", "info");
+
+        Main.execute(cli.environment().withVariables(variables), ("start --listen :1 --data /d " + more).split(" "));
+
+        assertThat(cli.err().lines().map(line -> Json.parse(line).path("level").asText()))
+                .containsExactly("WARN", "ERROR");
+    }
+
+    @Test
+    void aCommandInAShellInheritsTheFormatUnlessItSetsItsOwn() {
+        cli.in("status --log-format text --wrong\n".getBytes(UTF_8))
+                .run("shell", "--via", ":1", "--log-format", "json");
+        assertThat(cli.err()).startsWith("status: ");
+
+        cli.in("status\nstatus --wrong\n".getBytes(UTF_8)).run("shell", "--via", ":1", "--log-format", "json");
+        assertThat(cli.err()
+                        .lines()
+                        .map(line -> Json.parse(line).path("message").asText()))
+                .anyMatch(message -> message.startsWith("status: "));
     }
 
     @ParameterizedTest

@@ -41,8 +41,7 @@ final class CommandsReference {
         | Count | `10000`, `10,000`, `10k` |
 
         Results go to standard output and everything else to standard error. Only a terminal gets colours (unless
-        `NO_COLOR` is set), progress bars, and escapes in place of control characters. Every command takes
-        `--verbose`, `--log-level` and `--log-format`: see [Logging](../operations/monitoring.md#logging).
+        `NO_COLOR` is set), progress bars, and escapes in place of control characters.
 
         ## Exit codes
 

@@ -34,18 +34,20 @@ public final class Logging {
         boolean isInShell = commands.getCommandName().isBlank();
         IExecutionStrategy execution = commands.getExecutionStrategy();
         commands.setExecutionStrategy(parsed -> {
+            LogSettings settings = isInShell ? ofProcess.withFlags(parsed) : LogSettings.of(parsed);
             if (!isInShell) {
-                ofProcess = LogSettings.of(parsed);
+                ofProcess = settings;
             }
-            apply(isInShell ? ofProcess.withFlags(parsed) : LogSettings.of(parsed), parsed, environment);
+            apply(settings, parsed, environment);
             return execution.execute(parsed);
         });
         IParameterExceptionHandler usageErrors = commands.getParameterExceptionHandler();
         commands.setParameterExceptionHandler((error, arguments) -> {
-            String format = requestedFormat(error.getCommandLine().getCommandSpec(), arguments);
-            if (format != null && format.strip().equalsIgnoreCase(LogFormat.JSON.name())) {
-                environment.errorStream().setFormat(JsonLines::ofMessage);
-            }
+            String format = requestedFormat(error.getCommandLine().getCommandSpec(), arguments, environment);
+            boolean isJson = format == null
+                    ? isInShell && ofProcess.format() == LogFormat.JSON
+                    : format.strip().equalsIgnoreCase(LogFormat.JSON.name());
+            environment.errorStream().setFormat(isJson ? JsonLines::ofMessage : null);
             return usageErrors.handleParseException(error, arguments);
         });
     }
@@ -62,7 +64,7 @@ public final class Logging {
     }
 
     /** Finds the format of a command line that is invalid, where parsing may have stopped before the option. */
-    private static @Nullable String requestedFormat(CommandSpec command, String[] arguments) {
+    private static @Nullable String requestedFormat(CommandSpec command, String[] arguments, CliContext environment) {
         for (int i = 0; i < arguments.length && !arguments[i].equals("--"); i++) {
             if (arguments[i].equals(CommonFlags.LOG_FORMAT) && i + 1 < arguments.length) {
                 return arguments[i + 1];
@@ -76,7 +78,7 @@ public final class Logging {
         try {
             return configured == null ? null : configured.defaultValue(option);
         } catch (Exception e) {
-            return null; // the configuration itself is invalid, and that error is reported as text
+            return environment.variables().get("PANDO_LOG_FORMAT"); // the configuration file is invalid
         }
     }
 }

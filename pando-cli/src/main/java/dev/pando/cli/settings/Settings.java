@@ -141,7 +141,9 @@ public final class Settings {
     }
 
     private void warn(String variable, String advice) {
-        environment.err().println("pando: ignoring " + variable + ", which is not a setting. " + advice);
+        environment
+                .errorStream()
+                .warnAfterParsing("pando: ignoring " + variable + ", which is not a setting. " + advice);
     }
 
     /** Supplies the settings of one command. picocli calls it after it has parsed the command's flags. */

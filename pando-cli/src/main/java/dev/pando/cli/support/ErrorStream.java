@@ -4,6 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -13,6 +15,7 @@ import org.slf4j.event.Level;
  */
 public final class ErrorStream extends PrintStream {
     private final Lines lines;
+    private final List<String> pendingWarnings = new ArrayList<>();
 
     /** Renders a message as a log record. */
     public interface Format {
@@ -34,9 +37,15 @@ public final class ErrorStream extends PrintStream {
         return stream instanceof ErrorStream formatting ? formatting.lines.target : stream;
     }
 
+    /** Holds a warning until the format is known: until the next {@link #setFormat} or error. */
+    public synchronized void warnAfterParsing(String message) {
+        pendingWarnings.add(message);
+    }
+
     /** @param format null to pass text through */
-    public void setFormat(@Nullable Format format) {
+    public synchronized void setFormat(@Nullable Format format) {
         lines.format = format;
+        printPendingWarnings();
     }
 
     boolean isFormatted() {
@@ -44,10 +53,20 @@ public final class ErrorStream extends PrintStream {
     }
 
     /** Prints an error and, if there is a cause, its stack trace. With a format, both are one record. */
-    void error(String message, @Nullable Throwable cause) {
+    synchronized void error(String message, @Nullable Throwable cause) {
+        printPendingWarnings();
+        report(Level.ERROR, message, cause);
+    }
+
+    private void printPendingWarnings() {
+        pendingWarnings.forEach(warning -> report(Level.WARN, warning, null));
+        pendingWarnings.clear();
+    }
+
+    private void report(Level level, String message, @Nullable Throwable cause) {
         Format format = lines.format;
         if (format != null) {
-            lines.target.print(format.record(Level.ERROR, message, cause));
+            lines.target.print(format.record(level, message, cause));
             return;
         }
         println(message);
