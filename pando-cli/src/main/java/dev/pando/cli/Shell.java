@@ -78,7 +78,7 @@ final class Shell implements AutoCloseable {
             String marked = EMPTY_QUOTES.matcher(line).replaceAll("$1" + EMPTY_MARK + "$1");
             words = new DefaultParser().parse(marked, marked.length()).words();
         } catch (SyntaxError e) {
-            environment.err().println("pando shell: " + e.getMessage() + "; a closing quotation mark is missing");
+            environment.error("pando shell: " + e.getMessage() + "; a closing quotation mark is missing", null);
             return ExitCode.USAGE.code();
         }
         String[] arguments = words.stream()
@@ -121,7 +121,7 @@ final class Shell implements AutoCloseable {
                 .addSubcommand(new SkipCommand(environment))
                 .addSubcommand(new RetireCommand(environment))
                 .addSubcommand(new BackupCommand(environment))
-                .addSubcommand(new Help())
+                .addSubcommand(new HelpCommand())
                 .addSubcommand(new Exit());
         commands.setDefaultValueProvider(sameCluster());
         return Main.prepared(commands, environment);
@@ -171,15 +171,6 @@ final class Shell implements AutoCloseable {
         @Override
         public void run() {
             print(client().append(String.join(" ", text).getBytes(UTF_8)).index());
-        }
-    }
-
-    @Command(name = "help", description = "Lists the commands. Run `COMMAND --help` for details.")
-    private final class Help implements Runnable {
-        @Override
-        public void run() {
-            commands().usage(environment.unescapedOut());
-            environment.out().flush();
         }
     }
 

@@ -26,8 +26,10 @@ final class ArchitectureTest {
     @ParameterizedTest
     @CsvSource({
         "support,     support",
+        "logging,     logging support",
         "output,      output support",
         "options,     options output support",
+        "settings,    settings options support",
         "member,      member options output support",
         "remote,      remote options output support",
         "map,         map options output support",
