@@ -1,5 +1,6 @@
 package dev.pando.cli;
 
+import dev.pando.cli.member.RunCommand;
 import dev.pando.cli.lab.bench.BenchCommand;
 import dev.pando.cli.lab.bench.JoinBenchCommand;
 import dev.pando.cli.lab.bench.SnapshotBenchCommand;
@@ -106,6 +107,7 @@ public final class Main implements Runnable {
     /** A new command also needs a line in {@link Overview}. */
     private static CommandLine commandLine(CliContext environment, Settings settings) {
         CommandLine commands = new CommandLine(new Main())
+                .addSubcommand(new RunCommand(environment))
                 .addSubcommand(new MemberCommand.Start(environment))
                 .addSubcommand(new MemberCommand.Resume(environment))
                 .addSubcommand(new MemberCommand.Join(environment))
