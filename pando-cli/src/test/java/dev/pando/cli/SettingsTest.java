@@ -5,10 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.cli.options.MemberOptions;
-import dev.pando.cli.remote.StatusCommand;
 import dev.pando.cli.settings.SettingKeys;
-import dev.pando.cli.settings.Settings;
 import dev.pando.cli.support.PandoFacade;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,11 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 
 /** Options from {@code PANDO_*} variables and a configuration file. */
 final class SettingsTest {
@@ -100,13 +93,14 @@ final class SettingsTest {
     }
 
     @Test
-    void aNewMemberOptionIsASettingAndClientsFallBackToPeers() throws IOException {
+    void clientsFallBackToPeers() throws IOException {
         configure("peers = a, b:2, ::1, [::2], [::3]:3");
 
-        assertThat(values(withPeers(), "status", "via"))
+        assertThat(values("run", "peers")).containsExactly(List.of("a", "b:2", "::1", "[::2]", "[::3]:3"));
+        assertThat(values("status", "via"))
                 .containsExactly(List.of("a:10240", "b:2", "[::1]:10240", "[::2]:10240", "[::3]:3"));
         cli.variable("PANDO_VIA", "c:3");
-        assertThat(values(withPeers(), "status", "via")).containsExactly(List.of("c:3"));
+        assertThat(values("status", "via")).containsExactly(List.of("c:3"));
     }
 
     @Test
@@ -290,32 +284,14 @@ final class SettingsTest {
         return file;
     }
 
-    private List<@Nullable Object> values(String line, String keys) {
-        return values(Main.commandLine(cli.environment()), line, keys);
-    }
-
     /** Parses a command line without running it, and returns the values of the named options. */
-    private static List<@Nullable Object> values(CommandLine commands, String line, String keys) {
-        CommandSpec command = commands.parseArgs(line.split(" ")).subcommand().commandSpec();
+    private List<@Nullable Object> values(String line, String keys) {
+        CommandSpec command = Main.commandLine(cli.environment())
+                .parseArgs(line.split(" "))
+                .subcommand()
+                .commandSpec();
         return Arrays.asList(Stream.of(keys.split(" "))
                 .map(key -> command.findOption("--" + key).<Object>getValue())
                 .toArray());
-    }
-
-    private CommandLine withPeers() {
-        CommandLine commands = new CommandLine(CommandSpec.create())
-                .addSubcommand(new NewMemberCommand())
-                .addSubcommand(new StatusCommand(cli.environment()));
-        new Settings(cli.environment()).install(commands);
-        return commands;
-    }
-
-    @Command(name = "new")
-    static final class NewMemberCommand {
-        @Mixin
-        MemberOptions member = new MemberOptions();
-
-        @Option(names = "--peers", split = ",")
-        List<String> peers = List.of();
     }
 }

@@ -4,6 +4,7 @@ import dev.pando.cli.Main;
 import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.options.ClusterOptions;
 import dev.pando.cli.options.MemberOptions;
+import dev.pando.cli.options.Placement;
 import dev.pando.cli.options.TlsFileOptions;
 import dev.pando.cli.settings.SettingKeys;
 import dev.pando.cli.support.CliContext;
@@ -16,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -52,9 +54,14 @@ final class CommandsReference {
     /** Options that several commands take through a mixin. */
     private record Group(String name, Class<?> mixin) {
         List<OptionSpec> optionsOf(CommandSpec command) {
-            return SettingKeys.mixins(command, mixin)
-                    .flatMap(found -> found.options().stream())
+            List<OptionSpec> placement = options(command, Placement.class).toList(); // differs between commands
+            return options(command, mixin)
+                    .filter(option -> !placement.contains(option))
                     .toList();
+        }
+
+        private static Stream<OptionSpec> options(CommandSpec command, Class<?> mixin) {
+            return SettingKeys.mixins(command, mixin).flatMap(found -> found.options().stream());
         }
     }
 

@@ -18,22 +18,31 @@ import picocli.CommandLine.ParameterException;
 final class CommandSnippetsTest {
     private static final Pattern CALL = Pattern.compile("(?:^|[\\s|;&(])(?:\\./)?pando ([a-z][^\\n|;&#>)]*)");
 
-    private static final CommandLine PROGRAM =
-            Main.commandLine(CliContext.ofThisProcess().withVariables(Map.of()));
+    private static final Pattern SETTINGS = Pattern.compile("--config|PANDO_(CONFIG|VIA|PEERS)=");
+
+    private static final CommandLine PROGRAM = program(Map.of());
+
+    /** Stands in for the file or variables of a snippet that uses settings. */
+    private static final CommandLine CONFIGURED =
+            program(Map.of("PANDO_PEERS", "host1", "PANDO_LISTEN", ":10240", "PANDO_DATA", "data"));
 
     @Test
     void everyDocumentedCommandLineParses() {
         List<String> rejected = new ArrayList<>();
         int calls = 0;
         for (Page page : Documentation.PAGES) {
+            boolean hasExportedSettings = false;
             for (Snippet snippet : page.snippets()) {
                 if (!snippet.language().matches("|sh|bash|console")) {
                     continue;
                 }
+                boolean hasSettings = SETTINGS.matcher(snippet.text()).find();
+                hasExportedSettings |= hasSettings && snippet.text().contains("export PANDO_");
+                CommandLine program = hasSettings || hasExportedSettings ? CONFIGURED : PROGRAM;
                 Matcher call = CALL.matcher(snippet.text().replace("\\\n", " ").replaceAll("(?m)\\s#.*$", ""));
                 while (call.find()) {
                     calls++;
-                    String error = parseError(call.group(1).strip());
+                    String error = parseError(program, call.group(1).strip());
                     if (!error.isEmpty()) {
                         rejected.add(snippet.place() + " pando " + call.group(1).strip() + ": " + error);
                     }
@@ -44,10 +53,15 @@ final class CommandSnippetsTest {
         assertThat(calls).as("calls that were found").isGreaterThan(30);
     }
 
+    private static CommandLine program(Map<String, String> variables) {
+        return Main.commandLine(CliContext.ofThisProcess().withVariables(variables));
+    }
+
     /** Returns the parse error, or an empty string. The command is not run. */
-    private static String parseError(String arguments) {
+    private static String parseError(CommandLine program, String arguments) {
+        String withoutFile = arguments.replaceFirst("--config[ =]\\S+", "--config /dev/null");
         try {
-            PROGRAM.parseArgs(Arrays.stream(arguments.split("\\s+"))
+            program.parseArgs(Arrays.stream(withoutFile.split("\\s+"))
                     .map(CommandSnippetsTest::unquoted)
                     .toArray(String[]::new));
             return "";

@@ -1,5 +1,6 @@
 package dev.pando.cli.settings;
 
+import dev.pando.transport.Address;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,7 +20,6 @@ import picocli.CommandLine.Model.ArgSpec;
  * @param directory the base of a relative path, or null for the working directory
  */
 record Setting(String text, String origin, @Nullable Path directory) {
-    private static final int DEFAULT_PORT = 10240;
     private static final List<String> QUOTES = List.of("\"\"", "''", "\u201c\u201d", "\u2018\u2019");
     private static final Pattern STARTS_WITH_IPV6 = Pattern.compile("\\[[\\p{XDigit}.]*:[\\p{XDigit}.]*:[^],]*].*");
 
@@ -76,13 +76,11 @@ record Setting(String text, String origin, @Nullable Path directory) {
     }
 
     private static String withPort(String peer) {
-        if (peer.startsWith("[")) {
-            return peer.endsWith("]") ? peer + ":" + DEFAULT_PORT : peer;
+        try {
+            return Address.parsePeer(peer).toString();
+        } catch (IllegalArgumentException e) {
+            return peer; // connecting reports it
         }
-        if (peer.indexOf(':') != peer.lastIndexOf(':')) {
-            return "[" + peer + "]:" + DEFAULT_PORT;
-        }
-        return peer.contains(":") ? peer : peer + ":" + DEFAULT_PORT;
     }
 
     private static String unquoted(String text) {

@@ -30,7 +30,7 @@ public final class SettingKeys {
 
     /** Member options that act once, discard data, or change the output that scripts read. */
     private static final Set<String> FLAG_ONLY =
-            Set.of("restore", "advance-index", "accept-mixed-log", "json", "verbose", "help", CONFIG);
+            Set.of("restore", "advance-index", "accept-mixed-log", "json", "help", CONFIG);
 
     private static final int MAX_TYPOS = 2;
 

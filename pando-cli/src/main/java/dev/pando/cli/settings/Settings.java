@@ -36,9 +36,18 @@ public final class Settings {
             Set.of("tls-keystore", "tls-keystore-password-file", "tls-key-alias", "tls-key-password-file");
     private static final Set<String> TRUST_STORE = Set.of("tls-truststore", "tls-truststore-password-file");
 
-    /** In each list, the sets are alternatives: a key of one set overrides the other sets in the layers below. */
-    private static final List<List<Set<String>>> ALTERNATIVES =
-            List.of(List.of(DIRECTORY, PEM_IDENTITY, KEY_STORE), List.of(DIRECTORY, PEM_TRUST, TRUST_STORE));
+    /** The keys on the left are dropped if a higher layer has one of their alternatives on the right. */
+    private static final Map<Set<String>, List<Set<String>>> ALTERNATIVES = Map.of(
+            PEM_IDENTITY,
+            List.of(DIRECTORY, KEY_STORE),
+            KEY_STORE,
+            List.of(DIRECTORY, PEM_IDENTITY),
+            PEM_TRUST,
+            List.of(DIRECTORY, TRUST_STORE),
+            TRUST_STORE,
+            List.of(DIRECTORY, PEM_TRUST),
+            Set.of(INSECURE),
+            List.of(DIRECTORY, PEM_IDENTITY, KEY_STORE));
 
     private final CliContext environment;
 
@@ -191,15 +200,9 @@ public final class Settings {
         }
 
         private boolean hasAlternative(String key, Predicate<String> isSet) {
-            if (key.equals(INSECURE)) {
-                return Stream.of(DIRECTORY, PEM_IDENTITY, KEY_STORE)
-                        .flatMap(Set::stream)
-                        .anyMatch(isSet);
-            }
-            return ALTERNATIVES.stream()
-                    .filter(sets -> sets.stream().anyMatch(set -> set.contains(key)))
-                    .flatMap(List::stream)
-                    .filter(set -> !set.contains(key))
+            return ALTERNATIVES.entrySet().stream()
+                    .filter(entry -> entry.getKey().contains(key))
+                    .flatMap(entry -> entry.getValue().stream())
                     .flatMap(Set::stream)
                     .anyMatch(isSet);
         }
