@@ -1,5 +1,6 @@
 package dev.pando.cli;
 
+import dev.pando.cli.certs.CertsCommand;
 import dev.pando.cli.lab.bench.BenchCommand;
 import dev.pando.cli.lab.bench.JoinBenchCommand;
 import dev.pando.cli.lab.bench.SnapshotBenchCommand;
@@ -123,6 +124,7 @@ public final class Main implements Runnable {
                 .addSubcommand(new VerifyCommand(environment))
                 .addSubcommand(new DumpCommand(environment))
                 .addSubcommand(new RepairCommand(environment))
+                .addSubcommand(new CertsCommand(environment))
                 .addSubcommand(new DemoCommand(environment))
                 .addSubcommand(new ChaosCommand(environment))
                 .addSubcommand(new CommandLine(new BenchCommand(environment))

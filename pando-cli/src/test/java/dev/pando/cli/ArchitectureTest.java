@@ -31,9 +31,10 @@ final class ArchitectureTest {
         "member,      member options output support",
         "remote,      remote options output support",
         "offline,     offline options output support",
-        "lab.process, lab.process options output support",
+        "certs,       certs options output support",
+        "lab.process, lab.process certs options output support",
         "lab.bench,   lab.bench lab.process options output support",
-        "lab.chaos,   lab.chaos lab.process options output support",
+        "lab.chaos,   lab.chaos lab.process certs options output support",
         "lab.demo,    lab.demo lab.process options output support",
         "lab.sim,     lab.sim lab.process options output support"
     })

@@ -29,6 +29,7 @@ final class MainTest {
             "verify",
             "dump",
             "repair",
+            "certs",
             "demo",
             "chaos",
             "bench",

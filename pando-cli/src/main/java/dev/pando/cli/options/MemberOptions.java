@@ -4,9 +4,13 @@ import dev.pando.CompactionPolicy;
 import dev.pando.RaftOptions;
 import dev.pando.cli.support.Failures;
 import dev.pando.http.ServedMap;
+import dev.pando.transport.Address;
 import dev.pando.transport.TlsOptions;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -156,7 +160,20 @@ public final class MemberOptions {
 
     /** Returns the TLS options, or null without TLS. */
     public @Nullable TlsOptions tls() {
-        return tls.options();
+        return tls.memberOptions(this::ownHost);
+    }
+
+    /** Returns the host that this member advertises, by which {@code --tls-dir} chooses its certificate. */
+    private String ownHost() {
+        String host = Address.parse(advertise == null ? listen : advertise).host();
+        if (!Set.of("", "0.0.0.0", "::").contains(host)) {
+            return host;
+        }
+        try {
+            return InetAddress.getLocalHost().getHostAddress();
+        } catch (UnknownHostException e) {
+            return "127.0.0.1";
+        }
     }
 
     public Path data() {
@@ -205,7 +222,7 @@ public final class MemberOptions {
 
     private RaftOptions withSecurity(RaftOptions given) {
         RaftOptions options = insecure ? given.insecure() : given;
-        TlsOptions files = tls.options();
+        TlsOptions files = tls();
         return files == null ? options : options.tls(files);
     }
 

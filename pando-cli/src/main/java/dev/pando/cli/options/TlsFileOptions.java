@@ -1,10 +1,13 @@
 package dev.pando.cli.options;
 
+import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.Failures;
 import dev.pando.transport.KeyStoreFile;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.tls.CredentialFiles;
 import dev.pando.transport.tls.UnusableFileException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +32,13 @@ public final class TlsFileOptions {
     @Spec(Spec.Target.MIXEE)
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec command;
+
+    @Option(
+            names = "--tls-dir",
+            paramLabel = "DIR",
+            description = "Enable TLS with a directory from `pando certs`, or one with tls.crt, tls.key and ca.crt."
+                    + " Other --tls options override its files.")
+    private @Nullable Path directory;
 
     @Option(
             names = "--tls-cert",
@@ -113,11 +123,24 @@ public final class TlsFileOptions {
             description = "The SPIFFE ids that a member admits as clients. Default with SPIFFE: only those of members.")
     private List<String> spiffeClients = new ArrayList<>();
 
-    /** The result of {@link #options}, kept because a password in a pipe can be read only once. */
+    /** The result of {@link #options()}, kept because a password in a pipe can be read only once. */
     private @Nullable TlsOptions options;
 
-    /** Returns the TLS options, or null if no TLS flag was given. An incomplete set of flags is a usage error. */
+    /** Returns a client's TLS options, or null if no TLS flag was given. An incomplete set of flags is a usage error. */
     public @Nullable TlsOptions options() {
+        return options(null);
+    }
+
+    /** Like {@link #options()}, for the member that advertises the given host. */
+    @Nullable
+    TlsOptions memberOptions(Supplier<String> ownHost) {
+        return options(ownHost);
+    }
+
+    private @Nullable TlsOptions options(@Nullable Supplier<String> ownHost) {
+        if (options == null && directory != null) {
+            takeDefaults(new TlsDirectory(directory), ownHost);
+        }
         if (options == null && isEnabled()) {
             try {
                 options = new TlsOptions(
@@ -137,6 +160,27 @@ public final class TlsFileOptions {
             }
         }
         return options;
+    }
+
+    /** Takes the files that no other flag names from the directory. The host is null for a client. */
+    private void takeDefaults(TlsDirectory files, @Nullable Supplier<String> ownHost) {
+        require(
+                Files.isDirectory(files.path()),
+                "--tls-dir " + files.path() + " is not a directory; create it with `pando certs`, and copy it here");
+        if (authorities == null && trustStore == null) {
+            authorities = files.authorities();
+        }
+        if (certificate != null || key != null || keyStore != null) {
+            return;
+        }
+        try {
+            TlsDirectory.Pair own =
+                    ownHost == null ? files.chooseForClient() : files.chooseForMember(ownHost, expectedName);
+            certificate = own.certificate();
+            key = own.key();
+        } catch (IOException | IllegalArgumentException e) {
+            throw usageError(ErrorReport.of(e).message(), e);
+        }
     }
 
     /** Returns whether any TLS flag was given, and checks that the flags fit together. */

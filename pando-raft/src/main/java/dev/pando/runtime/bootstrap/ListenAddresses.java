@@ -35,8 +35,8 @@ final class ListenAddresses {
         if (!mayBeAny(options) && !address.isLoopback()) {
             throw new StartException("Without TLS a member listens on loopback only, and " + listen
                     + " is not a loopback address. Anyone who can reach the port would have full access. Configure"
-                    + " certificates with tls() (--tls-cert, --tls-key, --tls-ca), or allow it with insecure()"
-                    + " (--insecure) if the network is trusted.");
+                    + " certificates with tls() (--tls-cert, --tls-key, --tls-ca) or `pando certs` (--tls-dir),"
+                    + " or allow it with insecure() (--insecure) if the network is trusted.");
         }
         return listen;
     }

@@ -2,13 +2,17 @@ package dev.pando.cli.lab.chaos;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.pando.cli.lab.process.KeytoolAuthority;
+import dev.pando.cli.certs.Authority;
+import dev.pando.cli.certs.Validity;
+import dev.pando.cli.lab.process.LoopbackCertificates;
+import dev.pando.cli.options.CertificateHost;
 import dev.pando.transport.TlsOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -34,16 +38,15 @@ final class Certificates {
      *
      * @param authority the CA certificate
      */
-    record Generation(String authority, KeytoolAuthority.Issued member, KeytoolAuthority.Issued client) {
-        private KeytoolAuthority.Issued of(String user) {
+    record Generation(String authority, Authority.Issued member, Authority.Issued client) {
+        private Authority.Issued of(String user) {
             return user.equals(CLIENTS) ? client : member;
         }
     }
 
     /** Creates CAs. */
     interface Authorities {
-        /** @param folder an existing directory used only by the new CA */
-        Generation next(Path folder) throws IOException, InterruptedException;
+        Generation next() throws IOException;
     }
 
     /** Called after one owner's files have changed. */
@@ -53,23 +56,22 @@ final class Certificates {
     }
 
     /** @param folder the directory for all files; created if missing */
-    Certificates(Path folder, Authorities authorities) throws IOException, InterruptedException {
+    Certificates(Path folder, Authorities authorities) throws IOException {
         this.folder = folder;
         this.authorities = authorities;
-        this.current = nextGeneration();
+        this.current = authorities.next();
     }
 
-    /** Creates real certificates with {@code keytool}. */
-    static Certificates in(Path folder) throws IOException, InterruptedException {
-        return new Certificates(folder, own -> {
-            KeytoolAuthority authority = new KeytoolAuthority(own);
-            return new Generation(authority.certificate(), authority.member(), authority.client());
+    /** Creates real certificates for localhost, the name that peers expect wherever the members run. */
+    static Certificates in(Path folder) throws IOException {
+        return new Certificates(folder, () -> {
+            Validity validity = LoopbackCertificates.validity();
+            Authority authority = Authority.create(validity);
+            return new Generation(
+                    authority.certificate(),
+                    authority.member(List.of(CertificateHost.LOCALHOST), validity),
+                    authority.client(CLIENTS, validity));
         });
-    }
-
-    private Generation nextGeneration() throws IOException, InterruptedException {
-        Files.createDirectories(folder);
-        return authorities.next(Files.createTempDirectory(folder, "authority-"));
     }
 
     TlsOptions ofClients() throws IOException {
@@ -96,7 +98,7 @@ final class Certificates {
         }
         Path own = Files.createDirectories(folder.resolve(user));
         TlsOptions options = TlsOptions.of(own.resolve("own.crt"), own.resolve("own.key"), own.resolve("ca.crt"))
-                .expectedName(KeytoolAuthority.MEMBER_NAME);
+                .expectedName(CertificateHost.LOCALHOST.name());
         files.put(user, options);
         replace(requireNonNull(options.key()), current.of(user).key());
         replace(requireNonNull(options.certificate()), current.of(user).certificate());
@@ -109,7 +111,7 @@ final class Certificates {
      * CA. Each step is applied to all owners, one at a time, before the next begins.
      */
     void replaceAuthority(Reloader reloader) throws IOException, InterruptedException {
-        Generation next = nextGeneration();
+        Generation next = authorities.next();
         trust(current.authority() + next.authority(), reloader);
         for (Map.Entry<String, TlsOptions> user : files.entrySet()) {
             replace(

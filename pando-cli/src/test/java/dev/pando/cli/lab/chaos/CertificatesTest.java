@@ -2,7 +2,7 @@ package dev.pando.cli.lab.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.cli.lab.process.KeytoolAuthority.Issued;
+import dev.pando.cli.certs.Authority.Issued;
 import dev.pando.transport.TlsOptions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +20,7 @@ final class CertificatesTest {
     @SuppressWarnings("NullAway.Init")
     private Path folder;
 
-    private Certificates.Generation next(Path own) {
+    private Certificates.Generation next() {
         String name = "<" + authorities.incrementAndGet() + ">";
         return new Certificates.Generation(name, new Issued(name, "member's key"), new Issued(name, "client's key"));
     }

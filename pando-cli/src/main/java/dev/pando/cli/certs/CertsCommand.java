@@ -1,0 +1,240 @@
+package dev.pando.cli.certs;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.cli.certs.Issuance.Action;
+import dev.pando.cli.certs.Issuance.Outcome;
+import dev.pando.cli.options.CertificateHost;
+import dev.pando.cli.options.TlsDirectory;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.output.TextTable;
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.ExitCode;
+import dev.pando.transport.Address;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "certs",
+        description = {
+            "Creates a CA and member and client certificates for --tls-dir.",
+            "Run it again to add hosts or clients under the same CA. It never overwrites a key. Member certificates"
+                    + " are also valid for localhost. The CA is valid for 10 years, and every certificate from a day"
+                    + " ago, to allow for clock skew.",
+            "With --json: one object with directory and certificates, each with role (ca, member or client), action"
+                    + " (created, renewed or kept), certificate, key and expires."
+        },
+        exitCodeList = {
+            " 0:all requested certificates exist",
+            " 1:failure; standard error gives the reason and the remedy",
+            " 2:invalid options or arguments"
+        })
+public final class CertsCommand implements Callable<Integer> {
+    /** Below 825 days, beyond which Apple's systems reject a server certificate. */
+    private static final int DEFAULT_DAYS = 730;
+
+    private final CliContext environment;
+
+    @Parameters(
+            paramLabel = "HOSTS",
+            arity = "0..*",
+            description = "Comma-separated member hosts: names, IP addresses, or wildcards such as"
+                    + " '*.pando.default.svc'. Each gets one certificate. Ports are ignored.")
+    private List<String> hosts = new ArrayList<>();
+
+    @Option(
+            names = "--client",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Create a certificate for each of these clients. Default: " + TlsDirectory.DEFAULT_CLIENT
+                    + ", if the directory has no client.")
+    private List<String> clients = new ArrayList<>();
+
+    @Option(
+            names = "--san",
+            paramLabel = "HOST",
+            split = ",",
+            description = "Further names or addresses for each member certificate, such as a load balancer's.")
+    private List<String> sharedHosts = new ArrayList<>();
+
+    @Option(names = "--out", paramLabel = "DIR", description = "The directory to write. Default: pando-tls.")
+    private Path out = Path.of("pando-tls");
+
+    @Option(
+            names = "--ca-key",
+            paramLabel = "FILE",
+            description = "The CA's private key, which must be outside DIR. Default: DIR-ca.key.")
+    private @Nullable Path authorityKey;
+
+    @Option(
+            names = "--days",
+            paramLabel = "N",
+            description = "Validity of member and client certificates, at most until the CA expires. Default: "
+                    + DEFAULT_DAYS + ".")
+    private int days = DEFAULT_DAYS;
+
+    @Option(
+            names = "--renew",
+            description = "Replace the certificates of the given hosts and clients, or all if none is given. The keys"
+                    + " stay.")
+    private boolean renews;
+
+    @Option(names = "--json", description = "Print one JSON object.")
+    private boolean json;
+
+    public CertsCommand(CliContext environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        List<CertificateHost> members = parseHosts(hosts);
+        List<Outcome> outcomes = issue(members, clientNames());
+        if (json) {
+            environment.out().println(Json.line(json(outcomes)));
+        } else {
+            print(outcomes, environment.out());
+        }
+        environment.out().flush();
+        warn(members, outcomes);
+        return ExitCode.OK.code();
+    }
+
+    private List<Outcome> issue(List<CertificateHost> members, List<String> names) throws IOException {
+        require(
+                days >= 1 && days <= Issuance.AUTHORITY_DAYS,
+                "--days must be 1 to " + Issuance.AUTHORITY_DAYS + ", not " + days);
+        require(Files.isDirectory(out) || !Files.exists(out), "--out " + out + " is not a directory");
+        TlsDirectory directory = new TlsDirectory(out);
+        List<TlsDirectory.Pair> existing = directory.list();
+        boolean isForAll = members.isEmpty() && names.isEmpty();
+        require(renews || !isForAll, "give the members' hosts, as in `pando certs host1,host2,host3`, or --client");
+        require(!renews || !existing.isEmpty(), out + " has no certificates to renew; give their directory with --out");
+        require(sharedHosts.isEmpty() || isForAll || !members.isEmpty(), "--san requires the members' hosts");
+
+        Issuance issuance = new Issuance(directory, authorityKey(), days, parseHosts(sharedHosts), renews);
+        for (CertificateHost host : members) {
+            issuance.member(host);
+        }
+        boolean needsClient = names.isEmpty() && !renews && existing.stream().allMatch(TlsDirectory.Pair::isMember);
+        for (String name : needsClient ? List.of(TlsDirectory.DEFAULT_CLIENT) : names) {
+            issuance.client(name);
+        }
+        if (isForAll) {
+            for (TlsDirectory.Pair files : existing) {
+                issuance.existing(files);
+            }
+        }
+        return issuance.commit();
+    }
+
+    private static List<CertificateHost> parseHosts(List<String> lists) {
+        return entries(lists).stream().map(CertificateHost::parse).distinct().toList();
+    }
+
+    /** Splits at commas and white space, and removes the quotes that some shells pass on. */
+    private static List<String> entries(List<String> lists) {
+        return Address.split(lists.stream()
+                .map(list -> list.replaceAll("[\\h\\v'\"\ufeff]", ","))
+                .toList());
+    }
+
+    /** Returns the names in lower case, because some file systems ignore case. */
+    private List<String> clientNames() {
+        List<String> names = Address.split(clients).stream()
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .distinct()
+                .toList();
+        for (String name : names) {
+            require(
+                    name.matches("[a-z0-9._@-]{1,64}"),
+                    "--client takes names of up to 64 ASCII letters, digits and . _ @ -, not '" + name + "'");
+        }
+        return names;
+    }
+
+    /** Returns the file of the CA's key, which a copy of the directory must not include. */
+    private Path authorityKey() {
+        Path directory = out.toAbsolutePath().normalize();
+        Path key = authorityKey;
+        if (key == null) {
+            Path given = out.normalize();
+            boolean hasName = !given.toString().isEmpty() && !given.endsWith("..");
+            key = Path.of((hasName ? given : directory) + "-ca.key");
+        }
+        require(
+                !key.toAbsolutePath().normalize().startsWith(directory),
+                "the CA's key " + key + " would be copied to the hosts with " + out + "; give a --ca-key outside it");
+        return key;
+    }
+
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new CommandException(ExitCode.USAGE, message);
+        }
+    }
+
+    private void print(List<Outcome> outcomes, PrintStream stream) {
+        TextTable table = new TextTable(List.of("CERTIFICATE", "KEY", "EXPIRES", "ACTION"));
+        for (Outcome each : outcomes) {
+            String expires = LocalDate.ofInstant(each.expires(), ZoneOffset.UTC).toString();
+            table.row(List.of(each.certificate().toString(), each.key().toString(), expires, actionOf(each)));
+        }
+        stream.print(table);
+        stream.println();
+        Outcome authority = outcomes.get(0);
+        if (authority.action() == Action.CREATED) {
+            stream.println("Copy " + out + " to each host, and pass it as --tls-dir to members and clients.");
+            stream.println("Keep " + authority.key() + " secret and off the hosts. You need it to add or renew"
+                    + " certificates.");
+        } else if (outcomes.stream().allMatch(each -> each.action() == Action.KEPT)) {
+            stream.println("These certificates already exist; --renew replaces them.");
+        } else {
+            stream.println("Signed by the existing CA in " + authority.key() + ". Copy the new files to the hosts that"
+                    + " use them; no restart is needed.");
+        }
+    }
+
+    private void warn(List<CertificateHost> members, List<Outcome> outcomes) {
+        members.stream().filter(CertificateHost::isShortWildcard).forEach(host -> environment
+                .err()
+                .println("pando certs: Pando accepts " + host.name() + ", but curl and other OpenSSL clients"
+                        + " need two labels after a wildcard; add such a name with --san"));
+        outcomes.stream().filter(each -> each.expires().isBefore(Instant.now())).forEach(each -> environment
+                .err()
+                .println("pando certs: " + each.certificate() + " has expired; add --renew"));
+    }
+
+    private ObjectNode json(List<Outcome> outcomes) {
+        ObjectNode node = Json.object().put("directory", out.toString());
+        ArrayNode certificates = node.putArray("certificates");
+        for (Outcome each : outcomes) {
+            certificates
+                    .addObject()
+                    .put("role", each.role())
+                    .put("action", actionOf(each))
+                    .put("certificate", each.certificate().toString())
+                    .put("key", each.key().toString())
+                    .put("expires", each.expires().toString());
+        }
+        return node;
+    }
+
+    private static String actionOf(Outcome outcome) {
+        return outcome.action().name().toLowerCase(Locale.ROOT);
+    }
+}
