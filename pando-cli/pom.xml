@@ -146,6 +146,19 @@
                     <exclude>META-INF/NOTICE</exclude>
                   </excludes>
                 </filter>
+                <!-- Bouncy Castle only encodes certificates; its provider and algorithms would add 7 MB. Its jars hold no
+                     licence file, so this module's resources do. -->
+                <filter>
+                  <artifact>org.bouncycastle:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/services/**</exclude>
+                    <exclude>META-INF/versions/**</exclude>
+                    <exclude>org/bouncycastle/crypto/*/*.class</exclude>
+                    <exclude>org/bouncycastle/jcajce/provider/**</exclude>
+                    <exclude>org/bouncycastle/math/**</exclude>
+                    <exclude>org/bouncycastle/pqc/**</exclude>
+                  </excludes>
+                </filter>
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>

@@ -7,11 +7,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pando.cli.options.MemberOptions;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.PandoFacade;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.transport.Connection;
+import dev.pando.transport.ConnectionHandler;
+import dev.pando.transport.Hello;
+import dev.pando.transport.Packet;
 import dev.pando.transport.TlsOptions;
+import dev.pando.transport.Transport;
+import dev.pando.transport.Verdict;
+import dev.pando.transport.tcp.TcpOptions;
+import dev.pando.transport.tcp.TcpTransport;
 import dev.pando.transport.tls.CredentialFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -105,6 +115,37 @@ final class TlsDirTest {
                         .close())
                 .hasMessageContaining("Other members would not trust this member");
         isUsageError("start --listen localhost:0 --data %1 --tls-dir %client", "has neither member-HOST.crt");
+        try (MemberInProcess member = member("start", "2", "--tls-dir %tls")) {
+            assertThat(askToJoin(member, "member-localhost")).isEqualTo("admitted");
+            assertThat(askToJoin(member, "client-localhost")).contains("is a client certificate");
+        }
+    }
+
+    /** Sends a joiner's handshake, bypassing the check that a member makes of its own certificate at startup. */
+    private String askToJoin(MemberInProcess member, String name) throws Exception {
+        Path files = folder.resolve("tls");
+        TlsOptions tls =
+                TlsOptions.of(files.resolve(name + ".crt"), files.resolve(name + ".key"), files.resolve("ca.crt"));
+        CompletableFuture<String> verdict = new CompletableFuture<>();
+        try (Transport transport =
+                new TcpTransport(TcpOptions.builder().tls(tls).build())) {
+            Hello joiner = new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 1 << 20, 200, 1);
+            transport.connect(member.address(), joiner, new ConnectionHandler() {
+                @Override
+                public void opened(Connection connection, Verdict.Welcome welcome) {
+                    verdict.complete("admitted");
+                }
+
+                @Override
+                public void received(Connection connection, long group, Packet packet) {}
+
+                @Override
+                public void closed(Connection connection, CloseReason reason) {
+                    verdict.complete(reason.detail());
+                }
+            });
+            return verdict.get();
+        }
     }
 
     @ParameterizedTest

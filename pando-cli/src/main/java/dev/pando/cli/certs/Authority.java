@@ -25,6 +25,7 @@ import java.util.Set;
 import org.bouncycastle.asn1.DERUTF8String;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.sec.ECPrivateKey;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
@@ -53,13 +54,14 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
  */
 public final class Authority {
     private static final SecureRandom RANDOM = new SecureRandom();
+    private static final int KEY_BITS = 256;
     private static final int SERIAL_BITS = 127;
     private static final int MAX_COMMON_NAME = 64;
     private static final GeneralName MEMBER_MARK =
             new GeneralName(GeneralName.uniformResourceIdentifier, TlsOptions.MEMBER.substring("URI:".length()));
 
     private final X509CertificateHolder certificate;
-    private final PrivateKey key;
+    private final PrivateKeyInfo key;
 
     /**
      * A certificate and its private key, in PEM format.
@@ -75,7 +77,7 @@ public final class Authority {
         }
     }
 
-    private Authority(X509CertificateHolder certificate, PrivateKey key) {
+    private Authority(X509CertificateHolder certificate, PrivateKeyInfo key) {
         this.certificate = certificate;
         this.key = key;
     }
@@ -87,19 +89,17 @@ public final class Authority {
         X509v3CertificateBuilder builder = builder(name, name, publicKeyOf(keys), validity)
                 .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
                 .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
-        return new Authority(sign(builder, keys.getPrivate()), keys.getPrivate());
+        PrivateKeyInfo key = encode(keys);
+        return new Authority(sign(builder, key), key);
     }
 
     /** Loads a CA. The file of certificates may hold other CAs too, as it does during a rotation. */
     static Authority load(Path keyFile, Path certificates) throws IOException {
-        PrivateKeyInfo encoded = Pem.key(keyFile);
+        PrivateKeyInfo key = Pem.key(keyFile);
         if (!Set.of(X9ObjectIdentifiers.id_ecPublicKey, PKCSObjectIdentifiers.rsaEncryption)
-                .contains(encoded.getPrivateKeyAlgorithm().getAlgorithm())) {
+                .contains(key.getPrivateKeyAlgorithm().getAlgorithm())) {
             throw new CommandException(keyFile + " holds neither an EC nor an RSA key; give another --ca-key");
         }
-        PrivateKey key = new JcaPEMKeyConverter()
-                .setAlgorithmMapping(X9ObjectIdentifiers.id_ecPublicKey, "EC")
-                .getPrivateKey(encoded);
         for (X509CertificateHolder candidate : Pem.certificates(certificates)) {
             Authority authority = new Authority(candidate, key);
             if (authority.ownsKey()) {
@@ -123,7 +123,7 @@ public final class Authority {
     }
 
     /** Returns the CA's private key, in PEM format. */
-    String key() {
+    String key() throws IOException {
         return pem(key);
     }
 
@@ -151,7 +151,7 @@ public final class Authority {
 
     private Issued issue(String name, Set<GeneralName> names, Validity validity) throws IOException {
         KeyPair keys = newKeys();
-        return new Issued(leaf(subject(name), publicKeyOf(keys), names, validity), pem(keys.getPrivate()));
+        return new Issued(leaf(subject(name), publicKeyOf(keys), names, validity), pem(encode(keys)));
     }
 
     /** Returns a new certificate, in PEM format, with the key and names of the old one and the added hosts. */
@@ -217,7 +217,11 @@ public final class Authority {
         }
     }
 
-    private static X509CertificateHolder sign(X509v3CertificateBuilder builder, PrivateKey key) {
+    private static X509CertificateHolder sign(X509v3CertificateBuilder builder, PrivateKeyInfo encoded)
+            throws IOException {
+        PrivateKey key = new JcaPEMKeyConverter()
+                .setAlgorithmMapping(X9ObjectIdentifiers.id_ecPublicKey, "EC")
+                .getPrivateKey(encoded);
         String algorithm = key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA";
         try {
             return builder.build(new JcaContentSignerBuilder(algorithm).build(key));
@@ -270,7 +274,16 @@ public final class Authority {
         return Pem.format("CERTIFICATE", certificate.getEncoded());
     }
 
-    private static String pem(PrivateKey key) {
+    /** Encodes a private key with its public key, as RFC 5915 recommends and the JDK does not. */
+    private static PrivateKeyInfo encode(KeyPair keys) throws IOException {
+        PrivateKeyInfo bare = PrivateKeyInfo.getInstance(keys.getPrivate().getEncoded());
+        BigInteger secret = ECPrivateKey.getInstance(bare.parsePrivateKey()).getKey();
+        return new PrivateKeyInfo(
+                bare.getPrivateKeyAlgorithm(),
+                new ECPrivateKey(KEY_BITS, secret, publicKeyOf(keys).getPublicKeyData(), null));
+    }
+
+    private static String pem(PrivateKeyInfo key) throws IOException {
         return Pem.format("PRIVATE KEY", key.getEncoded());
     }
 }

@@ -1,0 +1,39 @@
+package dev.pando.packages;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.jar.JarFile;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The executable jar leaves out most of Bouncy Castle, but keeps its licence and what {@code pando certs} needs. */
+@Timeout(120)
+final class ShadedCertsTest {
+    private static final Path JAR = Project.root().folder().resolve("pando-cli/target/pando.jar");
+
+    @TempDir
+    Path dir;
+
+    @Test
+    void theJarCreatesAndRenewsCertificates() throws Exception {
+        assertThat(certs("a,192.0.2.1,2001:db8::1")).contains("pando-tls-ca.key", "member-a.crt", "created");
+        assertThat(certs("--renew")).contains("member-a.crt", "renewed");
+        try (JarFile jar = new JarFile(JAR.toFile())) {
+            assertThat(jar.getEntry("META-INF/BouncyCastle-LICENSE")).isNotNull();
+        }
+    }
+
+    private String certs(String argument) throws Exception {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        Process process = new ProcessBuilder(java, "-jar", JAR.toString(), "certs", argument)
+                .directory(dir.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
+    }
+}
