@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.cli.options.FixedPlacement;
 import dev.pando.cli.options.MemberOptions;
+import dev.pando.cli.options.PeerPlacement;
+import dev.pando.cli.options.Placement;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.core.membership.ClusterId;
@@ -44,7 +47,11 @@ final class TlsDirTest {
     @Command
     private static final class Member {
         @Mixin
-        private MemberOptions options = new MemberOptions();
+        private MemberOptions options;
+
+        Member(Placement placement) {
+            options = new MemberOptions(placement);
+        }
     }
 
     /** Splits a command line. {@code %NAME} is a file in the test's folder. */
@@ -69,7 +76,8 @@ final class TlsDirTest {
     }
 
     private TlsOptions memberTls(String flags) {
-        return CommandLine.populateCommand(new Member(), words("--data %1 " + flags))
+        Placement placement = flags.contains("--peers") ? new PeerPlacement() : new FixedPlacement();
+        return CommandLine.populateCommand(new Member(placement), words("--data %1 " + flags))
                 .options
                 .tls();
     }
@@ -150,6 +158,9 @@ final class TlsDirTest {
 
     @ParameterizedTest
     @CsvSource({
+        "--peers 192.0.2.1 --peers 127.0.0.1:2 --peers 127.0.0.1:3, member-localhost, 127.0.0.1",
+        "--peers a --peers b --listen b:10240, member-b, b",
+        "--peers a --peers b --advertise a:10240, member-a, a",
         "--listen B:1, member-b, b",
         "--listen :1 --advertise a:1, member-a, a",
         "--listen 192.0.2.1:1, member-192.0.2.1, 192.0.2.1",
@@ -186,6 +197,10 @@ final class TlsDirTest {
         String start = "start --listen 127.0.0.1:0 --data %1 --tls-dir ";
 
         isUsageError(start + "%tls", "for this member's host 127.0.0.1, only member-a, member-b");
+        assertThatThrownBy(() -> memberTls("--peers 192.0.2.1 --tls-dir %tls"))
+                .hasMessageContaining("none of the peers [192.0.2.1:10240] is on this machine");
+        assertThatThrownBy(() -> memberTls("--peers 127.0.0.1:1,127.0.0.2:2 --tls-dir %tls"))
+                .hasMessageContaining("more than one of the peers");
         isUsageError(start + "%none", "is not a directory; create it with `pando certs`");
         isUsageError("status --via 127.0.0.1:0 --tls-dir %tls", "has several clients, client-ann, client-bob");
         isUsageError("status --via 127.0.0.1:0 --tls-dir %empty", "has neither client-NAME.crt");

@@ -6,11 +6,8 @@ import dev.pando.cli.support.Failures;
 import dev.pando.http.ServedMap;
 import dev.pando.transport.Address;
 import dev.pando.transport.TlsOptions;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -24,20 +21,8 @@ public final class MemberOptions {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec command;
 
-    @Option(
-            names = "--listen",
-            required = true,
-            paramLabel = "[HOST]:PORT",
-            description = "The address to listen on. HOST defaults to loopback, or to all interfaces with"
-                    + " TLS or --insecure. Port 0 picks a free port.")
-    private String listen = "";
-
-    @Option(
-            names = "--data",
-            required = true,
-            paramLabel = "DIR",
-            description = "The member's data directory; start and join create it if needed.")
-    private Path data = Path.of("");
+    @Mixin
+    private Placement placement;
 
     @Option(
             names = "--advertise",
@@ -154,8 +139,8 @@ public final class MemberOptions {
     /** Set by {@link #raftOptions}; null before that call, and without {@code --map}. */
     private @Nullable ServedMap served;
 
-    public String listen() {
-        return listen;
+    public MemberOptions(Placement placement) {
+        this.placement = placement;
     }
 
     /** Returns the TLS options, or null without TLS. */
@@ -165,19 +150,12 @@ public final class MemberOptions {
 
     /** Returns the host that this member advertises, by which {@code --tls-dir} chooses its certificate. */
     private String ownHost() {
-        String host = Address.parse(advertise == null ? listen : advertise).host();
-        if (!Set.of("", "0.0.0.0", "::").contains(host)) {
-            return host;
-        }
-        try {
-            return InetAddress.getLocalHost().getHostAddress();
-        } catch (UnknownHostException e) {
-            return "127.0.0.1";
-        }
+        return advertise == null ? placement.ownHost() : Address.parse(advertise).host();
     }
 
-    public Path data() {
-        return data;
+    /** Returns the data directory of the member that runs at this address. */
+    public Path data(String advertised) {
+        return placement.data(advertised);
     }
 
     public boolean json() {
@@ -199,10 +177,7 @@ public final class MemberOptions {
 
     /** Builds the member's options. A value that the library rejects is a usage error. */
     public RaftOptions raftOptions() {
-        RaftOptions options = tuning.options().dataDir(data);
-        if (advertise != null) {
-            options = options.advertise(advertise);
-        }
+        RaftOptions options = tuning.options();
         if (removeSilentAfter != null) {
             options = options.removeSilentAfter(removeSilentAfter);
         }
@@ -212,6 +187,7 @@ public final class MemberOptions {
                     "--compact-after requires --map; without a map, the application compacts the log");
         }
         try {
+            options = placement.applyTo(advertise == null ? options : options.advertise(advertise));
             RaftOptions capped = maxProtocolLevel == null ? options : options.maxProtocolLevel(maxProtocolLevel);
             RaftOptions limited = maxConnections == null ? capped : capped.maxConnections(maxConnections);
             return withStore(withSecurity(limited).priority(priority));
