@@ -102,14 +102,15 @@ final class TlsDirTest {
             cli.in("one\n".getBytes(UTF_8));
             succeeds("append --timeout 60s --tls-dir %tls --via localhost:" + second.port());
             for (String directory : words("%tls %own %secret")) {
-                assertThat(cli.run("members", "--json", "--tls-dir", directory, "--via", third.address()))
+                assertThat(cli.run(
+                                "members", "--timeout=60s", "--json", "--tls-dir", directory, "--via", third.address()))
                         .as(cli::err)
                         .isZero();
                 assertThat(Json.parse(cli.out()).findValuesAsText("address"))
                         .contains(first.address(), second.address(), third.address());
             }
             cli.in("status\n".getBytes(UTF_8));
-            succeeds("shell --tls-dir %tls --via " + first.address());
+            succeeds("shell --timeout 60s --tls-dir %tls --via " + first.address());
         }
     }
 
