@@ -66,6 +66,10 @@
       <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <version>${logback.version}</version>
@@ -147,6 +151,19 @@
                   <artifact>io.micrometer:micrometer-registry-prometheus</artifact>
                   <excludes>
                     <exclude>META-INF/NOTICE</exclude>
+                  </excludes>
+                </filter>
+                <!-- Bouncy Castle only encodes certificates; its provider and algorithms would add 7 MB. Its jars hold no
+                     licence file, so this module's resources do. -->
+                <filter>
+                  <artifact>org.bouncycastle:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/services/**</exclude>
+                    <exclude>META-INF/versions/**</exclude>
+                    <exclude>org/bouncycastle/crypto/*/*.class</exclude>
+                    <exclude>org/bouncycastle/jcajce/provider/**</exclude>
+                    <exclude>org/bouncycastle/math/**</exclude>
+                    <exclude>org/bouncycastle/pqc/**</exclude>
                   </excludes>
                 </filter>
                 <filter>

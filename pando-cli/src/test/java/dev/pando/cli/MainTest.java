@@ -35,6 +35,7 @@ final class MainTest {
             "verify",
             "dump",
             "repair",
+            "certs",
             "demo",
             "chaos",
             "bench",

@@ -1,7 +1,11 @@
 package dev.pando.cli.options;
 
 import dev.pando.RaftOptions;
+import dev.pando.transport.Address;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.util.Set;
 import picocli.CommandLine.Option;
 
 /** A member's address and data directory, both given by the user. */
@@ -33,6 +37,19 @@ public final class FixedPlacement implements Placement {
     @Override
     public Path data(String advertised) {
         return data;
+    }
+
+    @Override
+    public String ownHost() {
+        String host = Address.parse(listen).host();
+        if (!Set.of("", "0.0.0.0", "::").contains(host)) {
+            return host;
+        }
+        try {
+            return InetAddress.getLocalHost().getHostAddress();
+        } catch (UnknownHostException e) {
+            return "127.0.0.1";
+        }
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.pando.CompactionPolicy;
 import dev.pando.RaftOptions;
 import dev.pando.cli.support.Failures;
 import dev.pando.http.ServedMap;
+import dev.pando.transport.Address;
 import dev.pando.transport.TlsOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -147,7 +148,12 @@ public final class MemberOptions {
 
     /** Returns the TLS options, or null without TLS. */
     public @Nullable TlsOptions tls() {
-        return tls.options();
+        return tls.memberOptions(this::ownHost);
+    }
+
+    /** Returns the host that this member advertises, by which {@code --tls-dir} chooses its certificate. */
+    private String ownHost() {
+        return advertise == null ? placement.ownHost() : Address.parse(advertise).host();
     }
 
     /** Returns the data directory of the member that runs at this address. */
@@ -195,7 +201,7 @@ public final class MemberOptions {
 
     private RaftOptions withSecurity(RaftOptions given) {
         RaftOptions options = insecure ? given.insecure() : given;
-        TlsOptions files = tls.options();
+        TlsOptions files = tls();
         return files == null ? options : options.tls(files);
     }
 

@@ -41,6 +41,27 @@ public final class PeerPlacement implements Placement {
         return data != null ? data : Path.of("pando-data", Integer.toString(port));
     }
 
+    /** @throws IllegalArgumentException if no peer is on this machine, or those that are need different certificates */
+    @Override
+    public String ownHost() {
+        List<Address> all = Address.split(peers).stream().map(Address::parsePeer).toList();
+        Address bound = listen == null ? null : Address.parse(listen);
+        if (bound != null && all.contains(bound)) {
+            return bound.host();
+        }
+        List<CertificateHost> own = all.stream()
+                .filter(peer -> (bound == null || bound.port() == peer.port()) && peer.isLocal())
+                .map(peer -> CertificateHost.parse(peer.host()))
+                .distinct()
+                .toList();
+        if (own.isEmpty() || (own.size() > 1 && !CertificateHost.LOOPBACK.containsAll(own))) {
+            throw new IllegalArgumentException("--tls-dir cannot choose a certificate, because "
+                    + (own.isEmpty() ? "none" : "more than one") + " of the peers " + all + " is on this machine;"
+                    + " correct --peers, or give this member's address with --advertise HOST:PORT");
+        }
+        return own.get(0).name();
+    }
+
     @Override
     public RaftOptions applyTo(RaftOptions options) {
         RaftOptions listed = options.peers(peers);

@@ -13,5 +13,8 @@ public sealed interface Placement permits FixedPlacement, PeerPlacement {
     /** Returns the data directory of the member that runs at this address. */
     Path data(String advertised);
 
+    /** Returns the host that the member advertises without {@code --advertise}. May query DNS. */
+    String ownHost();
+
     RaftOptions applyTo(RaftOptions options);
 }
