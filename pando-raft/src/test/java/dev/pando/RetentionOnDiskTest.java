@@ -56,7 +56,9 @@ final class RetentionOnDiskTest {
         File[] children = file.listFiles();
         return children == null
                 ? file.length()
-                : Arrays.stream(children).mapToLong(RetentionOnDiskTest::bytesIn).sum();
+                : Arrays.stream(children)
+                        .mapToLong(RetentionOnDiskTest::bytesIn)
+                        .sum();
     }
 
     @Test
@@ -85,8 +87,10 @@ final class RetentionOnDiskTest {
 
     @Test
     void anIdleLogExpires() throws Exception {
-        try (Member member =
-                options().segmentBytes(64 << 10).retainAge(Duration.ofSeconds(1)).start(LISTEN)) {
+        try (Member member = options()
+                .segmentBytes(64 << 10)
+                .retainAge(Duration.ofSeconds(1))
+                .start(LISTEN)) {
             awaitSnapshot(member, append(member, 4_096));
         }
     }
@@ -94,7 +98,8 @@ final class RetentionOnDiskTest {
     @Test
     void aCustomStoreIsTrimmedToo() throws Exception {
         MemoryLogStore store = new MemoryLogStore();
-        try (Member member = options().logStore(store).retainBytes(RETAINED_BYTES).start(LISTEN)) {
+        try (Member member =
+                options().logStore(store).retainBytes(RETAINED_BYTES).start(LISTEN)) {
             long last = append(member, 4 * RETAINED_BYTES);
             awaitSnapshot(member, last - RETAINED_BYTES * 5 / 4 / 4_096);
             assertThat(snapshotIndex(member)).isLessThan(last - RETAINED_BYTES * 7 / 8 / 4_096);

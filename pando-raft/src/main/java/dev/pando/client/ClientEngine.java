@@ -183,7 +183,8 @@ final class ClientEngine implements FailoverConnection.Owner {
 
     /** Follows the log after a snapshot, on the member that serves the snapshot. */
     BufferedListener tailAfter(long snapshotIndex, String address) {
-        return start(new TailStream(loop, transport, random, addresses, snapshotIndex + 1, true, tails::remove), address);
+        return start(
+                new TailStream(loop, transport, random, addresses, snapshotIndex + 1, true, tails::remove), address);
     }
 
     /** Returns a connection for reading a snapshot or a backup. The caller must close it. */

@@ -106,7 +106,8 @@ public final class BufferedListener implements Listener {
         if (cause == null) {
             complete(() -> new ClosedException("The listener has reached the end of the requested entries."));
         } else if (cause instanceof CompactedException compacted) {
-            fail(() -> new CompactedException(String.valueOf(compacted.getMessage()), compacted.snapshotIndex(), compacted.firstIndex()));
+            fail(() -> new CompactedException(
+                    String.valueOf(compacted.getMessage()), compacted.snapshotIndex(), compacted.firstIndex()));
         } else {
             fail(() -> Failures.closed("The listener's member has stopped.", cause));
         }

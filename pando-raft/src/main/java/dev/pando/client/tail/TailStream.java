@@ -139,7 +139,8 @@ public final class TailStream implements FailoverConnection.Owner, BufferedListe
     }
 
     private void onCompacted(Packet.Compacted compacted) {
-        listener.fail(() -> new CompactedException(compacted.detail(), compacted.snapshotIndex(), compacted.firstIndex()));
+        listener.fail(
+                () -> new CompactedException(compacted.detail(), compacted.snapshotIndex(), compacted.firstIndex()));
         finish();
     }
 

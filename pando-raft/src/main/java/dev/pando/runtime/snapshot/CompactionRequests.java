@@ -77,7 +77,8 @@ public final class CompactionRequests {
             reject(
                     result,
                     "Compacting a raw log deletes entries permanently, so it needs the last index to delete (in the"
-                            + " CLI, --up-to; over HTTP, upTo). The log is committed up to " + node.commitIndex() + ".");
+                            + " CLI, --up-to; over HTTP, upTo). The log is committed up to " + node.commitIndex()
+                            + ".");
         } else {
             discard(upTo, ATTEMPTS, result);
         }

@@ -135,9 +135,10 @@ public final class LogCompactor {
             SnapshotCodec.Input content = new SnapshotCodec.Input(reader);
             content.sessions();
             if (content.hasStateMachines() || content.event() != null) {
-                throw new NotDoneException("The snapshot up to index " + reader.snapshot().point().index()
-                        + " holds the application's state, which deleting later entries would lose. Compact this log"
-                        + " from the application, with Log.compact.");
+                throw new NotDoneException(
+                        "The snapshot up to index " + reader.snapshot().point().index()
+                                + " holds the application's state, which deleting later entries would lose. Compact this log"
+                                + " from the application, with Log.compact.");
             }
         }
     }

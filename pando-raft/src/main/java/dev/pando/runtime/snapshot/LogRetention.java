@@ -204,7 +204,8 @@ public final class LogRetention {
             return;
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
-        CompletableFuture<?> unused = done.whenComplete((nothing, failure) -> node.loop().execute(() -> finished(failure)));
+        CompletableFuture<?> unused =
+                done.whenComplete((nothing, failure) -> node.loop().execute(() -> finished(failure)));
         if (boundary > snapshotIndex()) {
             compactor.discard(boundary, done);
         } else {

@@ -2,6 +2,7 @@ package dev.pando.testkit.world;
 
 import static dev.pando.testkit.world.SimulatedCluster.append;
 import static dev.pando.testkit.world.SimulatedCluster.member;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -20,6 +21,8 @@ import dev.pando.client.tail.ExportConnection;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.transport.Packet;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -222,9 +225,9 @@ final class RetentionTest {
                         new KnownAddresses(List.of(only.address())),
                         only::address,
                         closed -> {}));
-        Packet.ExportOpened opened = (Packet.ExportOpened) cluster.await(
-                        export[0].call(id -> new Packet.ExportOpen(id, true), 0))
-                .packet();
+        Packet.ExportOpened opened =
+                (Packet.ExportOpened) cluster.await(export[0].call(id -> new Packet.ExportOpen(id, true), 0))
+                        .packet();
         write(only, 80);
         assertThat(first(only)).isEqualTo(opened.point().index() + 1);
 
@@ -272,6 +275,44 @@ final class RetentionTest {
         try (Snapshot snapshot = member(only).log().snapshot().orElseThrow()) {
             assertThat(snapshot).containsExactly(new byte[] {7});
         }
+    }
+
+    /** Corrupts the oldest entry that a follower retains, and returns that follower. */
+    private Machine corruptOldestEntry(RaftOptions options) throws IOException {
+        cluster = SimulatedCluster.of(3, 1, options);
+        write(cluster.leader(), 80);
+        cluster.runFor(2_000);
+        Machine follower = cluster.othersThan(cluster.leader()).get(0);
+        String payload = acknowledged.ceilingEntry(first(follower)).getValue();
+        for (Map.Entry<Path, byte[]> file : follower.disk().files().entrySet()) {
+            int at = new String(file.getValue(), ISO_8859_1).indexOf(payload);
+            if (at >= 0) {
+                follower.disk().flip(file.getKey(), at + 10, 1);
+            }
+        }
+        return follower;
+    }
+
+    @Test
+    void aCorruptRetainedEntryIsRepaired() throws IOException {
+        Machine follower = corruptOldestEntry(BY_SIZE.scrubBytesPerSecond(64 << 20));
+        cluster.runUntil(() -> member(follower).status().vitals().storage().repairs() == 1, 30_000, "it is repaired");
+
+        assertHoldsAllFromItsFirstIndex(follower);
+    }
+
+    @Test
+    void aCorruptEntryThatPeersHaveDeletedIsReplacedByASnapshotAtTheNextStart() throws IOException {
+        Machine follower = corruptOldestEntry(BY_SIZE.scrubBytesPerSecond(0));
+        follower.stallSnapshotsFor(Duration.ofSeconds(5).toNanos());
+        write(cluster.leader(), 80);
+        cluster.runUntil(() -> !follower.isUp(), 60_000, "it stops, like after any unrepairable read");
+        cluster.up(follower, MemberBootstrap.Intent.RESUME);
+        write(cluster.leader(), 40);
+        cluster.runFor(2_000);
+
+        assertThat(logBytes(follower)).isBetween((long) RETAINED_BYTES, RETAINED_BYTES * 5L / 4);
+        assertHoldsAllFromItsFirstIndex(follower);
     }
 
     @Test

@@ -76,7 +76,13 @@ final class ExportFrames {
         long requestId = in.i64();
         long snapshotIndex = in.u63();
         String detail = in.text();
-        long firstIndex = in.remaining() == 0 ? snapshotIndex + 1 : in.u63();
+        if (in.remaining() == 0) {
+            return new Packet.Compacted(requestId, snapshotIndex, detail);
+        }
+        long firstIndex = in.u63();
+        if (firstIndex == snapshotIndex + 1) {
+            throw new WireFormatException("A first index that follows the snapshot must be left out.");
+        }
         return new Packet.Compacted(requestId, snapshotIndex, detail, firstIndex);
     }
 }
