@@ -304,9 +304,11 @@ final class RetentionTest {
     @Test
     void aCorruptEntryThatPeersHaveDeletedIsReplacedByASnapshotAtTheNextStart() throws IOException {
         Machine follower = corruptOldestEntry(BY_SIZE.scrubBytesPerSecond(0));
+        CompletableFuture<Void> closed = member(follower).closed();
         follower.stallSnapshotsFor(Duration.ofSeconds(5).toNanos());
         write(cluster.leader(), 80);
-        cluster.runUntil(() -> !follower.isUp(), 60_000, "it stops, like after any unrepairable read");
+        cluster.runUntil(closed::isDone, 60_000, "it stops, like after any unrepairable read");
+        follower.kill();
         cluster.up(follower, MemberBootstrap.Intent.RESUME);
         write(cluster.leader(), 40);
         cluster.runFor(2_000);
