@@ -309,6 +309,10 @@ final class RetentionTest {
         write(cluster.leader(), 80);
         cluster.runUntil(closed::isDone, 60_000, "it stops, like after any unrepairable read");
         follower.kill();
+        CompletableFuture<Optional<Throwable>> repair = new CompletableFuture<>();
+        follower.repair(List.of(), failure -> repair.complete(Optional.ofNullable(failure)));
+        assertThat(cluster.await(repair)).isEmpty();
+        follower.kill();
         cluster.up(follower, MemberBootstrap.Intent.RESUME);
         write(cluster.leader(), 40);
         cluster.runFor(2_000);
