@@ -3,6 +3,7 @@ package dev.pando;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -120,6 +121,11 @@ public interface Member extends AutoCloseable {
      */
     default int committedProtocolLevel() {
         return 1;
+    }
+
+    /** Returns the options with which this member was started. The default implementation cannot tell: it is empty. */
+    default Optional<RaftOptions> options() {
+        return Optional.empty();
     }
 
     /**

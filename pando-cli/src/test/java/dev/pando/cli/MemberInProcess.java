@@ -44,8 +44,11 @@ final class MemberInProcess implements AutoCloseable {
      */
     static MemberInProcess run(String command, Path data, String... more) throws Exception {
         List<String> arguments = new ArrayList<>(List.of(command, "--data", data.toString()));
-        arguments.addAll(List.of("--json", "--exit-with-stdin", "--election-timeout", "200ms"));
+        arguments.addAll(List.of("--json", "--exit-with-stdin"));
         arguments.addAll(List.of(more));
+        if (!arguments.contains("--election-timeout")) {
+            arguments.addAll(List.of("--election-timeout", "200ms"));
+        }
         if (!arguments.contains("--listen")) {
             arguments.addAll(List.of("--listen", "127.0.0.1:0"));
         }

@@ -48,8 +48,7 @@ final class MemberEndpoints {
             StatusCache.Watch watch = statuses.new Watch(Format.EVENTS, everyMs);
             watch.begin(exchange.stream(Format.EVENTS, watch, service.followers()));
         } else if (exchange.queryFlag("local")) {
-            exchange.respond(StatusJson.status(
-                    member.status(), member.self().id(), member.log().syncs()));
+            exchange.respond(StatusJson.status(member.status(), service));
         } else {
             exchange.then(statuses.fetchJson(), status -> exchange.respond(200, Exchange.JSON, status));
         }

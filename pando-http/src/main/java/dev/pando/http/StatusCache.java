@@ -1,6 +1,5 @@
 package dev.pando.http;
 
-import dev.pando.Member;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.util.thread.Scheduler;
@@ -11,21 +10,20 @@ final class StatusCache {
     /** Callers within this interval share one result. */
     private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final Member member;
+    private final ServerContext service;
     private final Scheduler scheduler;
     private final CoalescedRequest<byte[]> recentJson;
 
     StatusCache(ServerContext service) {
-        this.member = service.member();
+        this.service = service;
         this.scheduler = service.scheduler();
         this.recentJson = new CoalescedRequest<>(this::fetchJson, FRESH_NANOS, service.nanoTime());
     }
 
     /** Fetches the status as JSON, bypassing the cache. */
     CompletableFuture<byte[]> fetchJson() {
-        return member.clusterStatus()
-                .thenApply(status -> Json.bytes(StatusJson.status(
-                        status, member.self().id(), member.log().syncs())));
+        return service.member().clusterStatus()
+                .thenApply(status -> Json.bytes(StatusJson.status(status, service)));
     }
 
     /** Streams the cluster status to one client at a fixed interval. A slow client receives only the latest status. */

@@ -3,6 +3,7 @@ package dev.pando.http;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.MachinesStatus.MachineStatus;
+import dev.pando.Member;
 import dev.pando.Peer;
 import dev.pando.Roster;
 import dev.pando.Status;
@@ -14,17 +15,18 @@ import java.util.List;
 final class StatusJson {
     private StatusJson() {}
 
-    /** @param syncs the number of log fsyncs on the reporting member */
-    static ObjectNode status(Status status, MemberId self, long syncs) {
+    /** Encodes a status, which may be the leader's, together with the details of the member that serves it. */
+    static ObjectNode status(Status status, ServerContext service) {
+        Member member = service.member();
         ObjectNode node = Json.object();
         node.put("clusterId", status.cluster().toString());
-        node.put("self", self.toString());
+        node.put("self", member.self().id().toString());
         node.put("term", status.term());
         node.put("leader", status.leader().map(MemberId::toString).orElse(null));
         node.put("commitIndex", status.commitIndex());
         node.put("appliedIndex", status.appliedIndex());
         node.put("lastIndex", status.lastIndex());
-        node.put("syncs", syncs);
+        node.put("syncs", member.log().syncs());
         node.put("canCommit", status.canCommit());
         node.put("spareVoters", status.spareVoters());
         node.put("rosterIndex", status.rosterIndex());
@@ -41,6 +43,9 @@ final class StatusJson {
             ArrayNode details = each.putArray("details");
             machines.details().forEach(machine -> details.add(machine(status, machine)));
         });
+        node.put("map", service.map().map(ServedMap::name).orElse(null));
+        node.putNull("joinFlags");
+        member.options().flatMap(JoinFlags::of).ifPresent(flags -> flags.forEach(node.putArray("joinFlags")::add));
         return node;
     }
 

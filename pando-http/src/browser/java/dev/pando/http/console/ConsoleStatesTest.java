@@ -2,12 +2,14 @@ package dev.pando.http.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static dev.pando.http.console.MadeUpMember.member;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -177,7 +179,149 @@ final class ConsoleStatesTest {
 
         Locator gaps = page.locator("#entries .gap");
         assertThat(gaps.nth(1)).isVisible();
-        assertThat(page.locator("#entries li").count()).isBetween(200, 300);
+        assertThat(page.locator("#entries tbody tr").count()).isBetween(200, 300);
+    }
+
+    @Test
+    void theLogHasColumnHeadingsThatStayInViewAndARawLogHasNoKeys() {
+        open(threeVoters());
+
+        assertThat(page.locator("#entries .index").last()).hasText("1,000");
+        page.locator("#entries").scrollIntoViewIfNeeded();
+        Locator headings = page.locator("#entries").getByRole(AriaRole.COLUMNHEADER);
+        assertThat(headings).hasText(new String[] {"Index", "Term", "Payload"});
+        assertThat(headings.first()).isInViewport();
+        assertThat(page.locator("#keys")).isHidden();
+    }
+
+    @Test
+    void keysThatCannotBeReadSayWhy() {
+        MadeUpMember member = threeVoters();
+        member.says("{\"map\": \"seats\"}");
+        open(member);
+
+        assertThat(page.locator("#keys-note")).hasText("Cannot read the keys. The map is restoring.");
+
+        member.says("{\"canCommit\": false}");
+        assertThat(page.locator("#keys-note")).hasText("Cannot read the keys. The cluster has no leader with a quorum.");
+        page.navigate("about:blank");
+        chromium.forgive("503");
+    }
+
+    @Test
+    void removingLooksDestructiveAndAnUnavailableActionLooksDisabledAndSaysWhy() {
+        MadeUpMember member =
+                MadeUpMember.of(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "unreachable"));
+        open(member);
+
+        assertThat(button("Remove: :10003")).isEnabled();
+        assertThat(button("Remove: :10003")).hasCSS("color", "rgb(187, 45, 31)");
+        assertThat(button("Demote: :10003")).hasCSS("color", "rgb(24, 33, 27)");
+        assertThat(button("Remove: :10002")).isDisabled();
+        assertThat(button("Remove: :10002")).hasCSS("color", "rgb(131, 143, 134)");
+        assertThat(button("Remove: :10002")).hasCSS("border-top-style", "dashed");
+        String quorum = "Too few of the other voters respond to form a quorum without this one.";
+        assertThat(reasons())
+                .containsExactly(
+                        "Make leader: :10001: This member is already the leader.",
+                        "Demote: :10001: " + quorum,
+                        "Remove: :10001: " + quorum,
+                        "Demote: :10002: " + quorum,
+                        "Remove: :10002: " + quorum,
+                        "Make leader: :10003: An unresponsive member cannot become the leader.");
+
+        button("Remove: :10002").focus();
+        page.keyboard().press("Enter");
+        assertThat(page.locator("#news")).hasText(quorum);
+        assertThat(page.getByRole(AriaRole.DIALOG)).hasCount(0);
+        assertThat(member.orders()).isEmpty();
+    }
+
+    @Test
+    void theOnlyVoterLearnersAndReplicasHaveFewerActions() {
+        open(MadeUpMember.of(
+                member(1, "leader", "ok"), member(2, "learner", "ok"), member(3, "replica", "unreachable")));
+
+        assertThat(button("Remove: :10003")).isEnabled();
+        assertThat(reasons())
+                .containsExactly(
+                        "Make leader: :10001: This member is already the leader.",
+                        "Demote: :10001: This member is the only voter.",
+                        "Remove: :10001: This member is the only voter.",
+                        "Make leader: :10002: Only a voter can become the leader.",
+                        "Promote: :10002: A learner becomes a voter by itself once it has caught up.",
+                        "Make leader: :10003: Only a voter can become the leader.",
+                        "Promote: :10003: An unresponsive member cannot become a voter.");
+    }
+
+    @Test
+    void withoutALeaderNoActionIsAvailable() {
+        MadeUpMember member = MadeUpMember.of(member(2, "voter", "ok"), member(3, "voter", "unknown"));
+        member.says("{\"leader\": null, \"canCommit\": false}");
+        open(member);
+
+        assertThat(page.locator("#members-note")).hasText("Actions are unavailable without a leader.");
+        assertThat(reasons()).hasSize(6).allMatch(reason -> reason.endsWith("without a leader."));
+    }
+
+    /** Returns the name and the description of each disabled button in the table of members. */
+    private List<String> reasons() {
+        return page.locator("#members").getByRole(AriaRole.BUTTON, new Locator.GetByRoleOptions().setDisabled(true)).all().stream()
+                .map(button -> button.getAttribute("aria-label") + ": " + button.getAttribute("title"))
+                .toList();
+    }
+
+    @Test
+    void theJoinCommandIsCompleteAndFollowsTheTypedHost() {
+        MadeUpMember member = MadeUpMember.of(
+                member("b".repeat(32), "db1:7000", "voter", "unreachable"),
+                member(MadeUpMember.LEADER, "db2:7000", "leader", "ok"),
+                member("d".repeat(32), "db3:7000", "voter", "ok"));
+        member.says("{\"joinFlags\": [\"--max-entry\", \"4MiB\", \"--insecure\"]}");
+        open(member);
+        String rest = " --via db2:7000,db3:7000,db1:7000 --max-entry 4MiB --insecure";
+
+        button("Add a member").click();
+        Locator command = page.locator("dialog code");
+        assertThat(command).hasText("pando join --listen :7000 --advertise NEW-HOST:7000 --data pando-data/7000" + rest);
+        page.keyboard().type("db4");
+        assertThat(command).hasText("pando join --listen :7000 --advertise db4:7000 --data pando-data/7000" + rest);
+        page.getByLabel("Address of the new member").fill(" [fd00::4]:7001 ");
+        assertThat(command)
+                .hasText("pando join --listen '[::]:7001' --advertise '[fd00::4]:7001' --data pando-data/7001" + rest);
+    }
+
+    @Test
+    void aShellReadsTheJoinCommandAsTheIntendedArguments() throws IOException {
+        MadeUpMember member = threeVoters();
+        member.says("""
+                {"joinFlags": ["--tls-ca", "my certs/*.crt", "--tls-name", "a\\nb"],
+                 "machines": {"details": [{"name": "-it's $HOME", "kind": "pando/map", "state": "running"}]}}
+                """);
+        open(member);
+
+        button("Add a member").click();
+        String script = "pando() { printf '%s|' \"$@\"; }; " + page.locator("dialog code").textContent();
+        Process shell = new ProcessBuilder("bash", "-c", script).start();
+
+        assertThat(new String(shell.getInputStream().readAllBytes(), UTF_8))
+                .isEqualTo("join|--listen|127.0.0.1:10004|--data|pando-data/10004"
+                        + "|--via|127.0.0.1:10001,127.0.0.1:10002,127.0.0.1:10003|--map=-it's $HOME"
+                        + "|--tls-ca|my certs/*.crt|--tls-name|a\nb|");
+    }
+
+    @Test
+    void membersComeBeforeTheDiagramAndTheChartsOnAPhoneOnly() {
+        open(threeVoters());
+        assertThat(verdict()).hasText("The cluster is healthy");
+        String fromTheTop = """
+                ["members", "grove", "charts", "log"]
+                  .sort((a, b) => document.getElementById(a).offsetTop - document.getElementById(b).offsetTop).join()""";
+
+        assertThat(page.evaluate(fromTheTop)).isEqualTo("grove,charts,members,log");
+        page.setViewportSize(390, 844);
+        page.waitForFunction("innerWidth === 390");
+        assertThat(page.evaluate(fromTheTop)).isEqualTo("members,grove,charts,log");
     }
 
     @Test

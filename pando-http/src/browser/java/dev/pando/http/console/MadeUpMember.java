@@ -69,7 +69,7 @@ final class MadeUpMember {
     void members(String... members) {
         status = read("""
                 {"clusterId": "%s", "self": "%s", "term": 7, "leader": "%s", "canCommit": true, "spareVoters": 1,
-                 "rosterIndex": 3, "members": [%s], "machines": null}"""
+                 "rosterIndex": 3, "members": [%s], "machines": null, "map": null, "joinFlags": []}"""
                 .formatted("c".repeat(32), LEADER, LEADER, String.join(",", members)));
     }
 
@@ -125,6 +125,7 @@ final class MadeUpMember {
             switch (path) {
                 case "status" -> fulfil(route, 200, "application/json", nextStatus());
                 case "events" -> fulfil(route, 200, "application/x-ndjson", "");
+                case "keys" -> fulfil(route, 503, "application/problem+json", "{\"detail\": \"The map is restoring.\"}");
                 case "log" -> fulfil(route, 200, "application/x-ndjson", entries(query(uri)));
                 default -> file(route, path.isEmpty() ? "index.html" : path);
             }

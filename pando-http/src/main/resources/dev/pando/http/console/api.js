@@ -19,6 +19,9 @@ export const token = {
   set: (value) => (value ? sessionStorage.setItem(TOKEN, value) : sessionStorage.removeItem(TOKEN)),
 };
 
+/** What the credential permits, according to the latest response. */
+export const access = { readOnly: false };
+
 /** Fetches the leader's status of the cluster, or this member's own if no leader responds. */
 export const clusterStatus = () => json("GET", "status");
 
@@ -27,6 +30,9 @@ export const ownStatus = () => json("GET", "status?local=true");
 
 /** Fetches the events that follow the given event id. */
 export const eventsAfter = async (id) => (await all(await send("GET", "events", null, { "Last-Event-ID": id }), 4 << 20)).found;
+
+/** Fetches a page of the map's entries: those with the prefix that follow the key `after`, if one is given. */
+export const keys = (prefix, after, limit) => json("GET", `keys?${new URLSearchParams({ prefix, limit, ...(after === undefined ? {} : { after }) })}`);
 
 export const remove = (id) => json("DELETE", `members/${id}`);
 export const promote = (id, rosterIndex) => json("POST", "reconfiguration", { promote: [id], ifRosterIndex: rosterIndex });
@@ -73,6 +79,9 @@ async function send(method, path, body, headers = {}) {
   }
   if (response.status === UNAUTHORIZED) {
     token.set(null); // resending a wrong token every second would make the server throttle this client
+  }
+  if (response.headers.has("Pando-Access")) {
+    access.readOnly = response.headers.get("Pando-Access") === "read";
   }
   if (!response.ok) {
     throw await problem(response);

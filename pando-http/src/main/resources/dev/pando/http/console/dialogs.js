@@ -35,22 +35,45 @@ export function inWords(problem) {
   return [problem.detail || problem.title || problem.message, problem.whatToDo, doubt].filter(Boolean).join(" ");
 }
 
-/** Shows a shell command for the user to copy. */
-export function showCommand(title, text, command, notes) {
-  const code = el("code", { tabindex: 0 }, command);
+/**
+ * Shows a shell command for the user to copy, and a field on which the command depends.
+ *
+ * @param {{title: string, label: string, initial: string, selected: number, text: string, warning: string,
+ *     command: (typed: string) => string, notes: string[]}} content `selected` is the length of the placeholder at the
+ *     start of `initial`, which typing replaces
+ */
+export function showCommand({ title, label, initial, selected, text, command, warning, notes }) {
+  const input = el("input", { type: "text", value: initial, autocomplete: "off", autocapitalize: "none", spellcheck: "false" });
+  const code = el("code", { tabindex: 0 });
+  const update = () => {
+    // One element per word, so that lines break between words rather than at their hyphens.
+    code.replaceChildren(...command(input.value).split(/( )/).map((word) => (word === " " ? word : el("span", {}, word))));
+    say(copy, "Copy");
+  };
   const copy = el("button", { type: "button", class: "primary" }, "Copy");
   copy.addEventListener("click", async () => {
     getSelection().selectAllChildren(code);
     try {
-      await navigator.clipboard.writeText(command);
+      await navigator.clipboard.writeText(command(input.value));
       say(copy, "Copied");
     } catch {
       say(copy, "Selected: press Ctrl+C"); // browsers allow clipboard access only on loopback or over TLS
     }
   });
   const close = el("button", { type: "button", click: () => dialog.close() }, "Close");
-  const dialog = open(title, el("p", {}, text), el("pre", {}, code), ...notes.map((note) => el("p", { class: "quiet" }, note)), el("div", { class: "buttons" }, close, copy));
-  copy.focus();
+  const dialog = open(
+    title,
+    warning ? el("p", { class: "trouble" }, warning) : "",
+    el("label", {}, label, input),
+    el("p", {}, text),
+    el("pre", {}, code),
+    ...notes.map((note) => el("p", { class: "quiet" }, note)),
+    el("div", { class: "buttons" }, close, copy),
+  );
+  input.addEventListener("input", update);
+  update();
+  input.setSelectionRange(0, selected);
+  (selected > 0 ? input : copy).focus();
 }
 
 /** Prompts for the token and passes it to `given`, which is not called if the user cancels. */

@@ -15,7 +15,10 @@ const BRIEF = 200; // the payload characters shown until the row is expanded
 const LONG = 20_000;
 
 export class LogView {
+  #section;
+  #toggle;
   #list;
+  #rows;
   #note;
   #follow;
   #form = "text";
@@ -25,10 +28,20 @@ export class LogView {
   #next = 0; // the next index to show; 0 until an entry is shown
   #search = null; // identifies the current search; replacing or clearing it cancels that search
 
-  constructor({ list, note, follow, search, form }) {
+  constructor({ section, toggle, list, note, follow, search, form }) {
+    this.#section = section;
+    this.#toggle = toggle;
     this.#list = list;
+    this.#rows = list.querySelector("tbody");
     this.#note = note;
     this.#follow = follow;
+    toggle.addEventListener("click", () => {
+      const expand = toggle.getAttribute("aria-expanded") !== "true";
+      set(toggle, "aria-expanded", String(expand));
+      say(toggle, expand ? "Hide raw entries" : "Show raw entries");
+      this.collapsible(true);
+      this.#list.scrollTop = this.#list.scrollHeight;
+    });
     follow.addEventListener("click", () => (this.#following() ? this.#setFollowing(false) : this.#backToEnd()));
     list.addEventListener("scroll", () => this.#scrolled());
     search.addEventListener("submit", (event) => {
@@ -43,11 +56,17 @@ export class LogView {
     form.addEventListener("change", (event) => this.#showAs(event.target.value));
   }
 
+  /** Hides the entries behind a button, or stops doing so. A map's entries are encoded commands, and seldom of use. */
+  collapsible(on) {
+    set(this.#toggle, "hidden", !on);
+    set(this.#section, "data-collapsed", on && this.#toggle.getAttribute("aria-expanded") !== "true");
+  }
+
   /** Shows the entries committed since the last call. `commitIndex` is the current end of the log. */
   async advance(commitIndex) {
     this.#end = commitIndex;
     this.#began();
-    if (!this.#following() || commitIndex < this.#next) {
+    if (this.#section.hasAttribute("data-collapsed") || !this.#following() || commitIndex < this.#next) {
       return;
     }
     const from = Math.max(this.#next, commitIndex - AT_ONCE + 1, 1);
@@ -64,19 +83,25 @@ export class LogView {
 
   #append(from, found) {
     if (this.#next > 0 && from > this.#next) {
-      this.#list.append(el("li", { class: "gap" }, `${counted(from - this.#next, "entry", "entries")} more`));
+      this.#rows.append(el("tr", { class: "gap" }, el("td", { colspan: 2 }), el("td", {}, `${counted(from - this.#next, "entry", "entries")} more`)));
     }
-    this.#list.append(...found.map((entry) => this.#row(entry)));
+    this.#rows.append(...found.map((entry) => this.#row(entry)));
     this.#next = found.at(-1).index + 1;
-    while (this.#list.children.length > ROWS) {
-      this.#list.firstElementChild.remove();
+    while (this.#rows.children.length > ROWS) {
+      this.#rows.firstElementChild.remove();
     }
     this.#list.scrollTop = this.#list.scrollHeight;
   }
 
   #row(entry) {
     const payload = el("button", { type: "button", class: "payload", "aria-expanded": "false" });
-    const row = el("li", { "data-kind": entry.kind }, el("span", { class: "index" }, count(entry.index)), el("span", { class: "term" }, String(entry.term)), payload);
+    const row = el(
+      "tr",
+      { "data-kind": entry.kind },
+      el("td", { class: "index number" }, count(entry.index)),
+      el("td", { class: "term number" }, String(entry.term)),
+      el("td", {}, payload),
+    );
     row.entry = entry;
     payload.addEventListener("click", () => {
       set(payload, "aria-expanded", String(payload.getAttribute("aria-expanded") !== "true"));
@@ -87,7 +112,7 @@ export class LogView {
   }
 
   #fill(row) {
-    const payload = row.lastElementChild;
+    const payload = row.querySelector(".payload");
     const limit = payload.getAttribute("aria-expanded") === "true" ? LONG : BRIEF;
     const rest = size(row.entry) > limit ? ` … (${bytes(size(row.entry))})` : "";
     say(payload, shown(row.entry, this.#form, limit) + rest || "(empty)");
@@ -95,7 +120,7 @@ export class LogView {
 
   #showAs(form) {
     this.#form = form;
-    for (const row of this.#list.children) {
+    for (const row of this.#rows.children) {
       if (row.entry) {
         this.#fill(row);
       }
@@ -122,7 +147,7 @@ export class LogView {
   #backToEnd() {
     this.#search = null;
     this.#next = 0;
-    this.#list.replaceChildren();
+    this.#rows.replaceChildren();
     say(this.#note, "");
     this.#setFollowing(true);
   }
@@ -135,7 +160,7 @@ export class LogView {
     const search = {};
     this.#search = search;
     this.#setFollowing(false);
-    this.#list.replaceChildren();
+    this.#rows.replaceChildren();
     await this.#hasBegun;
     try {
       await (/^#\d+$/.test(wanted) ? this.#goTo(Number(wanted.slice(1))) : this.#searchBack(wanted, search));
@@ -146,7 +171,7 @@ export class LogView {
 
   async #goTo(index) {
     const { entries: found } = await entries(Math.max(index, 1), AT_ONCE, MAX_BYTES);
-    this.#list.append(...found.map((entry) => this.#row(entry)));
+    this.#rows.append(...found.map((entry) => this.#row(entry)));
     say(this.#note, found.length ? `Starting at entry ${count(index)}` : `The log ends at entry ${count(this.#end)}`);
   }
 
@@ -161,7 +186,7 @@ export class LogView {
       looked += part.looked;
       const fits = part.found.slice(0, MAX_FOUND - found);
       found += fits.length;
-      this.#list.append(...fits.map((entry) => this.#row(entry)));
+      this.#rows.append(...fits.map((entry) => this.#row(entry)));
       tell(`Searched ${count(looked)} so far …`);
       if (found === MAX_FOUND) {
         tell("There may be more matches. Try a more specific search.");

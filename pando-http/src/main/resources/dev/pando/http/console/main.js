@@ -1,6 +1,6 @@
 // The console's entry point: polls the member every second and updates the page.
 
-import { UNAUTHORIZED, token } from "./api.js";
+import { UNAUTHORIZED, access, token } from "./api.js";
 import { askToken, inWords } from "./dialogs.js";
 import { summary, troubles } from "./diagnosis.js";
 import { say, set } from "./dom.js";
@@ -8,6 +8,7 @@ import { Figures } from "./figures.js";
 import { brief, count, span } from "./format.js";
 import { Grove } from "./grove.js";
 import { History } from "./history.js";
+import { KeyBrowser } from "./keys.js";
 import { LogView } from "./log.js";
 import { showMachines } from "./machines.js";
 import { Members } from "./members.js";
@@ -26,9 +27,12 @@ const watch = new Watch();
 const verdict = new Verdict($("verdict"));
 const grove = new Grove($("grove"));
 const figures = new Figures();
-const members = new Members($("member-rows"), $("add-member"), tellNews);
+const members = new Members({ rows: $("member-rows"), note: $("members-note"), add: $("add-member") }, tellNews);
+const keys = new KeyBrowser($("keys"));
 const timeline = new History($("history"));
 const log = new LogView({
+  section: $("log"),
+  toggle: $("raw-log"),
   list: $("entries"),
   note: $("log-note"),
   follow: $("follow"),
@@ -40,6 +44,7 @@ const askMember = every(PERIOD_MS, async () => {
   await watch.askMember();
   if (watch.problem === null) {
     show(); // show the status without waiting for the events
+    askKeys();
     await watch.askEvents();
   }
   show();
@@ -61,6 +66,12 @@ every(PERIOD_MS, async () => {
   }
 });
 
+const askKeys = every(PERIOD_MS, async () => {
+  if (watch.own !== null && watch.problem === null) {
+    await keys.advance(watch.own);
+  }
+});
+
 function show() {
   const status = withoutLostLeader(watch.status());
   const called = names(status?.members ?? []);
@@ -76,7 +87,9 @@ function show() {
 function showCluster(status, called) {
   const own = status.members.find((member) => member.id === watch.own?.self);
   grove.show(status, called, figures.perSecond > 0);
-  members.show(status, called, own?.id);
+  members.show(status, called, watch.own ?? status, { readOnly: access.readOnly, responding: watch.problem === null });
+  log.collapsible(Boolean(status.map));
+  set($("read-only"), "hidden", !access.readOnly);
   showMachines($("machines"), (watch.own ?? status).machines);
   timeline.show(watch.events);
   tellFacts(status);
@@ -121,7 +134,7 @@ function askOnce() {
 }
 
 function askForToken() {
-  askToken("The token is the first line of the member's --http-token-file. It is kept until you close this tab.", (given) => {
+  askToken("The token is the first line of the member's --http-token-file or --http-read-token-file. It is kept until you close this tab.", (given) => {
     token.set(given);
     asked = false;
     askMember();

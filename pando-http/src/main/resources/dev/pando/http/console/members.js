@@ -1,34 +1,46 @@
 // The table of members and its admin operations.
 
+import { whyNoActions, whyNoRemoval, whyNoTransfer, whyNoVoteChange } from "./actions.js";
 import { demote, promote, remove, transfer } from "./api.js";
-import { confirmOrder, showCommand } from "./dialogs.js";
+import { confirmOrder } from "./dialogs.js";
 import { el, keep, say, set } from "./dom.js";
 import { count, span } from "./format.js";
-import { joinNeeds } from "./machines.js";
-import { acknowledges, answers, condition, inOrder, votes } from "./member.js";
+import { showJoin } from "./join.js";
+import { acknowledges, condition, inOrder, votes } from "./member.js";
 import { consequence } from "./quorum.js";
 
 const ROLES = { leader: "Leader", voter: "Voter", learner: "Learner", replica: "Read replica" };
 
 export class Members {
   #rows;
+  #note;
+  #add;
   #status = null;
   #called = new Map();
   #own = null;
-  #done;
+  #blocked = null; // why no action is available, or null
+  #tell;
 
-  /** @param {(news: string) => void} done called with a message when an operation succeeds */
-  constructor(rows, addButton, done) {
+  /** @param {(news: string) => void} tell called with a message when an operation succeeds or is unavailable */
+  constructor({ rows, note, add }, tell) {
     this.#rows = rows;
-    this.#done = done;
-    addButton.addEventListener("click", () => this.#add());
+    this.#note = note;
+    this.#add = add;
+    this.#tell = tell;
+    add.addEventListener("click", () => showJoin(this.#status.members, this.#own));
   }
 
-  /** @param {string} own the id of the member that serves the page */
-  show(status, called, own) {
+  /**
+   * @param own the status of the member that serves the page
+   * @param {{readOnly: boolean, responding: boolean}} connection
+   */
+  show(status, called, own, connection) {
     this.#status = status;
     this.#called = called;
     this.#own = own;
+    this.#blocked = whyNoActions(status, connection);
+    say(this.#note, this.#blocked ?? "");
+    set(this.#add, "disabled", false);
     keep(
       this.#rows,
       inOrder(status.members),
@@ -39,7 +51,7 @@ export class Members {
   }
 
   #row(id) {
-    const order = (kind) => el("button", { type: "button", "data-order": kind, click: () => this.#order(kind, id) });
+    const order = (kind) => el("button", { type: "button", "data-order": kind, click: (event) => this.#order(kind, id, event.currentTarget) });
     return el(
       "tr",
       {},
@@ -57,7 +69,7 @@ export class Members {
     const [head, role, state, match, lag, heard, orders] = row.children;
     const [address, , here] = head.children;
     say(address, member.address);
-    set(here, "hidden", member.id !== this.#own);
+    set(here, "hidden", member.id !== this.#own.self);
     say(role, ROLES[member.role] ?? member.role);
     say(state, condition(member, this.#status));
     set(state, "class", acknowledges(member) && member.state !== "halted" ? null : "trouble");
@@ -69,18 +81,24 @@ export class Members {
 
   #updateOrders([lead, vote, gone], member) {
     const name = this.#called.get(member.id);
-    const label = (button, text) => {
+    const update = (button, text, obstacle) => {
+      const reason = this.#blocked ?? obstacle;
       say(button, text);
       set(button, "aria-label", `${text}: ${name}`);
+      // Unlike "disabled", this keeps the button focusable, so that keyboard and touch users can get the reason too.
+      set(button, "aria-disabled", reason === null ? null : "true");
+      set(button, "title", reason);
     };
-    label(lead, "Make leader");
-    set(lead, "disabled", member.role !== "voter" || !answers(member));
-    label(vote, votes(member) ? "Demote" : "Promote");
-    set(vote, "disabled", member.role === "learner");
-    label(gone, "Remove");
+    update(lead, "Make leader", whyNoTransfer(member));
+    update(vote, votes(member) ? "Demote" : "Promote", whyNoVoteChange(member, this.#status.members));
+    update(gone, "Remove", whyNoRemoval(member, this.#status.members));
   }
 
-  #order(kind, id) {
+  #order(kind, id, button) {
+    if (button.hasAttribute("aria-disabled")) {
+      this.#tell(button.title);
+      return;
+    }
     const member = this.#status.members.find((each) => each.id === id);
     if (member) {
       confirmOrder({ transfer: () => this.#transfer(member), vote: () => this.#vote(member), remove: () => this.#remove(member) }[kind]());
@@ -125,7 +143,7 @@ export class Members {
       "The member stops, and its data cannot be reused. To take it offline temporarily, stop its process instead.",
       votes(member) ? consequence(this.#status.members, { lost: member.id }).text : "It does not vote, so the quorum does not change.",
     ];
-    if (member.id === this.#own) {
+    if (member.id === this.#own.self) {
       notes.push("This member serves this page, which will stop working. Open another member's console afterwards.");
     }
     return {
@@ -139,21 +157,6 @@ export class Members {
 
   async #act(order, news) {
     await order;
-    this.#done(news);
-  }
-
-  #add() {
-    const via = this.#status?.members.find((member) => member.id === this.#own)?.address ?? "HOST:PORT";
-    const { flag, others } = joinNeeds(this.#status?.machines);
-    showCommand(
-      "Add a member",
-      "Run this on the new member's host:",
-      `pando join --listen :10240 --data pando-data/new --via ${via}${flag}`,
-      [
-        ...(others.length ? [`The cluster will reject this command, because the CLI cannot run these state machines: ${others.join(", ")}. Join with your application instead.`] : []),
-        "It appears here as a learner, receives the log, and becomes a voter when it has caught up.",
-        "Choose another port if this one is in use, and add the same security options as on the other members.",
-      ],
-    );
+    this.#tell(news);
   }
 }

@@ -43,6 +43,7 @@ import dev.pando.transport.Packet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +104,11 @@ public final class LocalMember implements Member {
     @Override
     public Roster roster() {
         return components.statusPublisher.roster();
+    }
+
+    @Override
+    public Optional<RaftOptions> options() {
+        return Optional.of(node.config().options());
     }
 
     @Override

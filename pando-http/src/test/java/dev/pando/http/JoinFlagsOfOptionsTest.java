@@ -1,0 +1,45 @@
+package dev.pando.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Raft;
+import dev.pando.transport.KeyStoreFile;
+import dev.pando.transport.TlsOptions;
+import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
+import java.util.List;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Test;
+
+class JoinFlagsOfOptionsTest {
+    @Test
+    void defaultsNeedNoFlags() {
+        assertThat(JoinFlags.of(Raft.options())).contains(List.of());
+    }
+
+    @Test
+    void anInsecureMemberPassesThatOn() {
+        assertThat(JoinFlags.of(Raft.options().insecure().maxEntryBytes(5_000_000)))
+                .contains(List.of("--max-entry", "5000000", "--insecure"));
+    }
+
+    @Test
+    void storesAreNamedWithoutTheirPasswords() {
+        char[] password = "secret".toCharArray();
+        TlsOptions tls = TlsOptions.of(
+                        KeyStoreFile.of(Path.of("keys.p12"), password).alias("@me"),
+                        KeyStoreFile.of(Path.of("trust.p12"), password))
+                .expectedName("pando")
+                .memberMark("DNS:member");
+
+        assertThat(JoinFlags.of(Raft.options().tls(tls)).map(flags -> String.join(" ", flags)))
+                .contains("--tls-keystore keys.p12 --tls-key-alias=@me --tls-truststore trust.p12 --tls-name pando"
+                        + " --tls-member DNS:member");
+    }
+
+    @Test
+    void noFlagsCanNameAnSslContext() throws NoSuchAlgorithmException {
+        assertThat(JoinFlags.of(Raft.options().tls(TlsOptions.of(SSLContext.getDefault()))))
+                .isEmpty();
+    }
+}
