@@ -3,22 +3,29 @@ package dev.pando.http.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.http.HttpServer;
+import dev.pando.http.ServedMap;
+import dev.pando.recipes.ReplicatedMap;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 
 /**
  * Takes the pictures of the console that the documentation shows, when run by hand with an empty folder for data and one for pictures: of three
- * members on ports 10240 to 10242 to which orders are appended, now more and now fewer, and of the same without one of them.
+ * members on ports 10240 to 10242 to which orders are appended, now more and now fewer, of the same without one of them,
+ * and of the keys of a map.
  */
 final class ConsolePictures {
     private static final int WIDTH = 1280;
     private static final int HEIGHT = 840;
+    private static final int MARGIN = 16;
     private static final int IN_FLIGHT = 256;
     private static final double ORDERS_A_SECOND = 4_000;
 
@@ -43,6 +50,28 @@ final class ConsolePictures {
             }
             append(two, 15);
             take(dark, pictures.resolve("console-dark.png"));
+            takeKeys(chromium, data.resolve("map"), pictures.resolve("console-keys.png"));
+        }
+    }
+
+    private static void takeKeys(Chromium chromium, Path data, Path file) {
+        ServedMap served = new ServedMap("settings");
+        try (Member member = served.register(Raft.options().dataDir(data)).start(":0");
+                HttpServer server = HttpServer.options().map(served).start(member, ":0")) {
+            ReplicatedMap map = ReplicatedMap.of(member, served.name());
+            map.put("flags/dark-mode", "on".getBytes(UTF_8));
+            map.put("limits/uploads", "25 MiB per request".getBytes(UTF_8));
+            map.put("services/billing", "{\"host\":\"10.0.0.7\",\"port\":8443,\"healthy\":true}".getBytes(UTF_8));
+            map.put("services/search", "{\"host\":\"10.0.0.9\",\"port\":9200,\"healthy\":false}".getBytes(UTF_8));
+            map.put("theme/logo", HexFormat.of().parseHex("89504e470d0a1a0a0000000d49484452"));
+            Page page = chromium.open(server.uri().toString(), WIDTH, HEIGHT, ColorScheme.LIGHT);
+            page.getByText("services/billing").click();
+            page.evaluate("document.getElementById('keys').scrollIntoView({block: 'center'})");
+            page.mouse().move(0, 0);
+            BoundingBox box = Objects.requireNonNull(page.locator("#keys").boundingBox());
+            page.screenshot(new Page.ScreenshotOptions()
+                    .setPath(file)
+                    .setClip(0, box.y - MARGIN, WIDTH, box.height + 2 * MARGIN));
         }
     }
 
