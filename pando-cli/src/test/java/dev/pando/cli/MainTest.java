@@ -30,6 +30,7 @@ final class MainTest {
             "verify",
             "dump",
             "repair",
+            "certs",
             "demo",
             "chaos",
             "bench",
