@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
-import dev.pando.cli.lab.process.LoopbackCertificates;
 import dev.pando.cli.output.Json;
 import dev.pando.http.HttpServer;
 import dev.pando.http.ServedMap;
@@ -27,7 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class JoinFlagsTest {
     @Test
     void aMemberJoinsAMapClusterWithTlsAndOtherOptionsByTheFlagsInItsStatus(@TempDir Path dir) throws Exception {
-        TlsOptions tls = LoopbackCertificates.in(dir);
+        Path certs = dir.resolve("tls");
+        assertThat(new Cli(new FakeCluster()).run("certs", "127.0.0.1,localhost", "--out", certs.toString()))
+                .isZero();
+        TlsOptions tls = TlsOptions.of(
+                certs.resolve("member-127.0.0.1.crt"), certs.resolve("member-127.0.0.1.key"), certs.resolve("ca.crt"));
         ServedMap map = new ServedMap("settings");
         RaftOptions options = Raft.options()
                 .dataDir(dir.resolve("1"))
@@ -37,16 +40,20 @@ final class JoinFlagsTest {
                 .removeSilentAfter(Duration.ofHours(1));
         try (Member seed = map.register(options).start("127.0.0.1:0");
                 HttpServer server = HttpServer.options().map(map).start(seed, ":0")) {
-            HttpRequest request = HttpRequest.newBuilder(server.uri().resolve("status")).build();
-            JsonNode status = Json.parse(HttpClient.newHttpClient().send(request, BodyHandlers.ofString()).body());
+            HttpRequest request =
+                    HttpRequest.newBuilder(server.uri().resolve("status")).build();
+            JsonNode status = Json.parse(HttpClient.newHttpClient()
+                    .send(request, BodyHandlers.ofString())
+                    .body());
             List<String> flags = new ArrayList<>();
             status.path("joinFlags").forEach(flag -> flags.add(flag.asText()));
 
             assertThat(String.join(" ", flags))
-                    .isEqualTo("--election-timeout 1500ms --max-entry 96KiB --remove-silent-after 3600s"
-                            + " --tls-cert " + tls.certificate() + " --tls-key " + tls.key() + " --tls-ca " + tls.authorities());
+                    .isEqualTo(
+                            "--election-timeout 1500ms --max-entry 96KiB --remove-silent-after 1h --tls-dir " + certs);
 
-            flags.addAll(List.of("--map", status.path("map").asText(), "--via", seed.self().address()));
+            flags.addAll(List.of(
+                    "--map", status.path("map").asText(), "--via", seed.self().address()));
             try (MemberInProcess joined = MemberInProcess.run("join", dir.resolve("2"), flags.toArray(String[]::new))) {
                 assertThat(joined.cluster()).isEqualTo(status.path("clusterId").asText());
             }

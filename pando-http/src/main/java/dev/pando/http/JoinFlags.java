@@ -4,9 +4,11 @@ import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.transport.KeyStoreFile;
 import dev.pando.transport.TlsOptions;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -44,12 +46,21 @@ final class JoinFlags {
             add("--max-entry", size(options.maxEntryBytes()));
         }
         add("--remove-silent-after", time(options.removeSilentAfter()));
+        if (options.retainBytes() != 0) {
+            add("--retain-size", size(options.retainBytes()));
+        }
+        add("--retain-age", time(options.retainAge()));
     }
 
     private void addTls(TlsOptions tls) {
-        add("--tls-cert", tls.certificate());
-        add("--tls-key", tls.key());
-        add("--tls-ca", tls.authorities());
+        Path directory = certsDirectory(tls);
+        if (directory != null) {
+            add("--tls-dir", directory);
+        } else {
+            add("--tls-cert", tls.certificate());
+            add("--tls-key", tls.key());
+            add("--tls-ca", tls.authorities());
+        }
         KeyStoreFile keyStore = tls.keyStore();
         if (keyStore != null) {
             add("--tls-keystore", keyStore.path());
@@ -67,6 +78,20 @@ final class JoinFlags {
         tls.spiffeClients().forEach(id -> add("--tls-spiffe-client", id));
     }
 
+    /**
+     * Returns the directory of the files if {@code pando certs} wrote them, or else null. Their names include this
+     * member's host, so another member cannot use them.
+     */
+    private static @Nullable Path certsDirectory(TlsOptions tls) {
+        Path certificate = tls.certificate();
+        if (certificate == null
+                || !String.valueOf(certificate.getFileName()).matches("member-.+\\.crt")
+                || !certificate.resolveSibling("ca.crt").equals(tls.authorities())) {
+            return null;
+        }
+        return Objects.requireNonNullElse(certificate.getParent(), Path.of("."));
+    }
+
     /** Adds a flag unless its value is null. Attaches a value that would be read as a flag or as an argument file. */
     private void add(String flag, @Nullable Object value) {
         if (value == null) {
@@ -81,7 +106,10 @@ final class JoinFlags {
         if (time == null) {
             return null;
         }
-        return time.toMillisPart() == 0 ? time.toSeconds() + "s" : time.toMillis() + "ms";
+        if (time.toMillisPart() != 0) {
+            return time.toMillis() + "ms";
+        }
+        return time.toSeconds() % 3_600 == 0 ? time.toHours() + "h" : time.toSeconds() + "s";
     }
 
     private static String size(long bytes) {

@@ -22,8 +22,7 @@ final class StatusCache {
 
     /** Fetches the status as JSON, bypassing the cache. */
     CompletableFuture<byte[]> fetchJson() {
-        return service.member().clusterStatus()
-                .thenApply(status -> Json.bytes(StatusJson.status(status, service)));
+        return service.member().clusterStatus().thenApply(status -> Json.bytes(StatusJson.status(status, service)));
     }
 
     /** Streams the cluster status to one client at a fixed interval. A slow client receives only the latest status. */

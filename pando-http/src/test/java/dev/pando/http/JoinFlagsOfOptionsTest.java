@@ -7,6 +7,7 @@ import dev.pando.transport.KeyStoreFile;
 import dev.pando.transport.TlsOptions;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,20 @@ class JoinFlagsOfOptionsTest {
     void anInsecureMemberPassesThatOn() {
         assertThat(JoinFlags.of(Raft.options().insecure().maxEntryBytes(5_000_000)))
                 .contains(List.of("--max-entry", "5000000", "--insecure"));
+    }
+
+    @Test
+    void retentionIsPassedOn() {
+        assertThat(JoinFlags.of(Raft.options().retainBytes(10L << 30).retainAge(Duration.ofDays(7))))
+                .contains(List.of("--retain-size", "10240MiB", "--retain-age", "168h"));
+    }
+
+    @Test
+    void otherPemFilesThanThoseOfPandoCertsAreNamedOneByOne() {
+        TlsOptions tls = TlsOptions.of(Path.of("own.crt"), Path.of("own.key"), Path.of("ca.crt"));
+
+        assertThat(JoinFlags.of(Raft.options().tls(tls)))
+                .contains(List.of("--tls-cert", "own.crt", "--tls-key", "own.key", "--tls-ca", "ca.crt"));
     }
 
     @Test

@@ -120,14 +120,18 @@ final class ConsoleKeysTest {
         assertThat(keys()).hasText(new String[] {"<img src=x>\\u202e", "json", "png", "very long"});
         keys().all().forEach(Locator::click);
         assertThat(page.locator(".viewer pre").allTextContents())
-                .containsExactly("<script>one</script>\n\ttwo\\u202e", """
+                .containsExactly(
+                        "<script>one</script>\n\ttwo\\u202e",
+                        """
                         {
                           "id": 12345678901234567890,
                           "2": [ ],
                           "1": [
                             "a,\\":{"
                           ]
-                        }""", "0000  89 50 4e 47 00" + " ".repeat(35) + ".PNG.", "x".repeat(65_536));
+                        }""",
+                        "0000  89 50 4e 47 00" + " ".repeat(35) + ".PNG.",
+                        "x".repeat(65_536));
         assertThat(page.locator(".viewer").last()).containsText("Only the start is shown");
         assertThat(page.locator("#keys img, #keys script")).hasCount(0);
 

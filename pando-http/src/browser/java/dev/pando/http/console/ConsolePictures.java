@@ -87,7 +87,8 @@ final class ConsolePictures {
             }
             room.acquireUninterruptibly();
             member.log()
-                    .appendAsync("order %d: %d boxes of apples".formatted(number, 1 + number % 17)
+                    .appendAsync("order %d: %d boxes of apples"
+                            .formatted(number, 1 + number % 17)
                             .getBytes(UTF_8))
                     .whenComplete((where, failure) -> room.release());
         }

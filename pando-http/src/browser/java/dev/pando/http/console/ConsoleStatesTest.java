@@ -195,6 +195,17 @@ final class ConsoleStatesTest {
     }
 
     @Test
+    void theLogStartsAtItsFirstRetainedEntry() {
+        MadeUpMember member = threeVoters();
+        member.says("""
+                {"vitals": {"storage": {"firstIndex": 990, "logBytes": 1}, "waiting": {},
+                            "appends": {"count": 0, "commit": {}}, "writes": {"sync": {}}}}""");
+        open(member);
+
+        assertThat(page.locator("#entries .index").first()).hasText("990");
+    }
+
+    @Test
     void keysThatCannotBeReadSayWhy() {
         MadeUpMember member = threeVoters();
         member.says("{\"map\": \"seats\"}");
@@ -203,7 +214,8 @@ final class ConsoleStatesTest {
         assertThat(page.locator("#keys-note")).hasText("Cannot read the keys. The map is restoring.");
 
         member.says("{\"canCommit\": false}");
-        assertThat(page.locator("#keys-note")).hasText("Cannot read the keys. The cluster has no leader with a quorum.");
+        assertThat(page.locator("#keys-note"))
+                .hasText("Cannot read the keys. The cluster has no leader with a quorum.");
         page.navigate("about:blank");
         chromium.forgive("503");
     }
@@ -266,7 +278,11 @@ final class ConsoleStatesTest {
 
     /** Returns the name and the description of each disabled button in the table of members. */
     private List<String> reasons() {
-        return page.locator("#members").getByRole(AriaRole.BUTTON, new Locator.GetByRoleOptions().setDisabled(true)).all().stream()
+        return page
+                .locator("#members")
+                .getByRole(AriaRole.BUTTON, new Locator.GetByRoleOptions().setDisabled(true))
+                .all()
+                .stream()
                 .map(button -> button.getAttribute("aria-label") + ": " + button.getAttribute("title"))
                 .toList();
     }
@@ -277,15 +293,17 @@ final class ConsoleStatesTest {
                 member("b".repeat(32), "db1:7000", "voter", "unreachable"),
                 member(MadeUpMember.LEADER, "db2:7000", "leader", "ok"),
                 member("d".repeat(32), "db3:7000", "voter", "ok"));
-        member.says("{\"joinFlags\": [\"--max-entry\", \"4MiB\", \"--insecure\"]}");
+        member.says("{\"joinFlags\": [\"--max-entry\", \"4MiB\", \"--tls-dir\", \"tls\"]}");
         open(member);
-        String rest = " --via db2:7000,db3:7000,db1:7000 --max-entry 4MiB --insecure";
+        String rest = " --via db2:7000,db3:7000,db1:7000 --max-entry 4MiB --tls-dir tls";
 
         button("Add a member").click();
         Locator command = page.locator("dialog code");
-        assertThat(command).hasText("pando join --listen :7000 --advertise NEW-HOST:7000 --data pando-data/7000" + rest);
+        assertThat(command)
+                .hasText("pando join --listen :7000 --advertise NEW-HOST:7000 --data pando-data/7000" + rest);
         page.keyboard().type("db4");
         assertThat(command).hasText("pando join --listen :7000 --advertise db4:7000 --data pando-data/7000" + rest);
+        assertThat(page.getByRole(AriaRole.DIALOG)).containsText("First run “pando certs db4”");
         page.getByLabel("Address of the new member").fill(" [fd00::4]:7001 ");
         assertThat(command)
                 .hasText("pando join --listen '[::]:7001' --advertise '[fd00::4]:7001' --data pando-data/7001" + rest);
@@ -301,7 +319,8 @@ final class ConsoleStatesTest {
         open(member);
 
         button("Add a member").click();
-        String script = "pando() { printf '%s|' \"$@\"; }; " + page.locator("dialog code").textContent();
+        String script = "pando() { printf '%s|' \"$@\"; }; "
+                + page.locator("dialog code").textContent();
         Process shell = new ProcessBuilder("bash", "-c", script).start();
 
         assertThat(new String(shell.getInputStream().readAllBytes(), UTF_8))

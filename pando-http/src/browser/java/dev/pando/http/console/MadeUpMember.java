@@ -29,8 +29,9 @@ final class MadeUpMember {
     static final String LEADER = "a".repeat(32);
 
     /** As the server sends it: no script or style but the console's own files, nothing from or to other hosts. */
-    static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
-            + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+    static final String POLICY =
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
+                    + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Map<String, String> TYPES =
@@ -59,8 +60,20 @@ final class MadeUpMember {
     static String member(String id, String address, String role, String state) {
         try {
             return JSON.writeValueAsString(Map.of(
-                    "id", id, "address", address, "role", role, "state", state,
-                    "matchIndex", 990, "lag", 10, "lastContactMs", 12_000));
+                    "id",
+                    id,
+                    "address",
+                    address,
+                    "role",
+                    role,
+                    "state",
+                    state,
+                    "matchIndex",
+                    990,
+                    "lag",
+                    10,
+                    "lastContactMs",
+                    12_000));
         } catch (JsonProcessingException e) {
             throw new UncheckedIOException(e);
         }
@@ -69,8 +82,7 @@ final class MadeUpMember {
     void members(String... members) {
         status = read("""
                 {"clusterId": "%s", "self": "%s", "term": 7, "leader": "%s", "canCommit": true, "spareVoters": 1,
-                 "rosterIndex": 3, "members": [%s], "machines": null, "map": null, "joinFlags": []}"""
-                .formatted("c".repeat(32), LEADER, LEADER, String.join(",", members)));
+                 "rosterIndex": 3, "members": [%s], "machines": null, "map": null, "joinFlags": []}""".formatted("c".repeat(32), LEADER, LEADER, String.join(",", members)));
     }
 
     private static ObjectNode read(String json) {
@@ -120,12 +132,17 @@ final class MadeUpMember {
         } else if (token != null
                 && List.of("status", "events", "log").contains(path)
                 && !("Bearer " + token).equals(route.request().headers().get("authorization"))) {
-            fulfil(route, 401, "application/problem+json", "{\"title\": \"A token is needed\", \"detail\": \"None was sent.\"}");
+            fulfil(
+                    route,
+                    401,
+                    "application/problem+json",
+                    "{\"title\": \"A token is needed\", \"detail\": \"None was sent.\"}");
         } else {
             switch (path) {
                 case "status" -> fulfil(route, 200, "application/json", nextStatus());
                 case "events" -> fulfil(route, 200, "application/x-ndjson", "");
-                case "keys" -> fulfil(route, 503, "application/problem+json", "{\"detail\": \"The map is restoring.\"}");
+                case "keys" ->
+                    fulfil(route, 503, "application/problem+json", "{\"detail\": \"The map is restoring.\"}");
                 case "log" -> fulfil(route, 200, "application/x-ndjson", entries(query(uri)));
                 default -> file(route, path.isEmpty() ? "index.html" : path);
             }
@@ -172,6 +189,9 @@ final class MadeUpMember {
     }
 
     private static void fulfil(Route route, int status, String type, String body) {
-        route.fulfill(new Route.FulfillOptions().setStatus(status).setContentType(type).setBody(body));
+        route.fulfill(new Route.FulfillOptions()
+                .setStatus(status)
+                .setContentType(type)
+                .setBody(body));
     }
 }

@@ -39,15 +39,17 @@ export function inWords(problem) {
  * Shows a shell command for the user to copy, and a field on which the command depends.
  *
  * @param {{title: string, label: string, initial: string, selected: number, text: string, warning: string,
- *     command: (typed: string) => string, notes: string[]}} content `selected` is the length of the placeholder at the
- *     start of `initial`, which typing replaces
+ *     command: (typed: string) => string, preparation: (typed: string) => string, note: string}} content `selected`
+ *     is the length of the placeholder at the start of `initial`, which typing replaces
  */
-export function showCommand({ title, label, initial, selected, text, command, warning, notes }) {
+export function showCommand({ title, label, initial, selected, text, command, preparation, warning, note }) {
   const input = el("input", { type: "text", value: initial, autocomplete: "off", autocapitalize: "none", spellcheck: "false" });
+  const first = el("p");
   const code = el("code", { tabindex: 0 });
   const update = () => {
     // One element per word, so that lines break between words rather than at their hyphens.
     code.replaceChildren(...command(input.value).split(/( )/).map((word) => (word === " " ? word : el("span", {}, word))));
+    say(first, preparation(input.value));
     say(copy, "Copy");
   };
   const copy = el("button", { type: "button", class: "primary" }, "Copy");
@@ -65,9 +67,10 @@ export function showCommand({ title, label, initial, selected, text, command, wa
     title,
     warning ? el("p", { class: "trouble" }, warning) : "",
     el("label", {}, label, input),
+    first,
     el("p", {}, text),
     el("pre", {}, code),
-    ...notes.map((note) => el("p", { class: "quiet" }, note)),
+    el("p", { class: "quiet" }, note),
     el("div", { class: "buttons" }, close, copy),
   );
   input.addEventListener("input", update);

@@ -27,8 +27,9 @@ export function showJoin(members, own) {
     selected: suggested.host === NEW_HOST ? NEW_HOST.length : 0,
     text: suggested.host === NEW_HOST ? "Run this on the new member's host:" : "The cluster uses loopback addresses, so run this on the same host:",
     command,
+    preparation: (typed) => tlsPreparation(flags, parse(typed, suggested).host),
     warning: obstacle(own, others),
-    notes: [...tlsNotes(flags), "The member appears here as a learner, receives the log, and becomes a voter when it has caught up."],
+    note: "The member appears here as a learner, receives the log, and becomes a voter when it has caught up.",
   });
 }
 
@@ -40,15 +41,17 @@ function obstacle(own, others) {
   return own.joinFlags ? "" : "This member uses a transport or TLS setup that the CLI cannot reproduce. Join with your application instead.";
 }
 
-function tlsNotes(flags) {
-  const notes = [];
-  if (flags.some((each) => each.startsWith("--tls-"))) {
-    notes.push("First put a member certificate for the new host, its key and the cluster's CA certificate at these paths on that host.");
+/** Returns what the new host needs before the command can work, or an empty string. */
+function tlsPreparation(flags, host) {
+  const has = (pattern) => flags.some((each) => pattern.test(each));
+  if (LOOPBACK.test(host) && !has(/^--tls-(key|trust)store/)) {
+    return ""; // the files are on this host already
   }
-  if (flags.some((each) => /^--tls-(key|trust)store/.test(each))) {
-    notes.push("Set the stores' passwords in PANDO_TLS_KEYSTORE_PASSWORD and PANDO_TLS_TRUSTSTORE_PASSWORD.");
+  if (has(/^--tls-dir/)) {
+    return `First run “pando certs ${shellWord(host)}” where you created the cluster's certificates, and copy their directory to the new host.`;
   }
-  return notes;
+  const passwords = has(/^--tls-(key|trust)store/) ? " Set the passwords in PANDO_TLS_KEYSTORE_PASSWORD and PANDO_TLS_TRUSTSTORE_PASSWORD." : "";
+  return has(/^--tls-/) ? `First put a member certificate for the new host, its key and the CA's certificate at the paths below.${passwords}` : "";
 }
 
 /** Returns the name of the map that `pando join` must run, and those of the required state machines that it cannot. */

@@ -62,14 +62,14 @@ export class LogView {
     set(this.#section, "data-collapsed", on && this.#toggle.getAttribute("aria-expanded") !== "true");
   }
 
-  /** Shows the entries committed since the last call. `commitIndex` is the current end of the log. */
-  async advance(commitIndex) {
+  /** Shows the entries committed since the last call. The arguments are the current ends of the log. */
+  async advance(firstIndex, commitIndex) {
     this.#end = commitIndex;
     this.#began();
     if (this.#section.hasAttribute("data-collapsed") || !this.#following() || commitIndex < this.#next) {
       return;
     }
-    const from = Math.max(this.#next, commitIndex - AT_ONCE + 1, 1);
+    const from = Math.max(this.#next, commitIndex - AT_ONCE + 1, firstIndex, 1);
     try {
       const { entries: found } = await entries(from, AT_ONCE, MAX_BYTES);
       if (this.#following() && found.length > 0) {

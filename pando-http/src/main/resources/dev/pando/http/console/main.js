@@ -62,7 +62,7 @@ const askLeader = every(PERIOD_MS, async () => {
 
 every(PERIOD_MS, async () => {
   if (watch.own !== null && watch.problem === null) {
-    await log.advance(watch.own.commitIndex);
+    await log.advance(watch.own.vitals?.storage.firstIndex ?? 1, watch.own.commitIndex);
   }
 });
 

@@ -32,7 +32,7 @@ export class Value {
     if (this.forms[0] === "Hex") {
       return hex(this.#bytes.subarray(0, PREVIEW / 4));
     }
-    return printable(this.#text.slice(0, PREVIEW));
+    return printable(this.#text.slice(0, PREVIEW).replace(/\s*[\t\r\n]\s*/g, " "));
   }
 
   /** @returns {{text: string, whole: boolean}} `whole` is false if the value is too long to show in full */
@@ -41,7 +41,7 @@ export class Value {
       return { text: dump(this.#bytes.subarray(0, SHOWN)), whole: this.size <= SHOWN };
     }
     const text = form === "JSON" ? indented(this.#text) : this.#text.slice(0, SHOWN);
-    return { text: text.replace(/[^\n\t]+/g, printable), whole: this.#text.length <= SHOWN };
+    return { text: text.replaceAll("\r\n", "\n").replace(/[^\n\t]+/g, printable), whole: this.#text.length <= SHOWN };
   }
 }
 

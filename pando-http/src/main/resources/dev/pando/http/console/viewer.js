@@ -23,6 +23,7 @@ export function valueView() {
       (each) => el("label", {}, el("input", { type: "radio", name, value: each }), el("span", {}, each)),
       (label, each) => (label.firstElementChild.checked = each === form),
     );
+    set(choice, "hidden", value.forms.length === 1);
     const { text, whole } = value.as(form);
     set(content, "data-form", form);
     say(content, text);
