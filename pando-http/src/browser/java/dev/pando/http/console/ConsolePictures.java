@@ -24,7 +24,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class ConsolePictures {
     private static final int WIDTH = 1280;
-    private static final int HEIGHT = 840;
+    private static final int HEIGHT = 1150;
     private static final int MARGIN = 16;
     private static final int IN_FLIGHT = 256;
     private static final double ORDERS_A_SECOND = 4_000;
