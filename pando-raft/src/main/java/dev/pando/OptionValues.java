@@ -57,7 +57,9 @@ final class OptionValues {
     long snapshotBytesPerSecond;
     long catchUpLogBytes; // 0 for the default
     long retainBytes; // 0 for no limit
+
     @Nullable Duration retainAge;
+
     long scrubBytesPerSecond = 1 << 20;
 
     OptionValues copy() {

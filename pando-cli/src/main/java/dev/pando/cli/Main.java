@@ -1,7 +1,6 @@
 package dev.pando.cli;
 
 import dev.pando.cli.certs.CertsCommand;
-import dev.pando.cli.member.RunCommand;
 import dev.pando.cli.lab.bench.BenchCommand;
 import dev.pando.cli.lab.bench.JoinBenchCommand;
 import dev.pando.cli.lab.bench.SnapshotBenchCommand;
@@ -9,12 +8,12 @@ import dev.pando.cli.lab.chaos.ChaosCommand;
 import dev.pando.cli.lab.demo.DemoCommand;
 import dev.pando.cli.lab.sim.ExploreCommand;
 import dev.pando.cli.lab.sim.SimCommand;
+import dev.pando.cli.logging.Logging;
 import dev.pando.cli.map.DeleteCommand;
 import dev.pando.cli.map.GetCommand;
 import dev.pando.cli.map.ListCommand;
 import dev.pando.cli.map.PutCommand;
 import dev.pando.cli.map.WatchCommand;
-import dev.pando.cli.logging.Logging;
 import dev.pando.cli.member.MemberCommand;
 import dev.pando.cli.member.RunCommand;
 import dev.pando.cli.offline.DumpCommand;

@@ -55,22 +55,18 @@ public final class FakeCluster implements PandoFacade {
     public @Nullable RuntimeException refusal;
 
     /** Where a backup breaks off; null if it is made. */
-    @Nullable
-    IOException brokenBackup;
+    @Nullable IOException brokenBackup;
 
     /** How many more backups lose their member. */
     int lostBackups;
 
     /** Why neither membership nor leadership changes. */
-    @Nullable
-    RuntimeException failure;
+    @Nullable RuntimeException failure;
 
     /** A third member, where one is needed. */
-    @Nullable
-    MemberId third;
+    @Nullable MemberId third;
 
-    @Nullable
-    MachinesStatus machines;
+    @Nullable MachinesStatus machines;
 
     /** What its status says of appends. */
     long appends;

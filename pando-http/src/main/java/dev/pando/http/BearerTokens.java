@@ -47,8 +47,7 @@ final class BearerTokens {
     }
 
     /** Returns the access that a token grants, or null if the token is absent or invalid. */
-    @Nullable
-    Access accessOf(@Nullable String token) {
+    @Nullable Access accessOf(@Nullable String token) {
         if (token == null) {
             return null;
         }

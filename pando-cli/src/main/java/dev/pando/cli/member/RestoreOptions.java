@@ -22,8 +22,7 @@ public final class RestoreOptions {
                     + " the backup, such as 1000000000.")
     private @Nullable Long advanceIndexBy;
 
-    @Nullable
-    Path backup() {
+    @Nullable Path backup() {
         return backup;
     }
 

@@ -153,7 +153,9 @@ public final class MemberOptions {
 
     /** Returns the host that this member advertises, by which {@code --tls-dir} chooses its certificate. */
     private String ownHost() {
-        return advertise == null ? placement.ownHost() : Address.parse(advertise).host();
+        return advertise == null
+                ? placement.ownHost()
+                : Address.parse(advertise).host();
     }
 
     /** Returns the data directory of the member that runs at this address. */

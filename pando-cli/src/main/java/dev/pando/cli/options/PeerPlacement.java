@@ -44,7 +44,8 @@ public final class PeerPlacement implements Placement {
     /** @throws IllegalArgumentException if no peer is on this machine, or those that are need different certificates */
     @Override
     public String ownHost() {
-        List<Address> all = Address.split(peers).stream().map(Address::parsePeer).toList();
+        List<Address> all =
+                Address.split(peers).stream().map(Address::parsePeer).toList();
         Address bound = listen == null ? null : Address.parse(listen);
         if (bound != null && all.contains(bound)) {
             return bound.host();

@@ -132,8 +132,7 @@ public final class TlsFileOptions {
     }
 
     /** Like {@link #options()}, for the member that advertises the given host. */
-    @Nullable
-    TlsOptions memberOptions(Supplier<String> ownHost) {
+    @Nullable TlsOptions memberOptions(Supplier<String> ownHost) {
         return options(ownHost);
     }
 

@@ -48,8 +48,7 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
     }
 
     /** Explains which existing cluster still counts on this address; null if none does. */
-    @Nullable
-    String describeClaim() {
+    @Nullable String describeClaim() {
         Claim latest = claim;
         return latest == null
                         || loop.nanoTime() - latest.atNanos > CLAIM_ELECTION_TIMEOUTS * config.electionTimeoutNanos()

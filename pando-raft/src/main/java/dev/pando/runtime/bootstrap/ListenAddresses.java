@@ -39,10 +39,10 @@ final class ListenAddresses {
     }
 
     static StartException notLoopback(String address) {
-            return new StartException("Without TLS a member listens on loopback only, and " + address
-                    + " is not a loopback address. Anyone who can reach the port would have full access. Configure"
-                    + " certificates with tls() (--tls-cert, --tls-key, --tls-ca) or `pando certs` (--tls-dir),"
-                    + " or allow it with insecure() (--insecure) if the network is trusted.");
+        return new StartException("Without TLS a member listens on loopback only, and " + address
+                + " is not a loopback address. Anyone who can reach the port would have full access. Configure"
+                + " certificates with tls() (--tls-cert, --tls-key, --tls-ca) or `pando certs` (--tls-dir),"
+                + " or allow it with insecure() (--insecure) if the network is trusted.");
     }
 
     /** Returns the address that other members and clients use to reach this member. */

@@ -160,7 +160,8 @@ final class PeerDiscovery {
         if (obstacles.isEmpty()) {
             return claimed != null
                     ? claimed
-                    : "All peers have responded as empty, and " + config.options().peers().get(0) + " is to bootstrap.";
+                    : "All peers have responded as empty, and "
+                            + config.options().peers().get(0) + " is to bootstrap.";
         }
         return "It waits until a peer has a leader, or all peers run without data. "
                 + obstacles.entrySet().stream()

@@ -1,8 +1,8 @@
 package dev.pando.spring.boot;
 
-import java.util.List;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

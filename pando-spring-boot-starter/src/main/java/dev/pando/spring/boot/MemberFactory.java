@@ -30,7 +30,8 @@ final class MemberFactory implements FactoryBean<Member>, InitializingBean, Disp
 
     private @Nullable Member member;
 
-    MemberFactory(PandoProperties properties, RaftOptions options, ApplicationEventPublisher events, boolean isListenSet) {
+    MemberFactory(
+            PandoProperties properties, RaftOptions options, ApplicationEventPublisher events, boolean isListenSet) {
         this.isListenSet = isListenSet;
         this.properties = properties;
         this.options = properties.leaveOnStop() ? options.leaveOnClose() : options;

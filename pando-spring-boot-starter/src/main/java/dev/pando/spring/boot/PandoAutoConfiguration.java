@@ -1,6 +1,5 @@
 package dev.pando.spring.boot;
 
-import org.springframework.boot.context.properties.bind.Binder;
 import dev.pando.Member;
 import dev.pando.RaftOptions;
 import org.springframework.beans.factory.ObjectProvider;
@@ -8,6 +7,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
@@ -43,8 +43,13 @@ public class PandoAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(Member.class)
-    MemberFactory pandoMember(PandoProperties properties, RaftOptions options, ApplicationEventPublisher events, Environment environment) {
-        boolean isListenSet = Binder.get(environment).bind("pando.listen", String.class).isBound();
+    MemberFactory pandoMember(
+            PandoProperties properties,
+            RaftOptions options,
+            ApplicationEventPublisher events,
+            Environment environment) {
+        boolean isListenSet =
+                Binder.get(environment).bind("pando.listen", String.class).isBound();
         return new MemberFactory(properties, options, events, isListenSet);
     }
 }

@@ -1,11 +1,11 @@
 package dev.pando.spring.boot;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import dev.pando.Peer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Member;
+import dev.pando.Peer;
 import dev.pando.recipes.ReplicatedMap;
 import java.nio.file.Path;
 import java.util.ArrayList;
