@@ -33,7 +33,8 @@
     <module>pando-http</module>
     <module>pando-cli</module>
     <module>pando-spring-boot-starter</module>
-    <!-- Unpublished: examples and tooling. -->
+    <!-- Unpublished: the CLI's archive, examples and tooling. -->
+    <module>deploy</module>
     <module>examples</module>
     <module>dev/benchmarks</module>
     <module>dev/fuzz</module>

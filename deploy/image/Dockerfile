@@ -1,12 +1,11 @@
-# Container image of the pando CLI. Run `mvn verify` first, then:
+# Container image of the pando CLI. Run `mvn package` first, then:
 #   docker build --file deploy/image/Dockerfile --tag pando:0.1.0 .
 FROM eclipse-temurin:17-jre
 
-COPY --chmod=755 deploy/image/pando deploy/image/pando-pod /usr/bin/
-COPY --chmod=644 pando-cli/target/pando.jar /usr/lib/pando/
-COPY --chmod=644 LICENSE /usr/share/doc/pando/
-
-RUN install --directory --owner=10240 --group=10240 --mode=700 /var/lib/pando
+# ADD unpacks the archive. If the ln fails, deploy/target holds several versions: run `mvn clean package`.
+ADD deploy/target/pando-*.tar.gz /opt/
+RUN ln -sT /opt/pando-* /opt/pando && ln -s /opt/pando/bin/pando /usr/bin/pando \
+    && install --directory --owner=10240 --group=10240 --mode=700 /var/lib/pando
 USER 10240:10240
 WORKDIR /var/lib/pando
 VOLUME /var/lib/pando

@@ -1,4 +1,4 @@
-# A three-member cluster (docs/operations/deployment.md). Apply found.yaml first: these pods never bootstrap a cluster.
+# A three-member cluster (docs/operations/deployment.md).
 apiVersion: v1
 kind: Service
 metadata:
@@ -7,7 +7,7 @@ metadata:
 spec:
   # Gives each member a stable DNS name, such as pando-0.pando.
   clusterIP: None
-  # Members must reach each other before they can become ready.
+  # Members must reach each other before they are ready, and while the preStop hook holds a terminating pod.
   publishNotReadyAddresses: true
   selector: {app.kubernetes.io/name: pando}
   ports:
@@ -53,7 +53,8 @@ metadata:
 spec:
   serviceName: pando
   replicas: 3
-  # Start all pods together: after a full stop, none becomes ready until a majority is running.
+  # OrderedReady would deadlock: it creates pando-1 only once pando-0 is ready, but no pod is ready until all peers run
+  # (at the first start) or a majority does (after a full stop).
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app.kubernetes.io/name: pando}
@@ -61,7 +62,8 @@ spec:
     metadata:
       labels: {app.kubernetes.io/name: pando}
     spec:
-      terminationGracePeriodSeconds: 90
+      # One week: the longest time for which the preStop hook can hold a pod. A member stops within seconds.
+      terminationGracePeriodSeconds: 604800
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
@@ -80,29 +82,44 @@ spec:
       containers:
         - name: member
           image: pando:0.1.0
-          command: [pando-pod, run]
+          command: [pando, run]
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            - {name: PANDO_ADDRESS, value: "$(POD).pando:10240"}
+            # A cluster is bootstrapped only when all of these pods are empty. Any other pod only joins.
+            - {name: PANDO_PEERS, value: "pando-0.pando:10240,pando-1.pando:10240,pando-2.pando:10240"}
+            - {name: PANDO_ADVERTISE, value: "$(POD).pando:10240"}
             - {name: PANDO_LISTEN, value: "0.0.0.0:10240"}
-            - {name: PANDO_VIA, value: "pando-0.pando:10240,pando-1.pando:10240,pando-2.pando:10240,pando:10240"}
             - {name: PANDO_DATA, value: /var/lib/pando/member}
-            - {name: PANDO_OPTIONS, value: "--http 0.0.0.0:8080 --http-token-file /etc/pando/http/token"}
+            - {name: PANDO_INSECURE, value: "true"}
+            - {name: PANDO_HTTP, value: "0.0.0.0:8080"}
+            - {name: PANDO_HTTP_TOKEN_FILE, value: /etc/pando/http/token}
+            # For the preStop hook and `kubectl exec`.
+            - {name: PANDO_VIA, value: "$(POD).pando:10240"}
             - {name: PANDO_JVM, value: "-XX:MaxRAMPercentage=50"}
           ports:
             - {name: raft, containerPort: 10240}
             - {name: http, containerPort: 8080}
-          # A new member serves no HTTP until it has caught up. Allow 30 minutes for that.
+          # With Parallel, a rolling update deletes pando-2 even while pando-0 is down, unless the cluster has the
+          # MaxUnavailableStatefulSet feature gate on. It ignores the disruption budget. So this hook keeps the member
+          # of a deleted pod running until no other voter is missing. It fails, which lets the pod stop, if there is
+          # no quorum to protect. The sleep lets pods that are deleted together all pass before the first one stops.
+          lifecycle:
+            preStop:
+              exec:
+                command: [sh, -c, 'pando status --wait-to-stop "$PANDO_ADVERTISE" --timeout 30s && sleep 15']
+          # A new member serves no HTTP until it has found its peers and caught up. Allow 30 minutes for that.
           startupProbe:
             httpGet: {path: /health/live, port: http}
             periodSeconds: 5
             failureThreshold: 360
+            terminationGracePeriodSeconds: 90
           livenessProbe:
             httpGet: {path: /health/live, port: http}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 90
           # Ready means restored, caught up and able to commit. A rolling update waits for that before it moves to the next
           # pod. Liveness depends on none of these, so a slow restore or a lost quorum causes no restart.
           readinessProbe:

@@ -69,7 +69,7 @@
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
-      <artifactId>pando-cli</artifactId>
+      <artifactId>pando-archive</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.yaml.snakeyaml.Yaml;
 
-/** One object of a file for Kubernetes. */
+/** One object of a file for Kubernetes, or a Compose file, whose kind is empty. */
 record Manifest(String kind, JsonObject json) {
 
     static List<Manifest> in(Path file) {
@@ -21,7 +21,7 @@ record Manifest(String kind, JsonObject json) {
         try (Reader reader = Files.newBufferedReader(file)) {
             for (Object document : new Yaml().loadAll(reader)) {
                 JsonObject json = new Gson().toJsonTree(document).getAsJsonObject();
-                all.add(new Manifest(json.get("kind").getAsString(), json));
+                all.add(new Manifest(json.has("kind") ? json.get("kind").getAsString() : "", json));
             }
         } catch (IOException e) {
             throw new AssertionError(file + " can't be read.", e);
@@ -38,6 +38,10 @@ record Manifest(String kind, JsonObject json) {
                     : found.getAsJsonObject().get(name);
         }
         return found;
+    }
+
+    List<String> texts(String path) {
+        return at(path).getAsJsonArray().asList().stream().map(JsonElement::getAsString).toList();
     }
 
     /** What a pod's first container finds in its environment, but for what depends on the pod. */

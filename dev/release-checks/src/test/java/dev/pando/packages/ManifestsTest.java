@@ -4,32 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.google.gson.JsonElement;
-import io.kubernetes.client.openapi.models.V1Job;
 import io.kubernetes.client.openapi.models.V1NetworkPolicy;
-import io.kubernetes.client.openapi.models.V1PersistentVolumeClaim;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
 import io.kubernetes.client.openapi.models.V1Service;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The files for Kubernetes: each field is one that there is, and what belongs together agrees. */
 final class ManifestsTest {
     private static final Path FOLDER = Project.root().folder().resolve("deploy/kubernetes");
+    private static final String CONTAINER = "spec/template/spec/containers/0/";
 
     private static final Map<String, Schema> SCHEMAS = Map.of(
-            "Job", V1Job::validateJsonElement,
             "NetworkPolicy", V1NetworkPolicy::validateJsonElement,
-            "PersistentVolumeClaim", V1PersistentVolumeClaim::validateJsonElement,
             "PodDisruptionBudget", V1PodDisruptionBudget::validateJsonElement,
             "Service", V1Service::validateJsonElement,
             "StatefulSet", V1StatefulSet::validateJsonElement);
 
-    private final List<Manifest> founding = Manifest.in(FOLDER.resolve("found.yaml"));
     private final List<Manifest> running = Manifest.in(FOLDER.resolve("pando.yaml"));
 
     private interface Schema {
@@ -45,34 +41,44 @@ final class ManifestsTest {
 
     @Test
     void kubernetesKnowsEachField() {
-        List<Manifest> all = new ArrayList<>(founding);
-        all.addAll(running);
-        assertThat(all).hasSize(6).allSatisfy(manifest -> {
+        assertThat(running).hasSize(4).allSatisfy(manifest -> {
             Schema schema = Objects.requireNonNull(SCHEMAS.get(manifest.kind()), manifest.kind());
             assertThatCode(() -> schema.check(manifest.json())).doesNotThrowAnyException();
         });
     }
 
+    /** A member cannot change its address, and an update cannot change the volumes' names. */
     @Test
-    void theFirstPodGoesOnWithWhatTheJobHasFounded() {
+    void volumesFromTheFirstReleaseResume() {
         Manifest set = kind(running, "StatefulSet");
-        Manifest claim = kind(founding, "PersistentVolumeClaim");
-        Manifest job = kind(founding, "Job");
-        String first = set.at("metadata/name").getAsString() + "-0";
-        String template = "spec/volumeClaimTemplates/0/";
 
-        assertThat(claim.at("metadata/name").getAsString())
-                .isEqualTo(set.at(template + "metadata/name").getAsString() + "-" + first)
-                .isEqualTo(job.at("spec/template/spec/volumes/0/persistentVolumeClaim/claimName")
-                        .getAsString());
-        assertThat(claim.at("spec")).isEqualTo(set.at(template + "spec"));
+        assertThat(set.environment())
+                .containsEntry("PANDO_ADVERTISE", "$(POD).pando:10240")
+                .containsEntry("PANDO_DATA", "/var/lib/pando/member");
+        assertThat(set.at("spec/volumeClaimTemplates/0/metadata/name").getAsString())
+                .isEqualTo("data");
+        assertThat(set.at(CONTAINER + "volumeMounts/0").toString())
+                .isEqualTo("{\"name\":\"data\",\"mountPath\":\"/var/lib/pando\"}");
+    }
 
-        Map<String, String> environment = set.environment();
-        environment.keySet().removeAll(List.of("PANDO_JVM", "PANDO_OPTIONS")); // for who runs on
-        environment.computeIfPresent("PANDO_ADDRESS", (name, address) -> address.replace("$(POD)", first));
-        assertThat(job.environment()).isEqualTo(environment);
-        String container = "spec/template/spec/containers/0/";
-        assertThat(job.at(container + "image")).isEqualTo(set.at(container + "image"));
-        assertThat(job.at(container + "volumeMounts/0")).isEqualTo(set.at(container + "volumeMounts/0"));
+    @Test
+    void allPeersStartAndFindEachOtherBeforeAnyIsReady() {
+        Manifest set = kind(running, "StatefulSet");
+
+        assertThat(set.at("spec/podManagementPolicy").getAsString()).isEqualTo("Parallel");
+        assertThat(kind(running, "Service").at("spec/publishNotReadyAddresses").getAsBoolean())
+                .isTrue();
+        assertThat(set.environment().get("PANDO_PEERS").split(",", -1))
+                .hasSize(set.at("spec/replicas").getAsInt());
+    }
+
+    /** Without a grace period of its own, a failed probe would wait for the pod's. */
+    @Test
+    void theHookCanHoldAPodForDaysButAHungMemberIsKilledSoon() {
+        Manifest set = kind(running, "StatefulSet");
+
+        assertThat(Stream.of("spec/template/spec/", CONTAINER + "startupProbe/", CONTAINER + "livenessProbe/"))
+                .map(path -> set.at(path + "terminationGracePeriodSeconds").getAsInt())
+                .containsExactly(604_800, 90, 90);
     }
 }

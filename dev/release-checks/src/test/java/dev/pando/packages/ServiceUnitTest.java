@@ -18,17 +18,23 @@ final class ServiceUnitTest {
     @TempDir
     Path dir;
 
-    /** A service that founded or joined could do so with an empty disk in the place of its own. */
+    /** `run` would take an unmounted disk for a lost one. StateDirectory must not create the required directory. */
     @Test
-    void theUnitOnlyEverResumesAndSystemdHasNothingToSayAgainstIt() throws IOException, InterruptedException {
+    void theUnitRunsOnlyOnItsOwnDiskAndSystemdHasNothingToSayAgainstIt() throws IOException, InterruptedException {
         String unit = Files.readString(DEPLOY.resolve("systemd/pando.service"));
         assertThat(unit.lines().filter(line -> line.startsWith("Exec")))
                 .singleElement()
                 .asString()
-                .startsWith("ExecStart=/usr/bin/pando resume ");
+                .startsWith("ExecStart=/usr/bin/pando run ")
+                .contains(" --data /var/lib/pando/member ");
+        assertThat(unit.lines())
+                .contains(
+                        "RequiresMountsFor=/var/lib/pando/member",
+                        "AssertPathIsDirectory=/var/lib/pando/member",
+                        "StateDirectory=pando");
         if (Files.isExecutable(ANALYZE)) {
             verify(unit.replace(
-                    "/usr/bin/pando", DEPLOY.resolve("image/pando").toString())); // it is not installed here
+                    "/usr/bin/pando", DEPLOY.resolve("bin/pando").toString())); // it is not installed here
         }
     }
 

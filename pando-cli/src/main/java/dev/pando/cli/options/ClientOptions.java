@@ -32,6 +32,10 @@ public final class ClientOptions {
         return via;
     }
 
+    public Duration timeout() {
+        return timeout;
+    }
+
     public PandoClient connect(PandoFacade library) {
         return library.connect(via, timeout, tls.options());
     }

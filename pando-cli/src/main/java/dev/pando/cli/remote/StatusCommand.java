@@ -4,6 +4,7 @@ import dev.pando.PandoClient;
 import dev.pando.Status;
 import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.options.DurationConverter;
+import dev.pando.cli.options.MemberSelector;
 import dev.pando.cli.output.Colours;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.StatusReport;
@@ -55,6 +56,13 @@ public final class StatusCommand implements Callable<Integer> {
             description = "Refresh at this interval and show rates, until interrupted. TIME defaults to 1s.")
     private @Nullable Duration interval;
 
+    @Option(
+            names = "--wait-to-stop",
+            paramLabel = MemberSelector.LABEL,
+            description = "First wait until this member can be stopped: every other voter responds and has caught up."
+                    + " Exits with 4 if the cluster has no quorum for --timeout. ID is " + MemberSelector.DESCRIPTION)
+    private @Nullable String stopping;
+
     public StatusCommand(CliContext environment) {
         this.environment = environment;
     }
@@ -62,7 +70,9 @@ public final class StatusCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try (PandoClient connected = client.connect(environment.library())) {
-            Status status = connected.status();
+            Status status = stopping == null
+                    ? connected.status()
+                    : SafeStop.await(connected, stopping, client.timeout(), environment.err());
             print(status, null);
             while (interval != null && !environment.out().checkError()) {
                 boolean unused =

@@ -1,0 +1,17 @@
+lib/pando.jar contains the libraries below, unmodified. The licenses directory has the licence and notice files that
+their jars ship; LICENSE is the text of the Apache License 2.0. Each library's site has its source code.
+
+uPlot
+  MIT
+  https://github.com/leeoniya/uPlot
+<#list dependencyMap as entry>
+<#assign library = entry.getKey()/>
+
+${library.groupId}:${library.artifactId}:${library.version}
+<#list entry.getValue() as licence>
+  ${licence}
+</#list>
+<#if library.url??>
+  ${library.url}
+</#if>
+</#list>

@@ -1,0 +1,79 @@
+package dev.pando.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The archive, as a user who has no checkout gets it. */
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class ArchiveTest {
+    @TempDir
+    Path dir;
+
+    private Installation installed;
+
+    @BeforeEach
+    void unpack() throws Exception {
+        installed = Installation.in(dir);
+    }
+
+    @AfterEach
+    void killAll() throws InterruptedException {
+        installed.killAll();
+    }
+
+    @Test
+    void hasExactlyTheseFiles() throws IOException {
+        Path home = installed.home();
+        try (Stream<Path> files = Files.walk(home)) {
+            assertThat(files.filter(Files::isRegularFile)
+                            .map(file -> home.relativize(file).toString())
+                            .filter(name -> !name.startsWith("licenses/")))
+                    .containsExactlyInAnyOrder(
+                            "LICENSE",
+                            "README.md",
+                            "THIRD-PARTY.txt",
+                            "bin/pando",
+                            "completion/pando.bash",
+                            "grafana/pando.json",
+                            "lib/pando.jar",
+                            "prometheus/alerts.yaml",
+                            "systemd/pando.conf",
+                            "systemd/pando.service",
+                            "systemd/pando.sysusers");
+        }
+        assertThat(home.resolve("THIRD-PARTY.txt"))
+                .content()
+                .contains("info.picocli:picocli:", "org.eclipse.jetty:jetty-server:")
+                .doesNotContain("dev.pando", "junit");
+        assertThat(home.resolve("licenses/uplot/LICENSE")).isNotEmptyFile();
+        assertThat(home.resolve("licenses/jackson-core/META-INF/NOTICE")).isNotEmptyFile();
+    }
+
+    @Test
+    void runsTheDemoThroughALinkToAPathWithSpaces() throws Exception {
+        String output = installed.output(List.of("pando", "demo", "--lines", "200", "--json"), Map.of());
+
+        assertThat(output).contains("\"ok\":true");
+    }
+
+    @Test
+    void bashCompletesACommand() throws Exception {
+        String script = "source \"$0\"; COMP_WORDS=(pando trans); COMP_CWORD=1; COMP_LINE='pando trans';"
+                + " _complete_pando; echo \"${COMPREPLY[@]}\"";
+        String file = installed.home().resolve("completion/pando.bash").toString();
+
+        assertThat(installed.output(List.of("bash", "-c", script, file), Map.of()))
+                .isEqualTo("transfer");
+    }
+}

@@ -1,0 +1,101 @@
+package dev.pando.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The archive's launcher, with a script in place of Java that prints its arguments. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class LauncherTest {
+    private static final String MEMBER = "-XX:+ExitOnOutOfMemoryError";
+    private static final String QUICK = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1";
+
+    @TempDir
+    Path dir;
+
+    private Installation installed;
+    private Path javaHome;
+
+    @BeforeEach
+    void unpack() throws Exception {
+        installed = Installation.in(dir);
+        javaHome = dir.resolve("my java");
+    }
+
+    private Path fakeJava(String version) throws IOException {
+        Path java = Files.createDirectories(javaHome.resolve("bin")).resolve("java");
+        Files.writeString(java, """
+                #!/bin/sh
+                if [ "$1" = -version ]; then echo 'openjdk version "%s" 2025-04-15' >&2; else printf '%%s\\n' "$@"; fi
+                """.formatted(version));
+        return Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    private String arguments(String commandLine) throws Exception {
+        return installed.output(List.of("sh", "-c", commandLine), Map.of("JAVA_HOME", javaHome.toString()));
+    }
+
+    private String tuning(String commandLine) throws Exception {
+        return String.join(
+                " ",
+                arguments(commandLine).lines().filter(flag -> flag.startsWith("-XX")).toList());
+    }
+
+    private String failure(Map<String, String> variables) throws Exception {
+        Process process = installed.start(List.of("pando", "version"), variables);
+        String output = Installation.rest(process);
+        assertThat(process.waitFor()).isEqualTo(1);
+        return output;
+    }
+
+    @Test
+    void passesTheJarAndEachArgumentUnchanged() throws Exception {
+        fakeJava("25");
+        String jar = installed.home().toRealPath().resolve("lib/pando.jar").toString();
+
+        assertThat(arguments("pando put 'a  b' '*'").lines().toList()).endsWith("-jar", jar, "put", "a  b", "*");
+    }
+
+    @Test
+    void membersGetTheOptimizingCompilerAndShortCommandsStartQuickly() throws Exception {
+        fakeJava("17.0.15");
+
+        for (String command : List.of("run", "start", "resume", "join", "replace", "--config a.conf run")) {
+            assertThat(tuning("pando " + command)).as(command).isEqualTo(MEMBER);
+        }
+        for (String command : List.of("", "status", "get run", "--config run status", "--config")) {
+            assertThat(tuning("pando " + command)).as(command).isEqualTo(QUICK);
+        }
+        assertThat(tuning("PANDO_JVM=-XX:+UseZGC pando status")).isEqualTo("-XX:TieredStopAtLevel=1 -XX:+UseZGC");
+    }
+
+    @Test
+    void rejectsAnOldJavaByItsOutputOrItsReleaseFile() throws Exception {
+        Path java = fakeJava("1.8.0_402");
+        Map<String, String> variables = Map.of("JAVA_HOME", javaHome.toString());
+        String remedy = "; install Java 17 or later, or set JAVA_HOME.";
+        assertThat(failure(variables)).isEqualTo("pando: " + java + " is Java 1.8.0_402" + remedy);
+
+        Files.writeString(javaHome.resolve("release"), "JAVA_VERSION=\"16.0.2\"\nJAVA_VERSION_DATE=\"2021-07-20\"\n");
+        assertThat(failure(variables)).isEqualTo("pando: " + java + " is Java 16.0.2" + remedy);
+    }
+
+    @Test
+    void saysThatJavaIsMissing() throws Exception {
+        assertThat(failure(Map.of("JAVA_HOME", javaHome.toString())))
+                .isEqualTo("pando: JAVA_HOME (" + javaHome + ") has no bin/java; set it to Java 17 or later.");
+
+        String jar = installed.home().resolve("lib/pando.jar").toString();
+        assertThat(failure(Map.of("JAVA_HOME", "", "PATH", dir.resolve("bin").toString(), "PANDO_JAR", jar)))
+                .isEqualTo("pando: there is no java on the PATH; install Java 17 or later, or set JAVA_HOME.");
+    }
+}

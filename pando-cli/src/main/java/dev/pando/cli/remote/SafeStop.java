@@ -1,0 +1,101 @@
+package dev.pando.cli.remote;
+
+import dev.pando.Members;
+import dev.pando.PandoClient;
+import dev.pando.Status;
+import dev.pando.Status.MemberStatus;
+import dev.pando.cli.options.MemberSelector;
+import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.ExitCode;
+import dev.pando.core.membership.MemberId;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Waits until a member can stop without becoming the second voter that is missing. Runs on the command's thread. */
+final class SafeStop {
+    private static final int POLL_MS = 1000;
+
+    private SafeStop() {}
+
+    /**
+     * Returns the first status in which the named member can stop.
+     *
+     * @param timeout how long the cluster may be unable to commit; the wait for a missing voter has no limit
+     * @param progress receives a line whenever the reason for waiting changes
+     */
+    static Status await(PandoClient client, String name, Duration timeout, PrintStream progress)
+            throws InterruptedException {
+        Status status = client.status();
+        MemberId member = MemberSelector.find(name, Members.of(status)).id();
+        long earlierCommitIndex = status.commitIndex();
+        long couldCommitNanos = System.nanoTime();
+        String reported = "";
+        while (true) {
+            String reason;
+            if (isLeadersView(status)) {
+                couldCommitNanos = System.nanoTime();
+                String missing = missingVoters(status, member, earlierCommitIndex);
+                if (missing.isEmpty() || !countsForQuorum(status, member)) {
+                    return status;
+                }
+                reason = missing;
+            } else if (Duration.ofNanos(System.nanoTime() - couldCommitNanos).compareTo(timeout) >= 0) {
+                throw new CommandException(
+                        ExitCode.UNREACHABLE,
+                        "no leader with a quorum responded within --timeout; `pando status` shows why. "
+                                + status.obstacle());
+            } else {
+                reason = "a leader with a quorum";
+            }
+            if (!reason.equals(reported)) {
+                progress.println("waiting for " + reason);
+                reported = reason;
+            }
+            earlierCommitIndex = status.commitIndex();
+            boolean unused = new CountDownLatch(1).await(POLL_MS, TimeUnit.MILLISECONDS);
+            status = client.status();
+        }
+    }
+
+    /** Only the leader knows the state of every member. */
+    private static boolean isLeadersView(Status status) {
+        return status.canCommit()
+                && status.leader().filter(status.self()::equals).isPresent();
+    }
+
+    private static boolean countsForQuorum(Status status, MemberId id) {
+        return status.members().stream()
+                .anyMatch(member -> member.id().equals(id)
+                        && isVoter(member)
+                        && !member.state().equals("unreachable"));
+    }
+
+    /** A learner counts as missing, because it may be replacing a voter that is already removed. */
+    private static String missingVoters(Status status, MemberId except, long earlierCommitIndex) {
+        return status.members().stream()
+                .filter(member ->
+                        !member.role().equals("replica") && !member.id().equals(except))
+                .filter(member -> !isVoter(member) || !keepsUp(member, earlierCommitIndex))
+                .map(member -> member.address() + " (" + member.role() + ", " + member.state() + ")")
+                .collect(Collectors.joining(", "));
+    }
+
+    /**
+     * Under load a healthy follower is often a few entries behind, so it only needs what was committed one poll ago. A
+     * member with a halted state machine still votes and stores entries, and the restart may be what fixes it.
+     */
+    private static boolean keepsUp(MemberStatus member, long earlierCommitIndex) {
+        return switch (member.state()) {
+            case "ok" -> true;
+            case "catching-up", "halted" -> member.matchIndex() >= earlierCommitIndex;
+            default -> false;
+        };
+    }
+
+    private static boolean isVoter(MemberStatus member) {
+        return member.role().equals("voter") || member.role().equals("leader");
+    }
+}

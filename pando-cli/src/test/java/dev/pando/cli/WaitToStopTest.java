@@ -1,0 +1,98 @@
+package dev.pando.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Member;
+import dev.pando.MemberEvent;
+import dev.pando.Raft;
+import dev.pando.cli.support.PandoFacade;
+import dev.pando.core.membership.MemberId;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code pando status --wait-to-stop}. In the fake cluster, the voter at port 10241 is unreachable. */
+@Timeout(60)
+final class WaitToStopTest {
+    private final FakeCluster cluster = new FakeCluster();
+    private final Cli cli = new Cli(cluster);
+
+    private int waitToStop(String member) {
+        return cli.run("status", "--via", "h:1", "--json", "--wait-to-stop", member);
+    }
+
+    @Test
+    void waitsUntilTheMissingVoterIsBack() {
+        AtomicInteger polls = new AtomicInteger();
+        cluster.onStatus = () -> cluster.otherState = polls.incrementAndGet() == 1 ? "unreachable" : "ok";
+
+        assertThat(waitToStop("127.0.0.1:10240")).isZero();
+
+        assertThat(polls).hasValue(2);
+        assertThat(cli.err()).isEqualTo("waiting for 127.0.0.1:10241 (voter, unreachable)\n");
+        assertThat(cli.out()).hasLineCount(1).doesNotContain("unreachable");
+    }
+
+    @Test
+    void waitsForAVoterThatLacksCommittedEntriesAndForALearnerButNotForAReplica() {
+        cluster.otherState = "ok";
+        cluster.third = new MemberId(1, 3);
+        AtomicInteger polls = new AtomicInteger();
+        List<String> roles = List.of("voter", "learner", "replica");
+        cluster.onStatus = () -> cluster.thirdRole = roles.get(polls.getAndIncrement());
+
+        assertThat(waitToStop("127.0.0.1:10240")).isZero();
+
+        assertThat(cli.err())
+                .isEqualTo(
+                        "waiting for host:10242 (voter, catching-up)\nwaiting for host:10242 (learner, catching-up)\n");
+    }
+
+    @Test
+    void aLearnerAndTheMissingVoterItselfMayStopAtOnce() {
+        cluster.third = new MemberId(1, 3);
+        assertThat(waitToStop("host:10242")).isZero();
+        assertThat(cli.err()).isEmpty();
+
+        cluster.thirdRole = "voter";
+        assertThat(waitToStop("127.0.0.1:10241")).isZero();
+        assertThat(cli.err()).isEmpty();
+    }
+
+    @Test
+    void anUnknownMemberIsAUsageError() {
+        assertThat(waitToStop("host:1")).isEqualTo(2);
+        assertThat(cli.err()).contains("no member matches 'host:1'");
+    }
+
+    @Test
+    void givesUpWhenTheClusterHasNoQuorum(@TempDir Path dir) {
+        try (Member member = Raft.options().dataDir(dir.resolve("1")).start(":0")) {
+            String address = member.self().address();
+            Raft.options()
+                    .dataDir(dir.resolve("2"))
+                    .join(":0", List.of(address))
+                    .close();
+            CompletableFuture<Void> down = new CompletableFuture<>();
+            Member.Subscription events = member.onEvent(event -> {
+                if (event.kind() == MemberEvent.Kind.UNAVAILABLE) {
+                    down.complete(null);
+                }
+            });
+            if (!member.status().canCommit()) {
+                down.complete(null);
+            }
+            down.join();
+            events.close();
+            Cli real = new Cli(PandoFacade.PANDO);
+
+            assertThat(real.run("status", "--via", address, "--wait-to-stop", address, "--timeout", "2s"))
+                    .isEqualTo(4);
+            assertThat(real.out()).isEmpty();
+        }
+    }
+}
