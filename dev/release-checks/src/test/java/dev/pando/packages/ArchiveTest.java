@@ -64,7 +64,8 @@ final class ArchiveTest {
     void runsTheDemoThroughALinkToAPathWithSpaces() throws Exception {
         String output = installed.output(List.of("pando", "demo", "--lines", "200", "--json"), Map.of());
 
-        assertThat(output).contains("\"ok\":true");
+        assertThat(output)
+                .contains("\"missing\":0,\"invented\":0,\"repeated\":0,\"outOfOrder\":0,\"logsIdentical\":true");
     }
 
     @Test

@@ -26,7 +26,8 @@ final class Installation {
         Path parent = Files.createDirectories(installation.home().getParent());
         installation.output(List.of("tar", "-xzf", archive.toString(), "-C", parent.toString()), Map.of());
         Path bin = Files.createDirectory(dir.resolve("bin"));
-        Files.createSymbolicLink(bin.resolve("pando"), bin.relativize(installation.home().resolve("bin/pando")));
+        Files.createSymbolicLink(
+                bin.resolve("pando"), bin.relativize(installation.home().resolve("bin/pando")));
         return installation;
     }
 

@@ -47,7 +47,10 @@ final class LauncherTest {
     private String tuning(String commandLine) throws Exception {
         return String.join(
                 " ",
-                arguments(commandLine).lines().filter(flag -> flag.startsWith("-XX")).toList());
+                arguments(commandLine)
+                        .lines()
+                        .filter(flag -> flag.startsWith("-XX"))
+                        .toList());
     }
 
     private String failure(Map<String, String> variables) throws Exception {

@@ -41,7 +41,9 @@ record Manifest(String kind, JsonObject json) {
     }
 
     List<String> texts(String path) {
-        return at(path).getAsJsonArray().asList().stream().map(JsonElement::getAsString).toList();
+        return at(path).getAsJsonArray().asList().stream()
+                .map(JsonElement::getAsString)
+                .toList();
     }
 
     /** What a pod's first container finds in its environment, but for what depends on the pod. */

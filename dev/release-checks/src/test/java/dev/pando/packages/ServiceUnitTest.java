@@ -33,8 +33,7 @@ final class ServiceUnitTest {
                         "AssertPathIsDirectory=/var/lib/pando/member",
                         "StateDirectory=pando");
         if (Files.isExecutable(ANALYZE)) {
-            verify(unit.replace(
-                    "/usr/bin/pando", DEPLOY.resolve("bin/pando").toString())); // it is not installed here
+            verify(unit.replace("/usr/bin/pando", DEPLOY.resolve("bin/pando").toString())); // it is not installed here
         }
     }
 

@@ -1,0 +1,90 @@
+package dev.pando.packages;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * Runs the commands of containers as local processes. A hosts file gives each container's name a loopback address of its
+ * own. Only ports, the wildcard address and paths are changed in the command and the environment.
+ */
+final class Containers {
+    private final Path dir;
+    private final Installation installed;
+    private final List<String> names;
+    private final int raftPort;
+    private final int httpPort;
+
+    Containers(Path dir, List<String> names) throws IOException, InterruptedException {
+        this.dir = dir;
+        this.installed = Installation.in(dir);
+        this.names = names;
+        try (ServerSocket raft = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                ServerSocket http = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            raftPort = raft.getLocalPort();
+            httpPort = http.getLocalPort();
+        }
+        Files.write(
+                dir.resolve("hosts"),
+                IntStream.range(0, names.size())
+                        .mapToObj(number -> ip(number) + " " + names.get(number))
+                        .toList());
+        Files.writeString(dir.resolve("token"), "0123456789abcdef0123456789abcdef\n");
+    }
+
+    private static String ip(int number) {
+        return "127.0.0." + (number + 2);
+    }
+
+    String address(int number) {
+        return names.get(number) + ":" + raftPort;
+    }
+
+    Path volume(int number) {
+        return dir.resolve("volume-" + number);
+    }
+
+    Process start(int number, List<String> command, Map<String, String> environment) throws IOException {
+        return installed.start(local(number, command), local(number, environment));
+    }
+
+    /** Runs a command that must succeed, and returns its output. */
+    String output(int number, List<String> command, Map<String, String> environment)
+            throws IOException, InterruptedException {
+        return installed.output(local(number, command), local(number, environment));
+    }
+
+    void killAll() throws InterruptedException {
+        installed.killAll();
+    }
+
+    private List<String> local(int number, List<String> command) {
+        return command.stream().map(word -> local(number, word)).toList();
+    }
+
+    private Map<String, String> local(int number, Map<String, String> environment) {
+        Map<String, String> local = new TreeMap<>();
+        environment.forEach((name, value) -> local.put(name, local(number, value)));
+        local.put(
+                "PANDO_JVM",
+                local.getOrDefault("PANDO_JVM", "") + " -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"
+                        + " -Djdk.net.hosts.file=" + dir.resolve("hosts"));
+        return local;
+    }
+
+    private String local(int number, String text) {
+        return text.replace("0.0.0.0", ip(number))
+                .replace("/127.0.0.1/8080", "/" + ip(number) + "/" + httpPort)
+                .replaceAll(":8080\\b", ":" + httpPort)
+                .replaceAll(":10240\\b", ":" + raftPort)
+                .replace("/var/lib/pando", volume(number).toString())
+                .replace("/etc/pando/http/token", dir.resolve("token").toString())
+                .replace("/run/secrets/token", dir.resolve("token").toString());
+    }
+}
