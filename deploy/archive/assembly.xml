@@ -66,13 +66,11 @@
     <dependencySet>
       <outputDirectory>licenses/${artifact.artifactId}</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
-      <excludes>
-        <exclude>dev.pando:*</exclude>
-      </excludes>
       <unpack>true</unpack>
       <unpackOptions>
         <includes>
-          <include>META-INF/*LICENSE*</include>
+          <include>META-INF/**/*LICENSE*</include>
+          <include>META-INF/licenses/**</include>
           <include>META-INF/NOTICE*</include>
         </includes>
       </unpackOptions>

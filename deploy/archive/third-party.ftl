@@ -1,4 +1,4 @@
-lib/pando.jar contains the libraries below, unmodified. The licenses directory has the licence and notice files that
+lib/pando.jar contains the libraries below. The licenses directory has the licence and notice files that
 their jars ship; LICENSE is the text of the Apache License 2.0. Each library's site has its source code.
 
 uPlot

@@ -6,7 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.pando.Member;
+import dev.pando.PandoClient;
+import dev.pando.Raft;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,6 +35,9 @@ final class PodsTest {
             .filter(manifest -> manifest.kind().equals("StatefulSet"))
             .findAny()
             .orElseThrow();
+
+    /** The container's {@code args}. */
+    private final List<String> args = new ArrayList<>();
 
     @TempDir
     Path dir;
@@ -56,9 +64,11 @@ final class PodsTest {
 
     /** Starts the pods together, and waits until each is a member. */
     private List<Process> start(int... numbers) throws IOException {
+        List<String> command = new ArrayList<>(set.texts(CONTAINER + "command"));
+        command.addAll(args);
         List<Process> started = new ArrayList<>();
         for (int number : numbers) {
-            started.add(pods.start(number, set.texts(CONTAINER + "command"), environment(number)));
+            started.add(pods.start(number, command, environment(number)));
         }
         for (int i = 0; i < numbers.length; i++) {
             awaitLine(started.get(i), " listens on " + pods.address(numbers[i]));
@@ -114,5 +124,27 @@ final class PodsTest {
         assertThat(ofMembers(after, "id"))
                 .filteredOn(ofMembers(before, "id")::contains)
                 .hasSize(2);
+    }
+
+    @Test
+    void emptyPodsRestoreTheBackupOnTheFirstVolumeAndResumeAfterAFullStop() throws Exception {
+        Path backup = Files.createDirectory(pods.volume(0)).resolve("log.backup");
+        try (Member member = Raft.options().dataDir(dir.resolve("old")).start(":0");
+                PandoClient client = PandoClient.connect(List.of(member.self().address()));
+                OutputStream out = Files.newOutputStream(backup)) {
+            client.append("kept".getBytes(StandardCharsets.UTF_8));
+            client.backup(out);
+        }
+        args.addAll(List.of("--restore", "/var/lib/pando/log.backup"));
+        for (Process pod : start(0, 1, 2)) {
+            pod.destroy();
+            pod.waitFor();
+        }
+
+        args.clear();
+        start(1, 2);
+        awaitLine(watchStatus(1), "\"canCommit\":true");
+
+        awaitLine(pods.start(2, List.of("pando", "tail", "--from", "1", "--follow"), environment(2)), "kept");
     }
 }
