@@ -16,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 
 /** Checks that the CLI parses every {@code pando} command line in the documentation. */
 final class CommandSnippetsTest {
-    private static final Pattern CALL = Pattern.compile("(?:^|[\\s|;&(])(?:\\./)?pando ([a-z][^\\n|;&#>)]*)");
+    private static final Pattern CALL = Pattern.compile("(?:^|[\\s|;&(])(?:\\./|bin/)?pando ([a-z][^\\n|;&#>)]*)");
 
     private static final CommandLine PROGRAM =
             Main.commandLine(CliContext.ofThisProcess().withVariables(Map.of()));
