@@ -20,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class ComposeTest {
     private static final List<String> SERVICES = List.of("pando-1", "pando-2", "pando-3");
 
-    private final Manifest compose =
-            Manifest.in(Project.root().folder().resolve("deploy/compose/compose.yaml")).get(0);
+    private final Manifest compose = Manifest.in(Project.root().folder().resolve("deploy/compose/compose.yaml"))
+            .get(0);
 
     @TempDir
     Path dir;
