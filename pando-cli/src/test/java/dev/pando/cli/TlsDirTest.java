@@ -159,22 +159,22 @@ final class TlsDirTest {
 
     @ParameterizedTest
     @CsvSource({
-        "--peers 192.0.2.1 --peers 127.0.0.1:2 --peers 127.0.0.1:3, member-localhost, 127.0.0.1",
+        "--peers 203.0.113.1 --peers 127.0.0.1:2 --peers 127.0.0.1:3, member-localhost, 127.0.0.1",
         "--peers a --peers b --listen b:10240, member-b, b",
         "--peers a --peers b --advertise a:10240, member-a, a",
         "--listen B:1, member-b, b",
         "--listen :1 --advertise a:1, member-a, a",
-        "--listen 192.0.2.1:1, member-192.0.2.1, 192.0.2.1",
+        "--listen 203.0.113.1:1, member-203.0.113.1, 203.0.113.1",
         "--listen [2001:DB8::1]:1, member-2001_db8_0_0_0_0_0_1, 2001:db8::1",
         "--listen :1 --advertise pando-0.pando:1, member-_.pando, pando-0.pando",
         "--listen :1 --advertise pando-1.pando:1, member-pando-1.pando, pando-1.pando",
         "--listen 127.0.0.1:1, member-localhost, 127.0.0.1",
-        "--listen 192.0.2.7:1 --tls-name b, member-b, 192.0.2.7",
+        "--listen 203.0.113.7:1 --tls-name b, member-b, 203.0.113.7",
         "--listen a:1 --tls-name lb, member-a, a",
         "--listen a:1 --tls-cert %tls/member-b.crt --tls-key %tls/member-b.key, member-b, b"
     })
     void aMemberChoosesACertificateThatItsPeersAccept(String flags, String file, String host) throws Exception {
-        succeeds("certs a,b,192.0.2.1,2001:db8::1,*.pando,pando-1.pando,localhost --san lb --out %tls");
+        succeeds("certs a,b,203.0.113.1,2001:db8::1,*.pando,pando-1.pando,localhost --san lb --out %tls");
 
         TlsOptions tls = memberTls(flags + " --tls-dir %tls");
 
@@ -198,8 +198,8 @@ final class TlsDirTest {
         String start = "start --listen 127.0.0.1:0 --data %1 --tls-dir ";
 
         isUsageError(start + "%tls", "for this member's host 127.0.0.1, only member-a, member-b");
-        assertThatThrownBy(() -> memberTls("--peers 192.0.2.1 --tls-dir %tls"))
-                .hasMessageContaining("none of the peers [192.0.2.1:10240] is on this machine");
+        assertThatThrownBy(() -> memberTls("--peers 203.0.113.1 --tls-dir %tls"))
+                .hasMessageContaining("none of the peers [203.0.113.1:10240] is on this machine");
         assertThatThrownBy(() -> memberTls("--peers 127.0.0.1:1,127.0.0.2:2 --tls-dir %tls"))
                 .hasMessageContaining("more than one of the peers");
         isUsageError(start + "%none", "is not a directory; create it with `pando certs`");
