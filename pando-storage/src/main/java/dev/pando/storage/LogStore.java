@@ -79,8 +79,10 @@ public interface LogStore extends AutoCloseable {
     /**
      * Returns the highest index up to which the log is worth compacting while at least {@code bytes} of it remain;
      * {@link #baseIndex} if there is none. May read entries.
+     *
+     * @param committed the last index that counts as remaining, since later entries may still be truncated
      */
-    default long compactableKeeping(long bytes) throws IOException {
+    default long compactableKeeping(long bytes, long committed) throws IOException {
         return baseIndex();
     }
 

@@ -156,7 +156,7 @@ public final class LogRetention {
      */
     private void search(long last, long idleMs, boolean byAge) {
         try {
-            long oversize = retainBytes == 0 ? 0 : Math.min(last, store.compactableKeeping(retainBytes));
+            long oversize = retainBytes == 0 ? 0 : store.compactableKeeping(retainBytes, last);
             LogEntry newest = byAge && last > store.baseIndex() ? entryAt(last) : null;
             long expired = newest == null ? 0 : lastIndexAt(newest.timeMs() + idleMs - retainMs, last);
             long aging = newest == null ? 0 : lastIndexAt(newest.timeMs() + idleMs - retainMs / SEGMENTS_PER_AGE, last);

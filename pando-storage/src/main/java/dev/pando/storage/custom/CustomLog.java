@@ -215,12 +215,16 @@ public final class CustomLog implements LogStore {
 
     /** Waits for an excess of a quarter, since each compaction costs a snapshot and a transaction. */
     @Override
-    public long compactableKeeping(long bytes) throws IOException {
+    public long compactableKeeping(long bytes, long committed) throws IOException {
         long index;
         long excess;
         synchronized (this) {
             index = baseIndex;
             excess = logBytes - bytes;
+            if (excess >= bytes / 4) {
+                checkUsable();
+                excess -= store.bytesOf(Math.max(baseIndex, committed) + 1, lastIndex);
+            }
         }
         if (excess < bytes / 4) {
             return index;

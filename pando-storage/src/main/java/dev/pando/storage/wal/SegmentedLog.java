@@ -239,8 +239,8 @@ public final class SegmentedLog implements LogStore {
     }
 
     @Override
-    public long compactableKeeping(long bytes) {
-        return chain.boundaryKeeping(bytes);
+    public long compactableKeeping(long bytes, long committed) {
+        return chain.boundaryKeeping(bytes, committed);
     }
 
     @Override

@@ -73,6 +73,17 @@ class CustomLogTest {
     }
 
     @Test
+    void onlyCommittedEntriesCountTowardsTheSizeToKeep() throws IOException {
+        try (LogStore log = openWithTenEntries()) {
+            long fourEntries = Entries.bytesOf(log.read(7, 10, Integer.MAX_VALUE));
+
+            assertThat(log.compactableKeeping(fourEntries, 10)).isEqualTo(6);
+            assertThat(log.compactableKeeping(fourEntries, 7)).isEqualTo(3);
+            assertThat(log.compactableKeeping(fourEntries, 4)).isZero();
+        }
+    }
+
+    @Test
     void theStoredFormatsStayAsReleased() throws IOException {
         try (DataDirectory directory = DataDirectory.open(disk, DATA, LogOptions.defaults(), store)) {
             directory.save(new Identity(SELF, new ClusterId(5, 6), Identity.State.FOUNDING, "a:1", Admission.NONE));

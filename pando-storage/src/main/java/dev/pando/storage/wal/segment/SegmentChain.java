@@ -73,10 +73,13 @@ public final class SegmentChain {
         return boundary;
     }
 
-    /** Returns the last index of the newest sealed segment that this many bytes follow, or else the base index. */
-    public synchronized long boundaryKeeping(long bytes) {
+    /**
+     * Returns the last index of the newest sealed segment that this many bytes of entries up to {@code last} follow, or
+     * else the base index.
+     */
+    public synchronized long boundaryKeeping(long bytes, long last) {
         long boundary = base().index();
-        long remaining = bytes();
+        long remaining = bytesUpTo(last);
         for (SealedSegment segment : sealed) {
             remaining -= segment.end();
             if (remaining < bytes) {
@@ -85,6 +88,24 @@ public final class SegmentChain {
             boundary = Math.max(boundary, segment.limitIndex() - 1);
         }
         return boundary;
+    }
+
+    /** Returns the size of the log up to an index, rounded down to a sealed segment or an index point. */
+    private long bytesUpTo(long last) {
+        long bytes = 0;
+        for (SealedSegment segment : sealed) {
+            if (segment.limitIndex() - 1 > last) {
+                return bytes;
+            }
+            bytes += segment.end();
+        }
+        SegmentIndex index = active.index();
+        if (last >= index.end().index()) {
+            return bytes + index.endOffset();
+        }
+        return last < active.header().firstIndex()
+                ? bytes
+                : bytes + index.span(last + 1, Long.MAX_VALUE).offset();
     }
 
     /**
