@@ -48,6 +48,11 @@ public final class BackupRetention {
         return Math.min(lowest, upTo);
     }
 
+    /** Returns whether a hold limited the latest compaction. */
+    boolean isLimiting() {
+        return limitedAt != Long.MAX_VALUE;
+    }
+
     /** Ends the holds that must give way. Returns whether a compaction that was limited can now go further. */
     boolean tick(boolean isDiskFull) {
         if (!holds.isEmpty() && limitedAt != Long.MAX_VALUE) {

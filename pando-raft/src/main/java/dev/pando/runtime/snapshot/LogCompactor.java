@@ -158,6 +158,11 @@ public final class LogCompactor {
         }
     }
 
+    /** Returns whether segments are kept for a backup or a member that is catching up. Called on the node's loop. */
+    boolean isHeldBack() {
+        return retention.isHolding() || backups.isLimiting();
+    }
+
     /** Runs {@link LogStore#seal}, and then a task on the node's event loop unless the node has stopped. */
     void seal(long upTo, Runnable then) {
         resources.loops().writer.execute(() -> {

@@ -62,6 +62,9 @@ public final class LogRetention {
     /** When {@link #lastIndex} last changed. Its entry is at least that old. */
     private long lastIndexNanos;
 
+    /** The index up to which the last attempt wanted to delete. */
+    private long wantedIndex;
+
     private long checkedIndex;
     private long checkedNanos;
     private long clockEntryNanos;
@@ -119,7 +122,11 @@ public final class LogRetention {
         if (isUnused || !isRaw()) {
             return;
         }
-        advanceClock(nowNanos);
+        // While nothing can be deleted, clock entries and new preallocated segments would only fill the disk.
+        boolean isBlocked = store.baseIndex() < wantedIndex && (isFailing || compactor.isHeldBack());
+        if (!isBlocked) {
+            advanceClock(nowNanos);
+        }
         if (isChecking || nowNanos - retryAtNanos < 0) {
             return;
         }
@@ -129,7 +136,7 @@ public final class LogRetention {
             checkedIndex = index;
             checkedNanos = isDue ? nowNanos : checkedNanos;
             long idleMs = TimeUnit.NANOSECONDS.toMillis(nowNanos - lastIndexNanos);
-            searches.execute(() -> search(index, idleMs, isDue && retainMs > 0));
+            searches.execute(() -> search(index, idleMs, isDue && retainMs > 0, !isBlocked));
         }
     }
 
@@ -153,15 +160,16 @@ public final class LogRetention {
      *
      * @param last the highest index that may be deleted
      * @param idleMs a lower bound on the age of that entry
+     * @param maySeal whether to start a new segment if the active one has aged
      */
-    private void search(long last, long idleMs, boolean byAge) {
+    private void search(long last, long idleMs, boolean byAge, boolean maySeal) {
         try {
             long oversize = retainBytes == 0 ? 0 : store.compactableKeeping(retainBytes, last);
             LogEntry newest = byAge && last > store.baseIndex() ? entryAt(last) : null;
             long expired = newest == null ? 0 : lastIndexAt(newest.timeMs() + idleMs - retainMs, last);
             long aging = newest == null ? 0 : lastIndexAt(newest.timeMs() + idleMs - retainMs / SEGMENTS_PER_AGE, last);
             long upTo = Math.max(oversize, expired);
-            if (aging > 0) {
+            if (maySeal && aging > 0) {
                 compactor.seal(aging, () -> delete(upTo));
             } else {
                 node.loop().execute(() -> delete(upTo));
@@ -203,6 +211,7 @@ public final class LogRetention {
             isChecking = false;
             return;
         }
+        wantedIndex = boundary;
         CompletableFuture<Void> done = new CompletableFuture<>();
         CompletableFuture<?> unused =
                 done.whenComplete((nothing, failure) -> node.loop().execute(() -> finished(failure)));

@@ -131,6 +131,21 @@ final class RetentionTest {
     }
 
     @Test
+    void uncommittedEntriesDoNotCountTowardsTheRetainedSize() {
+        cluster = SimulatedCluster.of(3, 1, BY_SIZE);
+        Machine leader = cluster.leader();
+        write(leader, 20);
+        cluster.othersThan(leader).forEach(Machine::crash);
+        for (int i = 0; i < 100; i++) {
+            CompletableFuture<?> unused = append(leader, "x".repeat(2_000));
+        }
+        cluster.runFor(10_000);
+
+        assertThat(logBytes(leader)).isGreaterThan(2L * RETAINED_BYTES);
+        assertThat(first(leader)).isEqualTo(1);
+    }
+
+    @Test
     void anIdleLogExpiresAndThenStaysQuiet() {
         cluster = SimulatedCluster.of(3, 1, BY_AGE);
         long old = write(cluster.leader(), 3);
@@ -210,12 +225,7 @@ final class RetentionTest {
                 .isEqualTo(where);
     }
 
-    @Test
-    void aBackupInProgressKeepsItsEntriesUntilItEnds() {
-        cluster = SimulatedCluster.of(1, 1, BY_SIZE);
-        Machine only = cluster.leader();
-        write(only, 80);
-        cluster.runFor(1_000);
+    private ExportConnection exportFrom(Machine only) {
         ExportConnection[] export = new ExportConnection[1];
         cluster.machine()
                 .startClient((loop, transport) -> export[0] = new ExportConnection(
@@ -225,13 +235,58 @@ final class RetentionTest {
                         new KnownAddresses(List.of(only.address())),
                         only::address,
                         closed -> {}));
+        return export[0];
+    }
+
+    @Test
+    void aStalledBackupDoesNotMakeAQuietLogAddSegments() {
+        cluster = SimulatedCluster.of(1, 1, BY_AGE.retainAge(Duration.ofSeconds(8)));
+        Machine only = cluster.leader();
+        write(only, 1);
+        ExportConnection export = exportFrom(only);
+        cluster.await(export.call(id -> new Packet.ExportOpen(id, true), 0));
+        long used = 0;
+        for (int second = 0; second < 30; second++) {
+            used = second == 15 ? only.disk().used() : used;
+            cluster.await(append(only, "x"));
+            cluster.runFor(1_000);
+        }
+        assertThat(first(only)).isEqualTo(1);
+        assertThat(only.disk().used()).isLessThan(used + BY_AGE.segmentBytes());
+
+        long last = write(only, 1);
+        export.close();
+        cluster.runFor(15_000);
+        assertThat(first(only)).isGreaterThan(last);
+    }
+
+    @Test
+    void anIdleLogStopsGrowingWhileTheApplicationsSnapshotPausesRetention() {
+        cluster = SimulatedCluster.of(1, 1, BY_AGE.retainAge(Duration.ofSeconds(8)));
+        Machine only = cluster.leader();
+        cluster.await(member(only).log().compactAsync(write(only, 1), List.of(new byte[] {7})));
+        write(only, 1);
+        cluster.runFor(30_000);
+        List<Long> before = List.of(member(only).log().head(), only.disk().used());
+        cluster.runFor(MINUTE_MS);
+
+        assertThat(List.of(member(only).log().head(), only.disk().used())).isEqualTo(before);
+    }
+
+    @Test
+    void aBackupInProgressKeepsItsEntriesUntilItEnds() {
+        cluster = SimulatedCluster.of(1, 1, BY_SIZE);
+        Machine only = cluster.leader();
+        write(only, 80);
+        cluster.runFor(1_000);
+        ExportConnection export = exportFrom(only);
         Packet.ExportOpened opened =
-                (Packet.ExportOpened) cluster.await(export[0].call(id -> new Packet.ExportOpen(id, true), 0))
+                (Packet.ExportOpened) cluster.await(export.call(id -> new Packet.ExportOpen(id, true), 0))
                         .packet();
         write(only, 80);
         assertThat(first(only)).isEqualTo(opened.point().index() + 1);
 
-        export[0].close();
+        export.close();
         cluster.runFor(2_000);
         assertThat(logBytes(only)).isLessThanOrEqualTo(RETAINED_BYTES * 5L / 4);
     }
