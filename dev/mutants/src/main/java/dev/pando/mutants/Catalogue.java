@@ -17,6 +17,7 @@ final class Catalogue {
                     StorageMutants.ALL,
                     SnapshotMutants.ALL,
                     BackupMutants.ALL,
+                    RetentionMutants.ALL,
                     MachineMutants.ALL,
                     ContainmentMutants.ALL,
                     DivergenceMutants.ALL,
