@@ -3,8 +3,6 @@ package dev.pando.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.Entry;
-import dev.pando.Listener;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
@@ -36,25 +34,15 @@ final class CompactCommandTest {
                 .isZero();
     }
 
-    private long committed(String via) {
-        try (PandoClient client = PandoClient.connect(via);
-                Listener entries = client.tail(1, false)) {
-            long last = 0;
-            for (Entry entry : entries) {
-                last = entry.index();
-            }
-            return last;
-        }
-    }
-
     @Test
     void aBackupOfACompactedRawLogRestores() throws Exception {
         String backup = dir.resolve("backup").toString();
         String first;
-        try (MemberInProcess member = MemberInProcess.run("start", dir.resolve("a"), SEGMENT, "--retain-age=7d")) {
+        try (MemberInProcess member = MemberInProcess.run("start", dir.resolve("a"), SEGMENT, "--retain-age=7d");
+                PandoClient writer = PandoClient.connect(member.address())) {
             String via = member.address();
-            append(via, "old\n");
-            long upTo = committed(via);
+            // The writer stays open: a late entry that ends its session would share the segment and keep it.
+            long upTo = writer.append("old".getBytes(UTF_8)).index();
             first = Long.toString(upTo + 1);
             assertThat(cli.run("compact", "--via", via)).isEqualTo(2);
             assertThat(cli.err()).contains("deletes entries permanently", "--up-to");
