@@ -130,7 +130,7 @@ final class PeerDiscovery {
         Verdict.Welcome welcome = result.welcome();
         if (status != null) {
             return status.configurationIndex() == 0
-                    ? "It has begun to join a cluster. If that cluster is lost, empty its data directory."
+                    ? "It has begun to form or join a cluster. If that cluster is lost, empty its data directory."
                     : "It has data of cluster " + status.cluster() + ", which has no leader. Start more of that"
                             + " cluster's members; if most are lost, recover the cluster (pando recover).";
         }

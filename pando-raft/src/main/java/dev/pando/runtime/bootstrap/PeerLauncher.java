@@ -59,6 +59,7 @@ public final class PeerLauncher {
         }
         Intent intent = discover(own.listen(), options, restore != null);
         if (restore != null && intent == Intent.START) {
+            new MemberLogger(NodeConfig.GROUP).info("Verifying and restoring the backup {}.", restore.backup());
             return MemberLauncher.restore(
                     options, own.listen(), BackupReader.Source.of(restore.backup()), restore.advanceBy());
         }

@@ -50,6 +50,7 @@ final class JoinProcedure {
     private @Nullable Attempt attempt;
     private final Backoff backoff;
     private boolean isStopped;
+    private boolean wasAccepted;
 
     /** Whether the last request went to a member that is too old to check this member's state machines. */
     private boolean isUnchecked;
@@ -177,6 +178,21 @@ final class JoinProcedure {
         tryNext();
     }
 
+    /** Reports the progress from the second acceptance on, because a peer waits for its promotion without a timeout. */
+    private void accepted(String address) {
+        lastErrors.put(address, "The cluster accepted this member, but it has not caught up yet.");
+        if (wasAccepted && node.core().leader() == null) {
+            node.log()
+                    .warn(
+                            "The cluster accepted this member, but its leader has not reached it at {}. Check that"
+                                    + " the other members can connect to that address.",
+                            node.advertised());
+        } else if (wasAccepted) {
+            node.log().info("This member is still catching up. Its log ends at index {}.", node.core().lastIndex());
+        }
+        wasAccepted = true;
+    }
+
     private final class Attempt implements ConnectionHandler {
         private final String address;
         private final @Nullable MemberId replaced;
@@ -257,7 +273,7 @@ final class JoinProcedure {
         public void received(Connection from, long group, Packet packet) {
             if (packet instanceof Packet.Joining) {
                 // The leader promotes this member automatically. Retry if that takes too long.
-                lastErrors.put(address, "The cluster accepted this member, but it has not caught up yet.");
+                accepted(address);
                 stop();
                 node.loop().schedule(node.config().electionTimeoutNanos() * 10, JoinProcedure.this::tryNext);
             } else if (packet instanceof Packet.Refused refused) {
