@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -116,16 +117,52 @@ final class RunWithPeersTest {
         assertThatThrownBy(same::run).isInstanceOf(StartException.class).hasMessageContaining("are in use");
     }
 
-    @Test
-    void peersBootstrapFromABackupAndIgnoreItOnceTheyHaveData() throws Exception {
-        Path backup = folder.resolve("backup");
-        long index;
+    /** Writes a backup, and returns the index of its only payload. */
+    private static long writeBackup(Path backup) throws IOException {
         try (Member original = Raft.options().ephemeral().start(":0");
                 PandoClient client = PandoClient.connect(original.self().address());
                 OutputStream file = Files.newOutputStream(backup)) {
-            index = original.log().append("saved".getBytes(UTF_8)).index();
+            long index = original.log().append("saved".getBytes(UTF_8)).index();
             client.backup(file);
+            return index;
         }
+    }
+
+    @Test
+    void aRestoredSeedAcceptsNoWriteUntilASecondPeerHasJoined() throws Exception {
+        Path backup = folder.resolve("backup");
+        writeBackup(backup);
+        List<String> peers = freeAddresses(2);
+        Member seed = at(peers, 0, "disk0").restore(peers.get(0), backup);
+        members.add(seed);
+        seed.sync().barrier();
+        CompletableFuture<Appended> early = seed.log().appendAsync("early".getBytes(UTF_8));
+
+        assertThat(seed.clusterStatus().get().obstacle()).contains("once a second of its peers has joined");
+        assertThat(early).isNotDone();
+
+        Member second = inBackground(at(peers, 1, "disk1")::run).get();
+        assertThat(payloadAt(second, early.get().index())).isEqualTo("early");
+    }
+
+    @Test
+    void aJoiningPeerThatTheLeaderCannotReachLogsThat() throws Exception {
+        RaftOptions options = Raft.options().ephemeral().electionTimeout(Duration.ofMillis(100));
+        try (CapturedLog log = new CapturedLog();
+                ServerSocket unresponsive = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Member leader = options.start("127.0.0.1:0")) {
+            String advertised = "127.0.0.1:" + unresponsive.getLocalPort();
+            RaftOptions joining = options.peers(leader.self().address()).advertise(advertised);
+            CompletableFuture<Member> unused = inBackground(() -> joining.run("127.0.0.1:0"));
+
+            log.awaitAll("its leader has not reached it at " + advertised);
+        }
+    }
+
+    @Test
+    void peersBootstrapFromABackupAndIgnoreItOnceTheyHaveData() throws Exception {
+        Path backup = folder.resolve("backup");
+        long index = writeBackup(backup);
         List<String> peers = freeAddresses(2);
 
         List<Member> two = all(IntStream.range(0, 2)

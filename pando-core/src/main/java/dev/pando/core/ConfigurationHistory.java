@@ -89,10 +89,6 @@ final class ConfigurationHistory extends ByValue {
         return history.stream().anyMatch(at -> at.configuration().isVoter(id));
     }
 
-    boolean hasRemovedAny() {
-        return !removed.isEmpty();
-    }
-
     /** Returns whether a committed configuration has removed the server. */
     boolean wasRemoved(MemberId id) {
         return removed.contains(id);

@@ -341,11 +341,6 @@ public final class RaftCore {
         return state.log.wasRemoved(server);
     }
 
-    /** Returns whether a configuration known here to be committed has removed any server. */
-    public boolean hasRemovedAny() {
-        return state.log.hasRemovedAny();
-    }
-
     /**
      * Returns whether this member is the leader and has committed an entry of its term, as reads and membership changes
      * require.

@@ -187,10 +187,6 @@ final class RaftLog extends ByValue {
         return configurations.wasRemoved(id);
     }
 
-    boolean hasRemovedAny() {
-        return configurations.hasRemovedAny();
-    }
-
     /** Returns the bytes of the uncommitted records that are in memory. */
     long uncommittedBytes() {
         return cache.bytesAfter(commitIndex);

@@ -47,6 +47,7 @@ final class AppendAdmission {
     private final SessionCloser closer;
     private final SessionTable appliedSessions;
     private final CommandValidator validator;
+    private final SeedWriteGate seedGate;
 
     /** The sessions at the end of this leader's log; null unless this member is a leader that is ready. */
     private @Nullable SessionTable latestSessions;
@@ -59,11 +60,13 @@ final class AppendAdmission {
 
     private long waitingBytes;
 
-    AppendAdmission(NodeContext node, SessionTable appliedSessions, CommandValidator validator) {
+    AppendAdmission(
+            NodeContext node, SessionTable appliedSessions, CommandValidator validator, SeedWriteGate seedGate) {
         this.node = node;
         this.closer = new SessionCloser(node);
         this.appliedSessions = appliedSessions;
         this.validator = validator;
+        this.seedGate = seedGate;
     }
 
     /** @param sender the member whose own session the append is in; null for a client */
@@ -225,7 +228,7 @@ final class AppendAdmission {
             reject.accept(invalid("Member " + owner.brief() + " does not belong to the cluster."));
             return;
         }
-        String notFormed = SeedWriteGate.obstacle(node);
+        String notFormed = seedGate.obstacle();
         if (notFormed != null) {
             reject.accept(busy(notFormed));
             return;

@@ -5,6 +5,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.SeedWriteGate;
 import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
@@ -36,13 +37,14 @@ public final class AppendRouter {
             SessionTable sessions,
             MemberSession memberSession,
             CommandValidator validator,
+            SeedWriteGate seedGate,
             PeerConnections peers,
             @Nullable CommandResultSource results) {
         this.node = node;
         this.sessions = sessions;
         this.memberSession = memberSession;
         this.results = results;
-        this.admission = new AppendAdmission(node, sessions, validator);
+        this.admission = new AppendAdmission(node, sessions, validator, seedGate);
         this.validator = validator;
         this.peers = peers;
         this.opener = new SessionOpener(node, sessions, memberSession, admission);

@@ -8,6 +8,7 @@ import dev.pando.runtime.append.MemberSession;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.SeedWriteGate;
 import dev.pando.runtime.leadership.ShutdownHandover;
 import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.runtime.peer.PeerDialer;
@@ -30,6 +31,7 @@ public final class MembershipLifecycle {
     private final PeerConnections peers;
     private final ProtocolLevelManager levels;
     private final PeerDialer dialer;
+    private final SeedWriteGate seedGate;
     private final NodeResources resources;
     private volatile @Nullable JoinProcedure joining;
     private @Nullable JoinAbandonment abandonment;
@@ -61,13 +63,15 @@ public final class MembershipLifecycle {
             LeaderRequests leaderRequests,
             PeerConnections peers,
             ProtocolLevelManager levels,
-            PeerDialer dialer) {
+            PeerDialer dialer,
+            SeedWriteGate seedGate) {
         this.node = node;
         this.memberSession = memberSession;
         this.leaderRequests = leaderRequests;
         this.peers = peers;
         this.levels = levels;
         this.dialer = dialer;
+        this.seedGate = seedGate;
         this.resources = resources;
     }
 
@@ -112,8 +116,14 @@ public final class MembershipLifecycle {
                         .completeExceptionally(new JoinException("This member cannot serve the cluster. " + problem));
     }
 
-    /** Gives up joining. The future completes when the member can stop without remaining a voter. */
+    /**
+     * Gives up joining. The future completes when the member can stop without remaining a voter. A voter that was only
+     * resumed has no join to give up, and stays in the cluster.
+     */
     public CompletableFuture<Void> abandonJoin() {
+        if (joining == null && node.configuration().isVoter(node.self())) {
+            return CompletableFuture.completedFuture(null);
+        }
         stopJoining();
         JoinAbandonment started = new JoinAbandonment(node, this);
         abandonment = started;
@@ -143,6 +153,7 @@ public final class MembershipLifecycle {
 
     /** Handles a committed configuration. All earlier entries have been applied. */
     public void applied(long index, Configuration configuration) {
+        seedGate.applied(configuration);
         if (configuration.contains(node.self())) {
             lastMemberIndex = index;
             if (hasFinalRole(configuration)) {

@@ -8,7 +8,6 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Quorum;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.NodeContext;
-import dev.pando.runtime.context.SeedWriteGate;
 import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.Packet;
@@ -206,7 +205,7 @@ final class ClusterSurvey {
             return whyNoQuorum(members) + components.peers.describeRejection();
         }
         if (node.isLeader()) {
-            String notFormed = SeedWriteGate.obstacle(node);
+            String notFormed = components.seedGate.obstacle();
             return notFormed != null ? notFormed : diskObstacle(members);
         }
         Packet.StatusReply leader = components.poller.ofLeader();

@@ -12,6 +12,7 @@ import dev.pando.runtime.catalog.MemberRegistrations;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.SeedWriteGate;
 import dev.pando.runtime.divergence.DivergenceDetector;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.leadership.LeaderPriorityMonitor;
@@ -74,6 +75,7 @@ public final class NodeComponents {
     public final SkipHandler skips;
 
     final LogUsage usage;
+    final SeedWriteGate seedGate;
     final MemberRegistrations registrations;
     final CatalogManager catalog;
     final @Nullable TimerScheduler timers;
@@ -107,6 +109,7 @@ public final class NodeComponents {
         CommitPipeline pipeline = new CommitPipeline(node, resources, this);
         registry = new MachineRegistry(config.options().machines());
         usage = new LogUsage(store.snapshots(), this::machines);
+        seedGate = new SeedWriteGate(node, store.recoveredLog());
         registrations = new MemberRegistrations(node, registry);
         catalog = new CatalogManager(node, registry, registrations, usage);
         validator = new CommandValidator(node, registry, registrations, usage);
@@ -163,7 +166,7 @@ public final class NodeComponents {
         configChanges = new ConfigChangeQueue(node, level, incarnations, dialer, catalog);
         unresponsiveMembers = new UnresponsiveMemberRemover(
                 node, configChanges, config.removeUnresponsiveMs(), LEARNERS_JOIN_TIMEOUTS * config.joinTimeoutMs());
-        lifecycle = new MembershipLifecycle(node, resources, memberSession, requests, peers, level, dialer);
+        lifecycle = new MembershipLifecycle(node, resources, memberSession, requests, peers, level, dialer, seedGate);
         addressUpdater = new AddressUpdater(node, lifecycle, level, requests);
         compactor = new LogCompactor(node, resources, monitor, repairCoordinator, pipeline);
         machines = config.options().machines().isEmpty()
@@ -172,7 +175,7 @@ public final class NodeComponents {
         retention = new LogRetention(node, resources, compactor, repairCoordinator);
         compactions = new CompactionRequests(
                 node, resources, compactor, retention, machines == null ? null : machines.snapshots()::takeNow);
-        appends = new AppendRouter(node, sessions, memberSession, validator, peers, machines);
+        appends = new AppendRouter(node, sessions, memberSession, validator, seedGate, peers, machines);
         timers = machines == null ? null : new TimerScheduler(node, machines, validator);
         divergence =
                 machines == null ? null : new DivergenceDetector(node, resources, peers, monitor, machines::checksums);

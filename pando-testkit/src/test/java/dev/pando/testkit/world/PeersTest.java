@@ -145,12 +145,48 @@ final class PeersTest {
     }
 
     @Test
+    void theSeedAcceptsNoWriteAfterRemovingAPeerThatNeverVoted() {
+        peers.machines.forEach(peers::run);
+        cluster.runUntil(() -> first.member() != null, 30_000, "the first peer bootstraps");
+        third.kill();
+        cluster.runUntil(() -> !member(first).roster().learners().isEmpty(), 30_000, "the second peer is a learner");
+        peers.wipe(second);
+        cluster.await(member(first)
+                .removeAsync(member(first).roster().learners().get(0).id()));
+
+        CompletableFuture<Appended> early = append(first, "early");
+        cluster.runFor(10_000);
+        assertThat(early).isNotDone();
+
+        peers.run(second);
+        assertThat(cluster.await(early).index()).isPositive();
+    }
+
+    /** A member with data starts as for a join, and the launcher abandons a join when its thread is interrupted. */
+    @Test
+    void aResumedVoterStaysInTheClusterWhenItsStartIsAbandoned() {
+        peers.runAllUntilFormed();
+        third.crash();
+        peers.runAllUntilFormed();
+
+        assertThat(cluster.await(member(third).abandonJoin())).isFalse();
+
+        cluster.runFor(10_000);
+        assertThat(peers.isFormed()).isTrue();
+    }
+
+    @Test
     void aClusterThatShrankToOneVoterAcceptsWrites() {
         peers.runAllUntilFormed();
         cluster.await(member(third).leaveAsync());
         cluster.await(member(second).leaveAsync());
 
         assertThat(cluster.await(append(first, "alone")).index()).isPositive();
+
+        first.crash();
+        peers.run(first);
+        cluster.runUntil(first::isReady, 30_000, "the last voter resumes");
+        assertThat(cluster.await(append(first, "resumed")).index()).isPositive();
     }
 
     @Test

@@ -110,7 +110,9 @@ final class SupervisedPeers implements Machine.Owner {
 
     @Override
     public void stopped(Machine machine, Throwable cause) {
-        failures.add(cause);
+        if (cause != null) { // null if the member has left
+            failures.add(cause);
+        }
     }
 
     @Override
