@@ -3,6 +3,7 @@ package dev.pando.http;
 import java.io.IOException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ManagedSelector;
 import org.eclipse.jetty.io.SocketChannelEndPoint;
 import org.eclipse.jetty.server.ConnectionFactory;
@@ -19,6 +20,17 @@ final class ClientConnector extends ServerConnector {
         this.connections = connections;
         this.gate = new DescriptorGate(connections);
         getSelectorManager().addEventListener(gate);
+    }
+
+    /** Gives the shutdown idle timeout only to the connections whose request waits for the client to send or read. */
+    void timeOutStalledClients() {
+        for (EndPoint each : getConnectedEndPoints()) {
+            if (each instanceof ClientEndPoint client && connections.hasRequest(client)) {
+                boolean waitsForClient =
+                        client.isFillInterested() || client.getWriteFlusher().isPending();
+                client.setIdleTimeout(waitsForClient ? getShutdownIdleTimeout() : getIdleTimeout());
+            }
+        }
     }
 
     @Override

@@ -121,6 +121,11 @@ final class Connections {
         client.unanswered--;
     }
 
+    /** Returns whether a request on the connection awaits its response. */
+    synchronized boolean hasRequest(ClientEndPoint client) {
+        return client.unanswered > 0;
+    }
+
     /**
      * Records that a request was authorized. Must be followed by {@link #ended}.
      *

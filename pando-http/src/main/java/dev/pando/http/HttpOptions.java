@@ -33,9 +33,11 @@ public final class HttpOptions {
      * @param keepAlive how long a stream may be idle before a keep-alive is sent
      * @param bodyBytes the limit on the total size of buffered request bodies
      * @param nanoTime the clock for client timeouts
+     * @param stopTimeout how long closing waits for the requests in flight
      */
-    record Tuning(Duration keepAlive, long bodyBytes, LongSupplier nanoTime) {
-        static final Tuning DEFAULTS = new Tuning(Duration.ofSeconds(15), 64 << 20, System::nanoTime);
+    record Tuning(Duration keepAlive, long bodyBytes, LongSupplier nanoTime, Duration stopTimeout) {
+        static final Tuning DEFAULTS =
+                new Tuning(Duration.ofSeconds(15), 64 << 20, System::nanoTime, Duration.ofSeconds(2));
     }
 
     private HttpOptions(
@@ -138,15 +140,19 @@ public final class HttpOptions {
     }
 
     HttpOptions keepAlive(Duration longest) {
-        return tuning(new Tuning(longest, tuning.bodyBytes(), tuning.nanoTime()));
+        return tuning(new Tuning(longest, tuning.bodyBytes(), tuning.nanoTime(), tuning.stopTimeout()));
     }
 
     HttpOptions clock(LongSupplier nanos) {
-        return tuning(new Tuning(tuning.keepAlive(), tuning.bodyBytes(), nanos));
+        return tuning(new Tuning(tuning.keepAlive(), tuning.bodyBytes(), nanos, tuning.stopTimeout()));
     }
 
     HttpOptions bodyBytes(long max) {
-        return tuning(new Tuning(tuning.keepAlive(), max, tuning.nanoTime()));
+        return tuning(new Tuning(tuning.keepAlive(), max, tuning.nanoTime(), tuning.stopTimeout()));
+    }
+
+    HttpOptions stopTimeout(Duration longest) {
+        return tuning(new Tuning(tuning.keepAlive(), tuning.bodyBytes(), tuning.nanoTime(), longest));
     }
 
     BearerTokens tokens() {

@@ -20,7 +20,6 @@ import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
-import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.handler.GracefulHandler;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
@@ -57,13 +56,13 @@ public final class HttpServer implements AutoCloseable {
     private static final long IDLE_MS = 30_000;
 
     private static final long KEEP_ALIVE_MS = 1_000;
-    private static final long STOP_MS = 2_000;
 
     /** Timeout for idle connections during shutdown. */
     private static final long SHUTDOWN_IDLE_MS = 50;
 
     private final Server server;
     private final GracefulHandler requests;
+    private final ClientConnector connector;
     private final Address address;
 
     /** Null without TLS. */
@@ -110,8 +109,9 @@ public final class HttpServer implements AutoCloseable {
                 new Router(routes, guard, connections, options.tuning().nanoTime()));
         server.setHandler(requests);
         server.setErrorHandler(Router::reject);
-        server.setStopTimeout(STOP_MS);
-        this.address = wanted.withPort(start(connector(wanted), listen));
+        server.setStopTimeout(options.tuning().stopTimeout().toMillis());
+        this.connector = connector(wanted);
+        this.address = wanted.withPort(start(listen));
         keepAlive();
         if (trusted != null) {
             trusted.watch(scheduler, name + "-tls");
@@ -197,7 +197,7 @@ public final class HttpServer implements AutoCloseable {
         return List.copyOf(all);
     }
 
-    private ServerConnector connector(Address wanted) {
+    private ClientConnector connector(Address wanted) {
         HttpConfiguration http = new HttpConfiguration();
         http.setSendServerVersion(false);
         http.setRequestHeaderSize(MAX_HEADER_BYTES);
@@ -210,7 +210,7 @@ public final class HttpServer implements AutoCloseable {
         } else if (certificates != null) {
             http.addCustomizer(new TlsHostCheck());
         }
-        ServerConnector connector = new ClientConnector(server, connections, protocols(http));
+        ClientConnector connector = new ClientConnector(server, connections, protocols(http));
         connector.setHost(wanted.host().isEmpty() ? "127.0.0.1" : wanted.host());
         connector.setPort(wanted.port());
         connector.setAcceptQueueSize(ACCEPT_QUEUE);
@@ -228,7 +228,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /** Starts the server and returns the bound port. */
-    private int start(ServerConnector connector, String listen) {
+    private int start(String listen) {
         try {
             server.start();
             return connector.getLocalPort();
@@ -276,23 +276,28 @@ public final class HttpServer implements AutoCloseable {
             return;
         }
         isClosed = true;
+        CompletableFuture<Void> finished = requests.shutdown(); // rejects new requests
         service.followers()
                 .endAll(new ProblemException(Problem.CLOSED, "The server is shutting down; try another member."));
-        awaitRequests();
+        awaitRequests(finished);
         stop();
     }
 
     /**
-     * Lets the requests in flight finish before the connections get their short idle timeout, which would fail a
-     * response that is just being written.
+     * Lets the requests in flight finish before all connections get their short idle timeout, which would fail a
+     * response that is just being written. Waits even if interrupted, but not for stalled clients.
      */
-    private void awaitRequests() {
-        boolean areDone = requests.shutdown()
-                .handle((done, failure) -> true)
-                .completeOnTimeout(false, STOP_MS, TimeUnit.MILLISECONDS)
-                .join(); // even if interrupted
-        if (!areDone) {
-            server.setStopTimeout(0);
+    private void awaitRequests(CompletableFuture<Void> finished) {
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(server.getStopTimeout());
+        while (!finished.isDone()) {
+            if (System.nanoTime() - deadlineNanos >= 0) {
+                server.setStopTimeout(0);
+                return;
+            }
+            connector.timeOutStalledClients();
+            finished.handle((done, failure) -> true)
+                    .completeOnTimeout(false, SHUTDOWN_IDLE_MS, TimeUnit.MILLISECONDS)
+                    .join();
         }
     }
 
