@@ -114,6 +114,23 @@ class KeyListingTest {
         }
     }
 
+    /** A map that was restored from a snapshot does not know its version until it applies a command. */
+    @Test
+    void listingAfterARestartFromASnapshotWritesNothing(@TempDir Path dir) {
+        try (DurableServer server = new DurableServer(dir.resolve("a"), true, 2)) {
+            server.client.send("PUT", "/map/k", "v");
+            server.member.compactAsync().join();
+        }
+        try (DurableServer server = new DurableServer(dir.resolve("a"), true, 2)) {
+            assertThat(server.client.get("/map/k").text()).isEqualTo("v"); // waits for the new term's first entry
+            long head = server.member.log().head();
+
+            assertThat(page(server.client, "")).isEqualTo("[k] more=false");
+            assertThat(page(server.client, "consistency=local")).isEqualTo("[k] more=false");
+            assertThat(server.member.log().head()).isEqualTo(head);
+        }
+    }
+
     @Test
     void withoutAMapTheProblemIsThatOfReadingAKey() {
         try (ServedCluster ofLog = new ServedCluster(1, false)) {

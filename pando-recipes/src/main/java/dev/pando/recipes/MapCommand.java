@@ -19,6 +19,9 @@ sealed interface MapCommand {
     /** The expected version that matches only an absent key. */
     long ABSENT = 0;
 
+    /** The version of a {@link Page} that reads the current keys, even if the member does not know the map's version. */
+    long LATEST = Long.MAX_VALUE - 1;
+
     /** Returns the key of a {@link Put} or {@link Remove}. */
     static String changedKey(MapCommand change) {
         return change instanceof Put put ? put.key() : ((Remove) change).key();
@@ -78,7 +81,7 @@ sealed interface MapCommand {
      * Queries a page of keys.
      *
      * @param first the lowest key to return; not lower than the prefix
-     * @param version the version of the map to read, or {@link #ANY} for the current one
+     * @param version the version of the map to read, or {@link #ANY} or {@link #LATEST} for the current one
      */
     record Page(String prefix, String first, int limit, long version) implements MapCommand {}
 

@@ -25,7 +25,7 @@ final class MapCursor {
     static MapCommand.Page pageAfter(String prefix, int limit, String afterKey) {
         String next = text(afterKey, "afterKey").isEmpty() ? "" : afterKey + '\0';
         String first = next.compareTo(text(prefix, "prefix")) > 0 ? next : prefix;
-        return new MapCommand.Page(prefix, first, checked(limit), MapCommand.ANY);
+        return new MapCommand.Page(prefix, first, checked(limit), MapCommand.LATEST);
     }
 
     static MapCommand.Page nextPage(String prefix, int limit, String cursor) {

@@ -109,11 +109,14 @@ final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
         if (!(query instanceof MapCommand.Page || query instanceof MapCommand.Changes)) {
             return read(query);
         }
+        if (query instanceof MapCommand.Page page && page.version() == MapCommand.LATEST) {
+            return new MapCommand.Result(queries.latestPage(page));
+        }
         if (!history.isVersionKnown()) {
             return NOT_DONE;
         }
-        MapBatch batch = query instanceof MapCommand.Page page
-                ? queries.page(page)
+        MapBatch batch = query instanceof MapCommand.Page pinned
+                ? queries.page(pinned)
                 : queries.changes((MapCommand.Changes) query);
         return batch == null ? null : new MapCommand.Result(batch);
     }

@@ -41,11 +41,20 @@ final class MapQueries {
         if (version < history.oldestVersion()) {
             throw compacted("The listing shows version " + version, "Start the listing again.");
         }
+        return pageOf(query, version, version);
+    }
+
+    /** Returns a page of the current keys, with version 0 if the map's version is unknown. */
+    MapBatch latestPage(MapCommand.Page query) {
+        return pageOf(query, MapCommand.LATEST, history.isVersionKnown() ? history.version() : 0);
+    }
+
+    private MapBatch pageOf(MapCommand.Page query, long readVersion, long version) {
         int limit = Math.max(1, Math.min(query.limit(), MAX_PAGE_KEYS));
         List<MapBatch.Item> items = new ArrayList<>();
         long bytes = 0;
         for (Map.Entry<String, MapValue> entry :
-                valuesAt(version, query, limit + 1).entrySet()) {
+                valuesAt(readVersion, query, limit + 1).entrySet()) {
             MapBatch.Item item = new MapBatch.Item(0, entry.getKey(), entry.getValue(), false);
             bytes += item.maxBytes();
             if (items.size() == limit || (bytes > MAX_BATCH_BYTES && !items.isEmpty())) {

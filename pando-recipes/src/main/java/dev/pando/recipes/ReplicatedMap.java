@@ -322,7 +322,8 @@ public final class ReplicatedMap {
 
     /**
      * Like {@link #listAsync(String, int)}, but starts after a key. Unlike a cursor, a key never expires, and each page
-     * shows the map as it is at that time.
+     * shows the map as it is at that time. Never writes to the log, so the page's version is 0 if the member has
+     * restored the map from a snapshot and does not know its version yet.
      *
      * @param afterKey need not be in the map; empty to start with the first key
      */
