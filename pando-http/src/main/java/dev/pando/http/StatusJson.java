@@ -44,6 +44,8 @@ final class StatusJson {
             machines.details().forEach(machine -> details.add(machine(status, machine)));
         });
         node.put("map", service.map().map(ServedMap::name).orElse(null));
+        ArrayNode peers = node.putArray("peers");
+        member.options().ifPresent(options -> options.peers().forEach(peers::add));
         node.putNull("joinFlags");
         member.options().flatMap(JoinFlags::of).ifPresent(flags -> flags.forEach(node.putArray("joinFlags")::add));
         return node;

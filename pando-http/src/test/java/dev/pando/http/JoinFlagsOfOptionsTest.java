@@ -2,6 +2,7 @@ package dev.pando.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.transport.KeyStoreFile;
 import dev.pando.transport.TlsOptions;
@@ -16,6 +17,15 @@ class JoinFlagsOfOptionsTest {
     @Test
     void defaultsNeedNoFlags() {
         assertThat(JoinFlags.of(Raft.options())).contains(List.of());
+    }
+
+    @Test
+    void theStatusNamesThePeers() {
+        try (Member member = Raft.options().ephemeral().peers("127.0.0.1:2", "127.0.0.1:1").start(":0");
+                HttpServer server = HttpServer.start(member, ":0")) {
+            assertThat(new Client(server).get("/status").json().get("peers"))
+                    .isEqualTo(Client.json("[\"127.0.0.1:1\", \"127.0.0.1:2\"]"));
+        }
     }
 
     @Test

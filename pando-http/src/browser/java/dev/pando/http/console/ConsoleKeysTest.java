@@ -141,7 +141,7 @@ final class ConsoleKeysTest {
         assertThat(json.locator("pre")).containsText("{\"id\":12345678901234567890,\"2\"");
 
         page.setViewportSize(390, 844);
-        page.waitForFunction("document.documentElement.scrollWidth === 390");
+        page.waitForFunction("() => document.documentElement.scrollWidth === 390");
     }
 
     @Test

@@ -310,6 +310,29 @@ final class ConsoleStatesTest {
     }
 
     @Test
+    void aClusterWithPeersGetsTheSameRunCommandWithTheNewAddress() {
+        MadeUpMember member = MadeUpMember.of(
+                member(MadeUpMember.LEADER, "db1:7000", "leader", "ok"),
+                member("b".repeat(32), "db2:7000", "voter", "ok"),
+                member("d".repeat(32), "db3:7000", "voter", "ok"));
+        member.says("{\"peers\": [\"db1:7000\", \"db2:7000\"], \"joinFlags\": [\"--tls-dir\", \"tls\"]}");
+        open(member);
+
+        button("Add a member").click();
+        page.keyboard().type("db4");
+
+        assertThat(page.locator("dialog code"))
+                .hasText("pando run --peers db1:7000,db2:7000 --advertise db4:7000 --tls-dir tls");
+    }
+
+    @Test
+    void theLeaderIsNotBehindItself() {
+        open(threeVoters());
+
+        assertThat(page.locator("#members [data-label=Behind]")).hasText(new String[] {"–", "10", "10"});
+    }
+
+    @Test
     void aShellReadsTheJoinCommandAsTheIntendedArguments() throws IOException {
         MadeUpMember member = threeVoters();
         member.says("""
@@ -339,7 +362,7 @@ final class ConsoleStatesTest {
 
         assertThat(page.evaluate(fromTheTop)).isEqualTo("grove,charts,members,log");
         page.setViewportSize(390, 844);
-        page.waitForFunction("innerWidth === 390");
+        page.waitForFunction("() => innerWidth === 390");
         assertThat(page.evaluate(fromTheTop)).isEqualTo("members,grove,charts,log");
     }
 

@@ -82,7 +82,7 @@ final class MadeUpMember {
     void members(String... members) {
         status = read("""
                 {"clusterId": "%s", "self": "%s", "term": 7, "leader": "%s", "canCommit": true, "spareVoters": 1,
-                 "rosterIndex": 3, "members": [%s], "machines": null, "map": null, "joinFlags": []}""".formatted("c".repeat(32), LEADER, LEADER, String.join(",", members)));
+                 "rosterIndex": 3, "members": [%s], "machines": null, "map": null, "peers": [], "joinFlags": []}""".formatted("c".repeat(32), LEADER, LEADER, String.join(",", members)));
     }
 
     private static ObjectNode read(String json) {

@@ -1,4 +1,4 @@
-// The "Add a member" dialog, which builds the `pando join` command for this cluster.
+// The "Add a member" dialog, which builds the `pando run` or `pando join` command for this cluster.
 
 import { showCommand } from "./dialogs.js";
 import { answers, inOrder } from "./member.js";
@@ -18,7 +18,8 @@ export function showJoin(members, own) {
   const via = inOrder(members).sort((a, b) => answers(b) - answers(a)).map((member) => member.address);
   const command = (typed) => {
     const { host, port } = parse(typed, suggested);
-    return ["pando", "join", ...addressFlags(host, port), "--data", `pando-data/${port}`, ...flag("--via", via.join(",")), ...(map ? flag("--map", map) : []), ...flags].map(shellWord).join(" ");
+    const start = own.peers.length > 0 ? runWords(host, port, own.peers) : joinWords(host, port, via);
+    return ["pando", ...start, ...(map ? flag("--map", map) : []), ...flags].map(shellWord).join(" ");
   };
   showCommand({
     title: "Add a member",
@@ -82,6 +83,16 @@ function parse(text, defaults) {
   const trimmed = text.trim().replace(/:$/, "");
   const [, host, port] = ADDRESS.exec(trimmed) ?? [null, /^[\da-f:.]+$/i.test(trimmed) ? `[${trimmed}]` : trimmed];
   return { host: host || defaults.host, port: port === undefined ? defaults.port : Number(port) };
+}
+
+/** A member whose address is not among the peers joins their cluster, and never bootstraps one. */
+function runWords(host, port, peers) {
+  const listen = host.startsWith("[") && !LOOPBACK.test(host) ? ["--listen", `[::]:${port}`] : [];
+  return ["run", ...flag("--peers", peers.join(",")), ...listen, ...flag("--advertise", `${host}:${port}`)];
+}
+
+function joinWords(host, port, via) {
+  return ["join", ...addressFlags(host, port), "--data", `pando-data/${port}`, ...flag("--via", via.join(","))];
 }
 
 function addressFlags(host, port) {

@@ -74,7 +74,7 @@ export class Members {
     say(state, condition(member, this.#status));
     set(state, "class", acknowledges(member) && member.state !== "halted" ? null : "trouble");
     say(match, count(member.matchIndex));
-    say(lag, count(member.lag));
+    say(lag, member.role === "leader" ? "–" : count(member.lag)); // the leader's lag is what it has yet to fsync
     say(heard, member.role === "leader" ? "–" : span(member.lastContactMs));
     this.#updateOrders(orders.children, member);
   }
