@@ -19,7 +19,7 @@ sealed interface MapCommand {
     /** The expected version that matches only an absent key. */
     long ABSENT = 0;
 
-    /** The version of a {@link Page} that reads the current keys, even if the member does not know the map's version. */
+    /** The version of a {@link Page} that reads the current keys, even if the map's version is unknown. */
     long LATEST = Long.MAX_VALUE - 1;
 
     /** Returns the key of a {@link Put} or {@link Remove}. */
