@@ -155,7 +155,7 @@ public final class BackupCommand implements Callable<Integer> {
                             + (backup.snapshotIndex() == backup.lastIndex() ? " was" : " were")
                             + " written to " + file
                             + " (" + backup.bytes() + " bytes); `pando start --restore " + file
-                            + "` creates a new cluster from this backup");
+                            + "` creates a new cluster from this backup, and so does `pando run` with that flag");
         }
     }
 }
