@@ -45,7 +45,7 @@ final class Installation {
         searchingPath.addAll(command);
         ProcessBuilder builder = new ProcessBuilder(searchingPath).directory(dir.toFile());
         Map<String, String> environment = builder.environment();
-        environment.keySet().removeIf(name -> name.startsWith("PANDO_"));
+        environment.keySet().removeIf(name -> name.startsWith("PANDO_") || name.matches(".*JAVA.*_OPTIONS"));
         environment.put("PATH", dir.resolve("bin") + ":" + environment.get("PATH"));
         environment.put("JAVA_HOME", System.getProperty("java.home"));
         environment.putAll(variables);

@@ -79,6 +79,11 @@ final class LauncherTest {
             assertThat(tuning("pando " + command)).as(command).isEqualTo(QUICK);
         }
         assertThat(tuning("PANDO_JVM=-XX:+UseZGC pando status")).isEqualTo("-XX:TieredStopAtLevel=1 -XX:+UseZGC");
+        for (String variable : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
+            assertThat(tuning(variable + "=-XX:+UseG1GC pando status"))
+                    .as(variable)
+                    .isEqualTo("-XX:TieredStopAtLevel=1");
+        }
     }
 
     @Test
