@@ -9,6 +9,8 @@ import dev.pando.cli.options.MemberOptions;
 import dev.pando.cli.options.PeerPlacement;
 import dev.pando.cli.options.Placement;
 import dev.pando.cli.output.Json;
+import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.transport.Connection;
@@ -205,5 +207,15 @@ final class TlsDirTest {
         isUsageError(start + "%none", "is not a directory; create it with `pando certs`");
         isUsageError("status --via 127.0.0.1:0 --tls-dir %tls", "has several clients, client-ann, client-bob");
         isUsageError("status --via 127.0.0.1:0 --tls-dir %empty", "has neither client-NAME.crt");
+    }
+
+    /** DNS or the network may come up late, and the systemd unit does not restart a member after a usage error. */
+    @Test
+    void aMemberThatFindsNoPeerOnItsHostFailsWithoutAUsageError() throws Exception {
+        succeeds("certs a,b --out %tls");
+
+        assertThatThrownBy(() -> memberTls("--peers 127.0.0.1:1 --listen 127.0.0.1:0 --tls-dir %tls"))
+                .isInstanceOfSatisfying(
+                        CommandException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.FAILED));
     }
 }

@@ -1,6 +1,7 @@
 package dev.pando.cli.options;
 
 import dev.pando.RaftOptions;
+import dev.pando.cli.support.CommandException;
 import dev.pando.transport.Address;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,7 +42,11 @@ public final class PeerPlacement implements Placement {
         return data != null ? data : Path.of("pando-data", Integer.toString(port));
     }
 
-    /** @throws IllegalArgumentException if no peer is on this machine, or those that are need different certificates */
+    /**
+     * @throws CommandException if no peer is on this machine. That is no usage error, because it also happens while DNS
+     *     is down, and a supervisor must then retry
+     * @throws IllegalArgumentException if the peers on this machine need different certificates
+     */
     @Override
     public String ownHost() {
         List<Address> all =
@@ -56,9 +61,10 @@ public final class PeerPlacement implements Placement {
                 .distinct()
                 .toList();
         if (own.isEmpty() || (own.size() > 1 && !CertificateHost.LOOPBACK.containsAll(own))) {
-            throw new IllegalArgumentException("--tls-dir cannot choose a certificate, because "
+            String message = "--tls-dir cannot choose a certificate, because "
                     + (own.isEmpty() ? "none" : "more than one") + " of the peers " + all + " is on this machine;"
-                    + " correct --peers, or give this member's address with --advertise HOST:PORT");
+                    + " correct --peers, or give this member's address with --advertise HOST:PORT";
+            throw own.isEmpty() ? new CommandException(message) : new IllegalArgumentException(message);
         }
         return own.get(0).name();
     }
