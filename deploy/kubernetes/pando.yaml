@@ -104,10 +104,14 @@ spec:
           # MaxUnavailableStatefulSet feature gate on. It ignores the disruption budget. So this hook keeps the member
           # of a deleted pod running until no other voter is missing. It fails, which lets the pod stop, if there is
           # no quorum to protect. The sleep lets pods that are deleted together all pass before the first one stops.
+          # The hook has its own JVM flags: the member's heap size or agents could make it fail.
           lifecycle:
             preStop:
               exec:
-                command: [sh, -c, 'pando status --wait-to-stop "$PANDO_ADVERTISE" --timeout 30s && sleep 15']
+                command:
+                  - sh
+                  - -c
+                  - PANDO_JVM=-Xmx128m pando status --wait-to-stop "$PANDO_ADVERTISE" --timeout 30s && sleep 15
           # A new member serves no HTTP until it has found its peers and caught up. Allow 30 minutes for that.
           startupProbe:
             httpGet: {path: /health/live, port: http}

@@ -1,10 +1,13 @@
 package dev.pando.packages;
 
 import static dev.pando.packages.Installation.awaitLine;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -42,29 +45,12 @@ final class ComposeTest {
         return "services/" + SERVICES.get(number) + "/" + field;
     }
 
-    /** Adds the image's entry point, and gives each peer the test's port. */
-    private List<String> command(int number) {
-        List<String> command = new ArrayList<>(List.of("pando"));
-        compose.texts(path(number, "command")).forEach(word -> command.add(word.replaceAll("pando-\\d", "$0:10240")));
-        return command;
-    }
-
-    /** Adds the listen address, because all three names belong to this host. */
-    private Map<String, String> environment(int number) {
-        Map<String, String> environment = new TreeMap<>(Map.of("PANDO_LISTEN", containers.address(number)));
-        compose.at(path(number, "environment"))
-                .getAsJsonObject()
-                .asMap()
-                .forEach((name, value) -> environment.put(name, value.getAsString()));
-        return environment;
-    }
-
-    private boolean isHealthy(int number) throws Exception {
-        List<String> check = compose.texts(path(number, "healthcheck/test")).stream()
+    private Process checkHealth() throws IOException {
+        List<String> check = compose.texts(path(0, "healthcheck/test")).stream()
                 .skip(1)
                 .map(word -> word.replace("$$", "$"))
                 .toList();
-        return containers.start(number, check, Map.of()).waitFor() == 0;
+        return containers.start(0, check, Map.of());
     }
 
     @Test
@@ -80,30 +66,38 @@ final class ComposeTest {
 
     @Test
     @Tag("slow")
-    void theMembersFormOneClusterAndAreHealthyWhileItHasAQuorum() throws Exception {
-        assertThat(isHealthy(0)).isFalse();
-        List<Process> members = new ArrayList<>();
-        for (int i = 0; i < SERVICES.size(); i++) {
-            members.add(containers.start(i, command(i), environment(i)));
-        }
-        for (int i = 0; i < SERVICES.size(); i++) {
-            awaitLine(members.get(i), " listens on " + containers.address(i));
-        }
-        assertThat(containers.output(0, List.of("pando", "members"), environment(0)))
-                .contains(containers.address(0), containers.address(1), containers.address(2));
-        awaitHealth(true);
+    void theHealthCheckFailsWithoutAServerAndWhileTheMemberIsNotReady() throws Exception {
+        assertThat(checkHealth().waitFor()).isNotZero();
 
-        members.get(1).destroyForcibly().waitFor();
-        members.get(2).destroyForcibly().waitFor();
-        awaitHealth(false);
-        assertThat(members.get(0).isAlive()).isTrue();
+        try (ServerSocket server = containers.listenForHttp(0)) {
+            Process check = checkHealth();
+            try (Socket socket = server.accept()) {
+                socket.getOutputStream().write("HTTP/1.1 503 Service Unavailable\r\n\r\n".getBytes(US_ASCII));
+                assertThat(check.waitFor()).isNotZero();
+            }
+        }
     }
 
-    /** A change of readiness has no event outside the member, so this probes as the engine does. */
-    private void awaitHealth(boolean expected) throws Exception {
-        boolean isHealthy;
+    /** Runs one member as its only peer, because {@link PodsTest} already bootstraps three. */
+    @Test
+    @Tag("slow")
+    void aMemberServesTheMapAndIsHealthy() throws Exception {
+        assertThat(compose.texts(path(0, "command"))).containsExactly("run", "--peers", String.join(",", SERVICES));
+        Map<String, String> environment = new TreeMap<>();
+        compose.at(path(0, "environment"))
+                .getAsJsonObject()
+                .asMap()
+                .forEach((name, value) -> environment.put(name, value.getAsString()));
+
+        String address = containers.address(0);
+        List<String> run = List.of("pando", "run", "--peers", address, "--listen", address); // not on all interfaces
+        awaitLine(containers.start(0, run, environment), " listens on " + address);
+        containers.output(0, List.of("pando", "put", "colour", "green"), environment);
+
+        // A change of readiness has no event outside the member, so this probes as the engine does.
+        int exitCode;
         do {
-            isHealthy = isHealthy(0);
-        } while (isHealthy != expected);
+            exitCode = checkHealth().waitFor();
+        } while (exitCode != 0);
     }
 }

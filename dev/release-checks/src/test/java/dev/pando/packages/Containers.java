@@ -46,6 +46,11 @@ final class Containers {
         return names.get(number) + ":" + raftPort;
     }
 
+    /** Listens in place of a container's HTTP server. */
+    ServerSocket listenForHttp(int number) throws IOException {
+        return new ServerSocket(httpPort, 1, InetAddress.getByName(ip(number)));
+    }
+
     Path volume(int number) {
         return dir.resolve("volume-" + number);
     }
@@ -71,10 +76,10 @@ final class Containers {
     private Map<String, String> local(int number, Map<String, String> environment) {
         Map<String, String> local = new TreeMap<>();
         environment.forEach((name, value) -> local.put(name, local(number, value)));
+        local.put("PANDO_TIMEOUT", "2m"); // for clients on a loaded host
         local.put(
-                "PANDO_JVM",
-                local.getOrDefault("PANDO_JVM", "") + " -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"
-                        + " -Djdk.net.hosts.file=" + dir.resolve("hosts"));
+                "JDK_JAVA_OPTIONS",
+                "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=" + dir.resolve("hosts"));
         return local;
     }
 

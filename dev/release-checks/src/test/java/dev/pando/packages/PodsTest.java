@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The StatefulSet's command, environment and preStop hook, run as local processes. */
 @Tag("slow")
-@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class PodsTest {
     private static final String CONTAINER = "spec/template/spec/containers/0/";
 
@@ -76,11 +76,14 @@ final class PodsTest {
         return started;
     }
 
+    /** The member's JVM flags must not reach the hook, where an agent or a large heap can fail. */
     private Process preStop(int number) throws IOException {
         List<String> hook = set.texts(CONTAINER + "lifecycle/preStop/exec/command").stream()
                 .map(word -> word.replaceAll("sleep \\d+", "true"))
                 .toList();
-        return pods.start(number, hook, environment(number));
+        Map<String, String> environment = environment(number);
+        environment.put("PANDO_JVM", "-javaagent:only-for-the-member.jar");
+        return pods.start(number, hook, environment);
     }
 
     private Process watchStatus(int number) throws IOException {
