@@ -4,6 +4,10 @@ their jars ship; LICENSE is the text of the Apache License 2.0. Each library's s
 uPlot
   MIT
   https://github.com/leeoniya/uPlot
+
+Protocol Buffers, inside io.prometheus:prometheus-metrics-exposition-formats
+  BSD-3-Clause
+  https://github.com/protocolbuffers/protobuf
 <#list dependencyMap as entry>
 <#assign library = entry.getKey()/>
 
