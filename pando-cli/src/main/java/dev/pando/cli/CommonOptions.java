@@ -10,9 +10,8 @@ final class CommonOptions {
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Show this help and exit.")
-    void help(boolean requested) {
-        // Handled by picocli.
-    }
+    @SuppressWarnings("UnusedVariable") // handled by picocli
+    private boolean help;
 
     @Mixin
     @SuppressWarnings("UnusedVariable") // read by picocli

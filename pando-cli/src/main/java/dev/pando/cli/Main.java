@@ -76,9 +76,8 @@ public final class Main implements Runnable {
             names = {"-V", "--version"},
             versionHelp = true,
             description = "Show the version and exit.")
-    void version(boolean requested) {
-        // Handled by picocli.
-    }
+    @SuppressWarnings("UnusedVariable") // handled by picocli
+    private boolean version;
 
     private Main() {}
 
@@ -162,6 +161,7 @@ public final class Main implements Runnable {
                 .setOut(writer(environment.unescapedOut()))
                 .setErr(writer(environment.err()))
                 .setExpandAtFiles(false) // ArgumentFiles does that
+                .setToggleBooleanFlags(true) // or a flag means the opposite of a configured value, even of true
                 .setUsageHelpWidth(HELP_COLUMNS)
                 .setParameterExceptionHandler((error, args) -> reportUsageError(error, environment))
                 .setExecutionExceptionHandler((error, command, parsed) -> reportFailure(error, command, environment));
