@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.cli.options.HttpServerOptions;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.http.HttpOptions;
+import dev.pando.http.HttpServer;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -139,8 +140,9 @@ final class TypedInputTest {
         assertThat(cluster.payloads()).containsExactly("grün", "\u0a0d\u010a", "last");
 
         assertThat(token((bom + "\r\n 0123456789abcdef\u00a0\r\nignored\r\n").getBytes(charset)))
-                .extracting("token")
-                .isEqualTo("0123456789abcdef");
+                .usingRecursiveComparison()
+                .comparingOnlyFields("tokens")
+                .isEqualTo(HttpServer.options().token("0123456789abcdef"));
     }
 
     private HttpOptions token(byte[] content) throws IOException {

@@ -183,6 +183,9 @@ public final class MemberOptions {
     /** Builds the member's options. A value that the library rejects is a usage error. */
     public RaftOptions raftOptions() {
         RaftOptions options = tuning.options();
+        if (advertise != null) {
+            options = options.advertise(advertise);
+        }
         if (removeSilentAfter != null) {
             options = options.removeSilentAfter(removeSilentAfter);
         }
@@ -192,7 +195,7 @@ public final class MemberOptions {
                     "--compact-after requires --map; for a raw log, use --retain-size or --retain-age");
         }
         try {
-            options = placement.applyTo(advertise == null ? options : options.advertise(advertise));
+            options = placement.applyTo(options);
             RaftOptions capped = maxProtocolLevel == null ? options : options.maxProtocolLevel(maxProtocolLevel);
             RaftOptions limited = maxConnections == null ? capped : capped.maxConnections(maxConnections);
             return withStore(withSecurity(limited).priority(priority));
