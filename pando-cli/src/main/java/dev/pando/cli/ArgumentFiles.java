@@ -29,7 +29,11 @@ final class ArgumentFiles {
 
     private int remainingBytes = MAX_MIB << 20;
 
-    private ArgumentFiles() {}
+    private final boolean requiresOption;
+
+    private ArgumentFiles(boolean requiresOption) {
+        this.requiresOption = requiresOption;
+    }
 
     /**
      * Returns the expanded arguments. A leading {@code @@} stands for {@code @}, and an argument that names no readable
@@ -38,12 +42,31 @@ final class ArgumentFiles {
      * @throws IOException if reading fails or the files are too large; the message is for the user
      */
     static String[] expand(String... arguments) throws IOException {
-        ArgumentFiles files = new ArgumentFiles();
+        return new ArgumentFiles(false).addAll(arguments);
+    }
+
+    /**
+     * Like {@link #expand}, but rejects a file that does not start with an option. In {@code put KEY @FILE}, other tools
+     * read the value from the file, and splitting it into words would store only a part of it.
+     */
+    static String[] expandOptions(String... arguments) throws IOException {
+        return new ArgumentFiles(true).addAll(arguments);
+    }
+
+    private String[] addAll(String[] arguments) throws IOException {
         for (String argument : arguments) {
-            files.included.clear();
-            files.add(argument);
+            included.clear();
+            int first = expanded.size();
+            add(argument);
+            boolean startsWithOption =
+                    first < expanded.size() && expanded.get(first).matches("(?s)--[a-z].*");
+            if (requiresOption && !included.isEmpty() && !startsWithOption) {
+                throw new IOException(argument + " names an argument file, which must start with an option here. Store"
+                        + " a file with `pando put KEY < " + argument.substring(1) + "`, or write -- before a key or"
+                        + " value that starts with @.");
+            }
         }
-        return files.expanded.toArray(String[]::new);
+        return expanded.toArray(String[]::new);
     }
 
     private void add(String word) throws IOException {

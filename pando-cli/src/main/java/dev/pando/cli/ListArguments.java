@@ -34,7 +34,7 @@ final class ListArguments {
         CommandLine tree = commands.get();
         String[] arguments;
         try {
-            arguments = isMapCommand(tree, typed) ? expandBeforeData(typed) : ArgumentFiles.expand(typed);
+            arguments = isMapCommand(tree, typed) ? expandBeforeData(tree, typed) : ArgumentFiles.expand(typed);
         } catch (IOException e) {
             tree.getErr().println("pando: " + e.getMessage());
             return ExitCode.USAGE.code();
@@ -53,10 +53,12 @@ final class ListArguments {
     }
 
     /** Keeps the keys and values after {@code --} as they were typed, whichever files exist. */
-    private static String[] expandBeforeData(String[] typed) throws IOException {
+    private static String[] expandBeforeData(CommandLine tree, String[] typed) throws IOException {
         List<String> words = List.of(ProcessArguments.restore(typed));
         int end = words.contains(END_OF_OPTIONS) ? words.indexOf(END_OF_OPTIONS) : words.size();
-        String[] expanded = ArgumentFiles.expand(words.subList(0, end).toArray(String[]::new));
+        String[] options = words.subList(0, end).toArray(String[]::new);
+        boolean isInShell = tree.getCommandName().isBlank(); // where scripts may take a value from an argument file
+        String[] expanded = isInShell ? ArgumentFiles.expand(options) : ArgumentFiles.expandOptions(options);
         return Stream.concat(Stream.of(expanded), words.stream().skip(end)).toArray(String[]::new);
     }
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code get}, {@code put}, {@code delete} and {@code list} against one real member. Each test has its own keys. */
 @Timeout(120)
@@ -140,6 +141,30 @@ final class MapCommandsTest {
         assertThat(stored("@@key")).asString(UTF_8).isEqualTo("-h");
         assertThat(stored("negative")).asString(UTF_8).isEqualTo("-5");
         assertThat(stored("handle")).asString(UTF_8).isEqualTo("@no-such-file");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pass#word\n", "", "-5", "-----BEGIN"})
+    void anArgumentFileIsNotMistakenForAValue(String content) throws Exception {
+        Path file = Files.writeString(folder.resolve("value"), content);
+
+        assertThat(run("put", "from-file", "@" + file)).isEqualTo(2);
+
+        assertThat(cli.err()).hasLineCount(1).contains("`pando put KEY < " + file + "`");
+        assertThat(map.get("from-file")).isEmpty();
+    }
+
+    @Test
+    void anArgumentFileSuppliesOptionsAndInTheShellAnyWords() throws Exception {
+        Path options = Files.writeString(folder.resolve("options"), "# cluster\n--via " + member.address());
+        Path word = Files.writeString(folder.resolve("word"), "w");
+
+        assertThat(cli.run("put", "with-options", "v", "@" + options)).isZero();
+        cli.in(("put in-shell '@" + word + "'\n").getBytes(UTF_8));
+        output("shell");
+
+        assertThat(stored("with-options")).asString(UTF_8).isEqualTo("v");
+        assertThat(stored("in-shell")).asString(UTF_8).isEqualTo("w");
     }
 
     @ParameterizedTest
