@@ -11,6 +11,7 @@ import dev.pando.cli.map.PutCommand;
 import dev.pando.cli.map.WatchCommand;
 import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.remote.BackupCommand;
+import dev.pando.cli.remote.CompactCommand;
 import dev.pando.cli.remote.MembersCommand;
 import dev.pando.cli.remote.ReconfigureCommand;
 import dev.pando.cli.remote.RemoveCommand;
@@ -81,8 +82,9 @@ final class Shell implements AutoCloseable {
             environment.error("pando shell: " + e.getMessage() + "; a closing quotation mark is missing", null);
             return ExitCode.USAGE.code();
         }
+        boolean keepsEmpty = !words.isEmpty() && words.get(0).equals("put"); // only a value may be empty
         String[] arguments = words.stream()
-                .filter(word -> !word.isEmpty())
+                .filter(word -> !word.isEmpty() && (keepsEmpty || !word.equals(EMPTY_MARK)))
                 .map(word -> word.replace(EMPTY_MARK, ""))
                 .toArray(String[]::new);
         boolean isBlank = arguments.length == 0 || arguments[0].startsWith("#");
@@ -121,6 +123,7 @@ final class Shell implements AutoCloseable {
                 .addSubcommand(new SkipCommand(environment))
                 .addSubcommand(new RetireCommand(environment))
                 .addSubcommand(new BackupCommand(environment))
+                .addSubcommand(new CompactCommand(environment))
                 .addSubcommand(new HelpCommand())
                 .addSubcommand(new Exit());
         commands.setDefaultValueProvider(sameCluster());

@@ -35,6 +35,13 @@ final class ShellTest {
     }
 
     @Test
+    void appendIgnoresEmptyQuotes() {
+        assertThat(shell("append a '' b\nappend ''\n")).isEqualTo(2);
+
+        assertThat(cluster.payloads()).containsExactly("a b");
+    }
+
+    @Test
     void endsWithTheFirstLineThatFails() {
         assertThat(shell("stauts\nappend never\n")).isEqualTo(2);
 
