@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -217,6 +218,15 @@ public final class CertsCommand implements Callable<Integer> {
         outcomes.stream().filter(each -> each.expires().isBefore(Instant.now())).forEach(each -> environment
                 .err()
                 .println("pando certs: " + each.certificate() + " has expired; add --renew"));
+        Instant authorityExpires = outcomes.get(0).expires();
+        if (outcomes.get(0).action() == Action.KEPT
+                && authorityExpires.isBefore(Instant.now().plus(Duration.ofDays(days)))) {
+            environment
+                    .err()
+                    .println("pando certs: the CA expires on " + LocalDate.ofInstant(authorityExpires, ZoneOffset.UTC)
+                            + ", and --renew cannot extend a certificate beyond that; before then, create a new CA"
+                            + " with another --out");
+        }
     }
 
     private ObjectNode json(List<Outcome> outcomes) {

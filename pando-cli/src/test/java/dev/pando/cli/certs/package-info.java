@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pando.cli.certs;
+
+import org.jspecify.annotations.NullMarked;
