@@ -7,6 +7,7 @@ import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.PandoFacade;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Runs one of a list of peers, with a command line that is the same on every host and at every start. */
 @Command(
@@ -24,6 +25,11 @@ public final class RunCommand extends MemberCommand {
     @Mixin
     private RestoreOptions restore = new RestoreOptions();
 
+    @Option(
+            names = "--replica",
+            description = "Join as a read replica, which does not vote. Needs an --advertise that is not in --peers.")
+    private boolean isReplica;
+
     public RunCommand(CliContext environment) {
         this(environment, new PeerPlacement());
     }
@@ -35,7 +41,8 @@ public final class RunCommand extends MemberCommand {
 
     @Override
     Member open(PandoFacade library, RaftOptions raftOptions) {
-        return library.run(raftOptions, placement.listen(), restore.backup(), restore.advanceIndexBy());
+        RaftOptions withRole = isReplica ? raftOptions.readReplica() : raftOptions;
+        return library.run(withRole, placement.listen(), restore.backup(), restore.advanceIndexBy());
     }
 
     @Override
