@@ -155,7 +155,7 @@ final class CertsCommandTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "localhost:1,localhost:2,:3|member-localhost|localhost",
+                "localhost:1,localhost:2,LOCALHOST|member-localhost|localhost",
                 ",Db1.Example.ORG.:10240, db1.example.org,|member-db1.example.org|db1.example.org",
                 "\"a,a\"|member-a|a",
                 "192.0.2.1:10240,192.0.2.1|member-192.0.2.1|192.0.2.1",
@@ -184,7 +184,9 @@ final class CertsCommandTest {
                 "a..b|only letters, digits and inner hyphens",
                 "192.0.2.256|not an IPv4 address",
                 "1:2:3|not an IPv6 address",
-                "0.0.0.0:10240|the address at which others reach the member",
+                "0.0.0.0:10240|can be listened on, but not connected to",
+                "0:0:0:0:0:0:0:0|the address at which others reach the member",
+                "a-|neither a name nor an IP address",
                 "pando-*.pando|a wildcard must be the whole first label",
                 "a:port|has a port that is not a number",
                 "https://a:1|is a URL",
@@ -223,6 +225,7 @@ final class CertsCommandTest {
         assertFailsAndChangesNothing("a --san other", 1, "add --renew");
         assertThat(certs("a --renew --san other")).containsExactly("kept ca.crt", "renewed member-a.crt");
         assertThat(lifetime(certificate("member-a"))).hasDays(731);
+        assertThat(cli.err()).isEmpty();
         assertThat(certs("--renew --days 3650"))
                 .containsExactly(
                         "kept ca.crt", "renewed client-admin.crt", "renewed member-a.crt", "renewed member-b.crt");

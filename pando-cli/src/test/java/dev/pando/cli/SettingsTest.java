@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.NoLeaderException;
+import dev.pando.StartException;
 import dev.pando.cli.settings.SettingKeys;
 import dev.pando.cli.support.PandoFacade;
 import java.io.IOException;
@@ -71,10 +73,10 @@ final class SettingsTest {
                 MemberInProcess.run("start", folder.resolve("member"), "--config", file.toString())) {
             configure(settings + "via = " + member.address());
 
-            assertThat(real.in("put k v\nget k\nmembers\n".getBytes(UTF_8)).run("shell"))
+            assertThat(real.in("put k v\nget k\ncompact\n".getBytes(UTF_8)).run("shell"))
                     .isZero();
             assertThat(real.out().lines().skip(1).findFirst()).hasValue("v");
-            assertThat(real.out()).contains(member.address());
+            assertThat(real.out()).contains(member.address() + "): the log starts at index ");
         }
         assertThat(real.run("verify")).isZero();
         assertThat(real.err()).isEmpty();
@@ -101,6 +103,49 @@ final class SettingsTest {
                 .containsExactly(List.of("a:10240", "b:2", "[::1]:10240", "[::2]:10240", "[::3]:3"));
         cli.variable("PANDO_VIA", "c:3");
         assertThat(values("status", "via")).containsExactly(List.of("c:3"));
+    }
+
+    @Test
+    void viaHasTheDefaultPortOfPeersWhereverItIsGiven() {
+        List<String> completed = List.of("localhost:10240", "[::1]:10240", ":2", "LOCALHOST:3", "10240");
+        String typed = "localhost,::1,:2,LOCALHOST:3,10240";
+
+        for (String command : List.of("get k", "leave", "join --listen :0 --data d")) {
+            assertThat(values(command + " --via " + typed, "via")).containsExactly(completed);
+        }
+        cli.variable("PANDO_VIA", typed);
+        assertThat(values("status", "via")).containsExactly(completed);
+    }
+
+    @Test
+    void anUnreachablePeerWithoutAPortIsTracedToItsSetting() {
+        cluster.refusal = new NoLeaderException("No member responded at localhost:10240.");
+
+        assertThat(cli.variable("PANDO_PEERS", "localhost").run("status")).isEqualTo(4);
+
+        assertThat(cli.err()).contains("(via is set by PANDO_PEERS)");
+    }
+
+    @Test
+    void runDoesNotMakeAVoterOfAConfiguredReplica() throws IOException {
+        configure("peers = localhost:1\nadvertise = localhost:2\nreplica = true");
+        cluster.opener = options -> {
+            throw new StartException("replica: " + options.isReadReplica());
+        };
+
+        assertThat(cli.run("run")).isEqualTo(1);
+
+        assertThat(cli.err()).isEqualTo("pando run: replica: true\n");
+    }
+
+    @Test
+    void aSwitchThatIsBothConfiguredAndGivenStaysOn() throws IOException {
+        Path file = Files.writeString(folder.resolve("other.conf"), "insecure = true");
+        cli.variable("PANDO_REPLICA", "true").variable("PANDO_VERBOSE", "true");
+        String join = "join --via :1 --listen :0 --data d --config " + file;
+
+        assertThat(values(join + " --insecure --replica --verbose", "insecure replica verbose"))
+                .containsExactly(true, true, true);
     }
 
     @Test

@@ -97,7 +97,7 @@ public record Address(String host, int port) {
         String text = address.strip();
         boolean isBareIpv6 =
                 text.indexOf(':') != text.lastIndexOf(':') && IPV6.matcher(text).matches();
-        boolean hasNoPort = NAME.matcher(text).matches() || (text.startsWith("[") && text.endsWith("]"));
+        boolean hasNoPort = text.indexOf(':') < 0 || (text.startsWith("[") && text.endsWith("]"));
         Address parsed =
                 isBareIpv6 ? new Address(text, DEFAULT_PORT) : parse(hasNoPort ? text + ":" + DEFAULT_PORT : text);
         if (parsed.host.isEmpty() || parsed.host.chars().allMatch(Character::isDigit)) {

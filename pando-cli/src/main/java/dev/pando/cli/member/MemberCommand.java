@@ -9,6 +9,7 @@ import dev.pando.cli.options.MemberOptions;
 import dev.pando.cli.options.MemberSelector;
 import dev.pando.cli.options.Placement;
 import dev.pando.cli.options.TlsFileOptions;
+import dev.pando.cli.options.ViaConverter;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
@@ -144,8 +145,10 @@ public abstract class MemberCommand implements Callable<Integer> {
                 names = "--via",
                 required = true,
                 split = ",",
-                paramLabel = "HOST:PORT",
-                description = "Comma-separated addresses of cluster members. One reachable member is enough.")
+                paramLabel = ViaConverter.LABEL,
+                converter = ViaConverter.class,
+                description = "Comma-separated addresses of cluster members. One reachable member is enough."
+                        + ViaConverter.HELP)
         private List<String> via = List.of();
 
         @Option(

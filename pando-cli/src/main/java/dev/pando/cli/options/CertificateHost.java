@@ -31,7 +31,7 @@ public record CertificateHost(String name, boolean isIpAddress) {
     private static final int MAX_LENGTH = 240;
 
     /**
-     * Parses {@code HOST} or {@code HOST:PORT}, and ignores the port.
+     * Parses a wildcard or an entry of {@code --peers}, and ignores the port. An empty host means loopback.
      *
      * @throws IllegalArgumentException if no certificate can be valid for the host
      */
@@ -42,22 +42,14 @@ public record CertificateHost(String name, boolean isIpAddress) {
         if (rest.contains("*")) {
             throw invalid(text, "a wildcard must be the whole first label, as in *.pando.default.svc");
         }
-        String host = withoutPort(rest);
+        if (text.isEmpty()) {
+            return LOCALHOST;
+        }
+        String host = Address.parsePeer(rest).host();
         if (!isWildcard && (host.contains(":") || IPV4.matcher(host).matches())) {
             return ipAddress(host);
         }
-        if (!isWildcard && host.isEmpty()) {
-            return LOCALHOST;
-        }
         return dnsName(isWildcard ? WILDCARD : "", host.endsWith(".") ? host.substring(0, host.length() - 1) : host);
-    }
-
-    private static String withoutPort(String text) {
-        if (text.contains("/") || text.matches("(\\[.*]|[^:]*):[^:]*")) {
-            return Address.parse(text).host();
-        }
-        boolean hasBrackets = text.startsWith("[") && text.endsWith("]");
-        return new Address(hasBrackets ? text.substring(1, text.length() - 1) : text, 0).host();
     }
 
     private static CertificateHost ipAddress(String host) {

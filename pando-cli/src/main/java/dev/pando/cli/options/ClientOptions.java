@@ -13,8 +13,10 @@ public final class ClientOptions {
             names = "--via",
             required = true,
             split = ",",
-            paramLabel = "HOST:PORT",
-            description = "Comma-separated member addresses. One is enough; the others are used for failover.")
+            paramLabel = ViaConverter.LABEL,
+            converter = ViaConverter.class,
+            description = "Comma-separated member addresses. One is enough; the others are used for failover."
+                    + ViaConverter.HELP)
     private List<String> via = List.of();
 
     @Option(

@@ -1,6 +1,5 @@
 package dev.pando.cli.settings;
 
-import dev.pando.transport.Address;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,11 +42,6 @@ record Setting(String text, String origin, @Nullable Path directory) {
         return argument.type() == Path.class ? path() : plain();
     }
 
-    /** Returns this list of peers with the default port added to each entry that has no port. */
-    Setting withPorts() {
-        return new Setting(items().map(Setting::withPort).collect(Collectors.joining(",")), origin, directory);
-    }
-
     String path() {
         String path = plain();
         if (path.equals("~") || path.startsWith("~/") || path.startsWith("~" + File.separator)) {
@@ -73,14 +67,6 @@ record Setting(String text, String origin, @Nullable Path directory) {
             list = list.substring(1, list.length() - 1);
         }
         return Stream.of(list.split("[,\\h\\v]+")).map(Setting::unquoted).filter(item -> !item.isEmpty());
-    }
-
-    private static String withPort(String peer) {
-        try {
-            return Address.parsePeer(peer).toString();
-        } catch (IllegalArgumentException e) {
-            return peer; // connecting reports it
-        }
     }
 
     private static String unquoted(String text) {

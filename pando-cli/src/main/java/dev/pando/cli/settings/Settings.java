@@ -2,6 +2,7 @@ package dev.pando.cli.settings;
 
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.TerminalText;
+import dev.pando.transport.Address;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -104,9 +105,11 @@ public final class Settings {
                 : message.replaceFirst("\\.$", "") + " (" + TerminalText.escape(origins) + ")";
     }
 
-    /** Addresses and paths are distinctive enough without quotation marks. */
+    /** Addresses and paths are distinctive enough without quotation marks. A host may have gained the default port. */
     private static boolean quotes(String message, Setting setting) {
-        return setting.items().anyMatch(item -> message.contains(item.matches(".*[:/].*") ? item : "'" + item + "'"));
+        return setting.items()
+                .anyMatch(item -> message.contains(item.matches(".*[:/].*") ? item : "'" + item + "'")
+                        || message.contains(" " + item + ":" + Address.DEFAULT_PORT));
     }
 
     /** The library's messages name an option in words, such as "maximum entry size". TLS options are checked as one. */
@@ -180,8 +183,7 @@ public final class Settings {
             }
             Setting setting = find(key, fromFile);
             if (setting == null && key.equals("via")) {
-                Setting peers = find("peers", fromFile);
-                setting = peers == null ? null : peers.withPorts();
+                setting = find("peers", fromFile);
             }
             if (setting == null) {
                 return null;
