@@ -46,8 +46,8 @@ final class ArgumentFiles {
     }
 
     /**
-     * Like {@link #expand}, but rejects a file that does not start with an option. In {@code put KEY @FILE}, other tools
-     * read the value from the file, and splitting it into words would store only a part of it.
+     * Like {@link #expand}, but rejects a file that does not start with an option. In {@code put KEY @FILE}, other
+     * tools read the value from the file, and splitting it into words would store only a part of it.
      */
     static String[] expandOptions(String... arguments) throws IOException {
         return new ArgumentFiles(true).addAll(arguments);
