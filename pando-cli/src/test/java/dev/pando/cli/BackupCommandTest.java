@@ -27,7 +27,8 @@ final class BackupCommandTest {
                 .isEqualTo("entries 1 to " + last + " of cluster "
                         + cluster.status().cluster() + " were written to " + file()
                         + " (8 bytes); `pando start --restore "
-                        + file() + "` creates a new cluster from this backup, and so does `pando run` with that flag\n");
+                        + file()
+                        + "` creates a new cluster from this backup, and so does `pando run` with that flag\n");
         assertThat(dir.resolve("b")).hasContent("a backup");
         assertThat(dir).isDirectoryNotContaining("glob:**.part");
     }

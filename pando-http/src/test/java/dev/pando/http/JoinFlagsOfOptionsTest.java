@@ -21,7 +21,10 @@ class JoinFlagsOfOptionsTest {
 
     @Test
     void theStatusNamesThePeers() {
-        try (Member member = Raft.options().ephemeral().peers("127.0.0.1:2", "127.0.0.1:1").start(":0");
+        try (Member member = Raft.options()
+                        .ephemeral()
+                        .peers("127.0.0.1:2", "127.0.0.1:1")
+                        .start(":0");
                 HttpServer server = HttpServer.start(member, ":0")) {
             assertThat(new Client(server).get("/status").json().get("peers"))
                     .isEqualTo(Client.json("[\"127.0.0.1:1\", \"127.0.0.1:2\"]"));

@@ -94,7 +94,8 @@ public final class RecoverCommand implements Callable<Integer> {
                     .out()
                     .println("this is now the only member of the new cluster " + done.cluster()
                             + ": run `pando resume --data "
-                            + data + " --listen [HOST]:PORT` or its usual `pando run` to start it, then join other members"
+                            + data
+                            + " --listen [HOST]:PORT` or its usual `pando run` to start it, then join other members"
                             + " with empty data directories");
         }
     }

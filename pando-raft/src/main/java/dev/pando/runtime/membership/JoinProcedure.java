@@ -188,7 +188,10 @@ final class JoinProcedure {
                                     + " the other members can connect to that address.",
                             node.advertised());
         } else if (wasAccepted) {
-            node.log().info("This member is still catching up. Its log ends at index {}.", node.core().lastIndex());
+            node.log()
+                    .info(
+                            "This member is still catching up. Its log ends at index {}.",
+                            node.core().lastIndex());
         }
         wasAccepted = true;
     }
