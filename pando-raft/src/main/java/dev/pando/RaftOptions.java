@@ -129,7 +129,8 @@ public final class RaftOptions {
      * </ul>
      *
      * <p>The member's address is the {@linkplain #advertise(String) advertised} one, or else the peer whose host is this
-     * machine; of several, the first whose port is free. A member whose address is not listed joins but never bootstraps.
+     * machine; of several, one whose port is free,
+     * preferring those with data. A member whose address is not listed joins but never bootstraps.
      *
      * <p>The call has no timeout, because peers may be started in any order. It logs what it waits for. To give up,
      * interrupt the thread.

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -157,6 +158,22 @@ final class RunWithPeersTest {
 
             log.awaitAll("its leader has not reached it at " + advertised);
         }
+    }
+
+    @Test
+    void peersOnOneMachineReturnToTheirDataFromSeparateWorkingDirectories() throws Exception {
+        List<String> peers = freeAddresses(2).stream().sorted().toList();
+        List<RaftOptions> separate = List.of(
+                Raft.options().peers(peers).disk(new MemoryDisk()),
+                Raft.options().peers(peers).disk(new MemoryDisk()));
+        List<Member> two = all(IntStream.range(0, 2)
+                .mapToObj(i -> inBackground(separate.get(i).advertise(peers.get(i))::run))
+                .toList());
+        two.forEach(Member::close);
+
+        Member second = inBackground(separate.get(1)::run).get(60, TimeUnit.SECONDS);
+
+        assertThat(second.self()).isEqualTo(two.get(1).self());
     }
 
     @Test

@@ -9,8 +9,11 @@ import dev.pando.Raft;
 import dev.pando.cli.lab.process.ProgramCommand;
 import dev.pando.cli.support.PandoFacade;
 import java.io.File;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -98,6 +101,32 @@ final class RealProcessTest {
         String shown = run("sh", "-c", "ulimit -f 65536; " + definition() + "pando " + command + "; echo exit $?");
 
         assertThat(shown).hasLineCount(2).contains(message).endsWith("exit " + exitCode + "\n");
+    }
+
+    @Test
+    void aMemberThatWaitsForItsPeersExitsWithZeroOnSigterm() throws Exception {
+        try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String other = "127.0.0.1:" + peer.getLocalPort();
+            List<String> command = new ArrayList<>(
+                    ProgramCommand.withFlags("-XX:TieredStopAtLevel=1").prefix());
+            command.addAll(List.of("run", "--peers", other, "--advertise", "127.0.0.1:1", "--listen", ":0"));
+            command.addAll(List.of("--data", folder.resolve("waiting").toString()));
+            Process process = new ProcessBuilder(command)
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            try {
+                peer.setSoTimeout(120_000);
+                peer.accept().close();
+
+                process.destroy();
+
+                assertThat(process.waitFor(120, TimeUnit.SECONDS)).isTrue();
+                assertThat(process.exitValue()).isZero();
+            } finally {
+                process.destroyForcibly();
+            }
+        }
     }
 
     private static String onTerminal(String command) throws Exception {

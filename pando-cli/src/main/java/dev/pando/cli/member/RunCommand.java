@@ -4,7 +4,9 @@ import dev.pando.Member;
 import dev.pando.RaftOptions;
 import dev.pando.cli.options.PeerPlacement;
 import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.PandoFacade;
+import dev.pando.cli.support.ShutdownHook;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -42,7 +44,14 @@ public final class RunCommand extends MemberCommand {
     @Override
     Member open(PandoFacade library, RaftOptions raftOptions) {
         RaftOptions withRole = isReplica ? raftOptions.readReplica() : raftOptions;
-        return library.run(withRole, placement.listen(), restore.backup(), restore.advanceIndexBy());
+        // Stopping a member that still waits for its peers is no failure. Its data is safe at any point.
+        ShutdownHook hook =
+                ShutdownHook.add("pando-stop", () -> Runtime.getRuntime().halt(ExitCode.OK.code()));
+        try {
+            return library.run(withRole, placement.listen(), restore.backup(), restore.advanceIndexBy());
+        } finally {
+            hook.remove();
+        }
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
     private final BootstrapPlan plan;
     private final String address;
     private final long incarnation;
+    private final @Nullable Path otherData;
 
     /** Null until the data directory is known to be empty, and again once discovery has ended. */
     private volatile @Nullable String waitingFor;
@@ -34,7 +36,14 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
     /** A connection from a member of a cluster, which may be unlisted and have data. */
     private record Claim(ClusterId cluster, long atNanos) {}
 
-    EmptyPeerAcceptor(EventLoop loop, NodeConfig config, BootstrapPlan plan, String address, long incarnation) {
+    EmptyPeerAcceptor(
+            EventLoop loop,
+            NodeConfig config,
+            BootstrapPlan plan,
+            String address,
+            long incarnation,
+            @Nullable Path otherData) {
+        this.otherData = otherData;
         this.loop = loop;
         this.config = config;
         this.plan = plan;
@@ -47,14 +56,17 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
         waitingFor = explanation;
     }
 
-    /** Explains which existing cluster still counts on this address; null if none does. */
+    /** Explains which existing data keeps this peer from counting as empty; null if there is none. */
     @Nullable String describeClaim() {
+        if (otherData != null) {
+            return "This process found another peer's data in " + otherData + ", and that peer's port in use.";
+        }
         Claim latest = claim;
         return latest == null
                         || loop.nanoTime() - latest.atNanos > CLAIM_ELECTION_TIMEOUTS * config.electionTimeoutNanos()
                 ? null
-                : "A member of cluster " + latest.cluster + " still connects to " + address
-                        + ", so that cluster's data exists. Recover it there, or stop that member.";
+                : "Another host has data of cluster " + latest.cluster + " and still connects to " + address
+                        + ". If that cluster has lost its majority, recover it on that host.";
     }
 
     @Override
@@ -104,7 +116,7 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
     @Override
     public void received(Connection from, long group, Packet packet) {
         if (packet instanceof Packet.Status status) {
-            String detail = "It runs as " + address + " with: " + plan.description() + ".";
+            String detail = plan.describe(address);
             from.send(
                     group,
                     new Packet.Refused(

@@ -127,9 +127,10 @@ public final class MemberBootstrap {
      * directory stay in use until {@link #release} is called.
      *
      * @param restores whether the member would bootstrap from a backup
+     * @param otherData another peer's data directory that this process may have been meant to use. It then only joins
      * @return completes with {@link Intent#RESUME} at once if the member has data; otherwise see {@link PeerDiscovery}
      */
-    public CompletableFuture<Intent> discover(String listen, boolean restores) {
+    public CompletableFuture<Intent> discover(String listen, boolean restores, @Nullable Path otherData) {
         return releasingOnFailure(() -> {
             CompletableFuture<Intent> decision = new CompletableFuture<>();
             EventLoop loop = environment.loop("pando-discovery", decision::completeExceptionally);
@@ -137,7 +138,7 @@ public final class MemberBootstrap {
             String address = ListenAddresses.toAdvertise(
                     listen, ListenAddresses.parse(listen).port(), options);
             PeerDiscovery discovery = new PeerDiscovery(
-                    loop, environment, config, log, BootstrapPlan.of(config, restores), address, decision);
+                    loop, environment, config, log, BootstrapPlan.of(config, restores), address, otherData, decision);
             Transport.Listening listening = bind(listen, discovery.acceptor());
             cleanup.push(listening::close);
             DataDirectory directory = open(dataDir(listening::port), Intent.JOIN, loop);
@@ -250,7 +251,11 @@ public final class MemberBootstrap {
 
     private Path dataDir(IntSupplier port) {
         Path path = options.dataDir();
-        return path != null ? path : Path.of("pando-data", Integer.toString(port.getAsInt()));
+        return path != null ? path : defaultDataDir(port.getAsInt());
+    }
+
+    static Path defaultDataDir(int port) {
+        return Path.of("pando-data", Integer.toString(port));
     }
 
     private void restoreInto(

@@ -46,7 +46,7 @@ record OwnAddress(String listen, String advertised) {
         boolean hasFixedPorts = own.stream().map(Address::port).distinct().count() == own.size();
         if (own.size() > 1 && !options.isEphemeral() && (options.dataDir() != null || !hasFixedPorts)) {
             throw new StartException("Several peers are on this machine: " + own + ". Say which of them uses this data"
-                    + " directory, with advertise() (--advertise " + own.get(0) + ").");
+                    + " directory, with advertise() (--advertise HOST:PORT).");
         }
         return own.stream().map(peer -> of(peer, listen, options)).toList();
     }

@@ -1,6 +1,5 @@
 package dev.pando.runtime.bootstrap;
 
-import dev.pando.core.membership.ClusterId;
 import dev.pando.internal.EventLoop;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.context.NodeConfig;
@@ -11,6 +10,7 @@ import dev.pando.transport.Backoff;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -18,6 +18,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Polls the peers of a member that has no data, until it knows whether to join or to bootstrap. Runs on its own event
@@ -57,7 +58,10 @@ final class PeerDiscovery {
     private String lastReport = "";
     private int skippedReports;
 
-    /** @param address this member's advertised address */
+    /**
+     * @param address this member's advertised address
+     * @param otherData see {@link MemberBootstrap#discover}
+     */
     PeerDiscovery(
             EventLoop loop,
             Environment environment,
@@ -65,6 +69,7 @@ final class PeerDiscovery {
             MemberLogger log,
             BootstrapPlan plan,
             String address,
+            @Nullable Path otherData,
             CompletableFuture<Intent> decision) {
         this.loop = loop;
         this.environment = environment;
@@ -76,7 +81,7 @@ final class PeerDiscovery {
         this.incarnation = environment.random();
         this.others = PeerList.others(config.options(), address);
         this.emptyPeers = new EmptyPeers(others);
-        this.acceptor = new EmptyPeerAcceptor(loop, config, plan, address, incarnation);
+        this.acceptor = new EmptyPeerAcceptor(loop, config, plan, address, incarnation, otherData);
     }
 
     Transport.Acceptor acceptor() {
@@ -120,24 +125,20 @@ final class PeerDiscovery {
             obstacles.remove(peer);
         } else {
             emptyPeers.forget(peer);
-            obstacles.put(peer, whyNotEmpty(result));
+            obstacles.put(peer, whyNotEmpty(peer, result));
         }
         decideOrWait();
     }
 
-    private String whyNotEmpty(StatusProbe.Result result) {
+    private String whyNotEmpty(String peer, StatusProbe.Result result) {
         Packet.StatusReply status = result.status();
-        Verdict.Welcome welcome = result.welcome();
         if (status != null) {
             return status.configurationIndex() == 0
                     ? "It has begun to form or join a cluster. If that cluster is lost, empty its data directory."
                     : "It has data of cluster " + status.cluster() + ", which has no leader. Start more of that"
                             + " cluster's members; if most are lost, recover the cluster (pando recover).";
         }
-        return welcome != null && welcome.cluster().equals(ClusterId.UNKNOWN)
-                ? result.detail() + " To form a cluster, it must run under its listed address with: "
-                        + plan.description() + "."
-                : result.detail();
+        return plan.explainDifference(peer, result.detail());
     }
 
     private void decideOrWait() {
@@ -163,7 +164,8 @@ final class PeerDiscovery {
                     : "All peers have responded as empty, and "
                             + config.options().peers().get(0) + " is to bootstrap.";
         }
-        return "It waits until a peer has a leader, or all peers run without data. "
+        return (claimed == null ? "" : claimed + " ")
+                + "It waits until a peer has a leader, or all peers run without data. "
                 + obstacles.entrySet().stream()
                         .map(obstacle -> obstacle.getKey() + ": " + obstacle.getValue())
                         .collect(Collectors.joining(" "));

@@ -1,20 +1,25 @@
 package dev.pando.runtime.bootstrap;
 
+import dev.pando.InvalidDataException;
 import dev.pando.Member;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.backup.BackupReader;
+import dev.pando.internal.Failures;
 import dev.pando.internal.Futures;
 import dev.pando.internal.Interrupts;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.env.MemberLogger;
+import dev.pando.storage.directory.DataDirectory;
+import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,9 +42,15 @@ public final class PeerLauncher {
             throw new IllegalStateException("To run a member, list the cluster's members with peers().");
         }
         List<OwnAddress> candidates = OwnAddress.candidates(options, listen);
-        for (OwnAddress own : candidates) {
+        // Peers on one machine may have separate working directories, so each must return to the port of its data.
+        List<OwnAddress> withData = candidates.size() == 1 || options.isEphemeral()
+                ? List.of()
+                : candidates.stream().filter(own -> holdsMember(options, own)).toList();
+        Path otherData = withData.isEmpty() ? null : defaultDataDir(withData.get(0));
+        for (OwnAddress own :
+                Stream.concat(withData.stream(), candidates.stream()).distinct().toList()) {
             try {
-                return runAt(own, options.advertise(own.advertised()), restore);
+                return runAt(own, options.advertise(own.advertised()), restore, otherData);
             } catch (StartException e) {
                 if (candidates.size() == 1 || !(e.getCause() instanceof BindException)) {
                     throw e;
@@ -51,17 +62,36 @@ public final class PeerLauncher {
                 + ". Either these members are already running, or another program uses their ports.");
     }
 
-    private static Member runAt(OwnAddress own, RaftOptions options, @Nullable Restore restore) {
+    private static Path defaultDataDir(OwnAddress own) {
+        return MemberBootstrap.defaultDataDir(
+                ListenAddresses.parse(own.listen()).port());
+    }
+
+    private static boolean holdsMember(RaftOptions options, OwnAddress own) {
+        Path directory = defaultDataDir(own);
+        try {
+            return options.disk().exists(directory) && DataDirectory.holdsMember(options.disk(), directory);
+        } catch (IOException e) {
+            throw new InvalidDataException(Failures.messageOf(e), e);
+        }
+    }
+
+    private static Member runAt(
+            OwnAddress own, RaftOptions options, @Nullable Restore restore, @Nullable Path otherData) {
         List<String> others = PeerList.others(options, own.advertised());
         if (options.isReadReplica() && others.size() < options.peers().size()) {
             throw new StartException("The read replica at " + own.advertised() + " is listed among the peers, which"
                     + " are the voters. Remove it from the list, and give its address with advertise() (--advertise).");
         }
-        Intent intent = discover(own.listen(), options, restore != null);
+        Intent intent = discover(own.listen(), options, restore != null, otherData);
         if (restore != null && intent == Intent.START) {
-            new MemberLogger(NodeConfig.GROUP).info("Verifying and restoring the backup {}.", restore.backup());
-            return MemberLauncher.restore(
+            MemberLogger log = new MemberLogger(NodeConfig.GROUP);
+            log.info("Verifying and restoring the backup {}.", restore.backup());
+            Member restored = MemberLauncher.restore(
                     options, own.listen(), BackupReader.Source.of(restore.backup()), restore.advanceBy());
+            log.setMember(restored.self().id());
+            log.info("The backup {} is restored.", restore.backup());
+            return restored;
         }
         if (restore != null && intent == Intent.RESUME) {
             new MemberLogger(NodeConfig.GROUP)
@@ -78,12 +108,12 @@ public final class PeerLauncher {
         return discovered == Intent.RESUME && !others.isEmpty() ? Intent.JOIN : discovered;
     }
 
-    private static Intent discover(String listen, RaftOptions options, boolean restores) {
+    private static Intent discover(String listen, RaftOptions options, boolean restores, @Nullable Path otherData) {
         Interrupts.check("the member was started");
         MemberBootstrap bootstrap = new MemberBootstrap(MemberLauncher.environment(options, listen), options);
         CompletableFuture<Intent> decision;
         try {
-            decision = bootstrap.discover(listen, restores);
+            decision = bootstrap.discover(listen, restores, otherData);
         } catch (RaftException e) {
             throw Thread.currentThread().isInterrupted() ? MemberLauncher.interrupted(e) : e;
         }

@@ -309,7 +309,7 @@ public final class Machine {
         List<String> others = PeerList.others(options, address());
         CompletableFuture<MemberBootstrap.Intent> decision;
         try {
-            decision = new MemberBootstrap(begun, options).discover(address(), false);
+            decision = new MemberBootstrap(begun, options).discover(address(), false, null);
         } catch (RaftException e) {
             decision = CompletableFuture.failedFuture(e);
         }

@@ -209,7 +209,7 @@ final class IncomingConnection implements HandshakeSlots.Pending {
         } else if (tls != null) {
             reject(new Verdict.Refusal(
                     Verdict.Code.CERTIFICATE,
-                    "This member requires TLS: configure certificates with --tls-cert, --tls-key and "
+                    "This member requires TLS: configure certificates with --tls-dir, or --tls-cert, --tls-key and "
                             + "--tls-ca, or tls() in Java."));
         } else {
             magicBytes = ForeignProtocol.BYTES;

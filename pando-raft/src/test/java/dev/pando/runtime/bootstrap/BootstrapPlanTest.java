@@ -1,0 +1,26 @@
+package dev.pando.runtime.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class BootstrapPlanTest {
+    private final BootstrapPlan ours = new BootstrapPlan(List.of("the peers a:1,b:1", "no backup to restore"));
+
+    @Test
+    void onlyTheSettingsThatDifferAreNamed() {
+        BootstrapPlan theirs = new BootstrapPlan(List.of("the peers a:1,b:1", "a backup to restore"));
+
+        assertThat(ours.explainDifference("b:1", theirs.describe("b:1")))
+                .isEqualTo("It has a backup to restore, where this member expects no backup to restore. Give all"
+                        + " peers the same settings.");
+    }
+
+    @Test
+    void aPeerThatAdvertisesAnotherAddressIsNotEmpty() {
+        assertThat(ours.emptyId("a:1")).isEqualTo(ours.emptyId("A:1")).isNotEqualTo(ours.emptyId("b:1"));
+        assertThat(ours.explainDifference("b:1", ours.describe("a:1")))
+                .startsWith("It has the address a:1, where this member expects the address b:1.");
+    }
+}
