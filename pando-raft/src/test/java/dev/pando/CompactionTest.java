@@ -69,7 +69,9 @@ final class CompactionTest {
                     })
                     .satisfies(e -> {
                         assertThat(e.snapshotIndex()).isEqualTo(last);
-                        assertThat(e).hasMessageContaining("a snapshot up to " + last);
+                        assertThat(e)
+                                .hasMessageContaining("the first available index is " + e.firstIndex())
+                                .hasMessageContaining("covers the entries up to " + last);
                         assertThat(e.mayHaveTakenEffect()).isFalse();
                     });
         }

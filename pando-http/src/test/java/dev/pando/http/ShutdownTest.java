@@ -83,10 +83,12 @@ final class ShutdownTest {
         try (Member member = Raft.options().ephemeral().start(":0");
                 HttpServer server = OPTIONS.metrics(() -> "x".repeat(16 << 20)).start(member, ":0");
                 Socket notReading = send(server, "GET /metrics HTTP/1.1\r\n");
-                Socket notSending = send(
-                        server,
-                        "POST /log HTTP/1.1\r\nContent-Type: application/octet-stream\r\nContent-Length: 9\r\n"
-                                + "Expect: 100-continue\r\n")) {
+                Socket notSending = send(server, """
+                        POST /log HTTP/1.1\r
+                        Content-Type: application/octet-stream\r
+                        Content-Length: 9\r
+                        Expect: 100-continue\r
+                        """)) {
             assertThat(notReading.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
             assertThat(notSending.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 100");
 
