@@ -52,7 +52,9 @@ final class OptionsReference {
         return HEAD
                 + Arrays.stream(RaftOptions.class.getMethods())
                         .filter(method -> method.getReturnType() == RaftOptions.class)
-                        .sorted(Comparator.comparing(Method::getName).thenComparing(Method::getParameterCount))
+                        .sorted(Comparator.comparing(Method::getName)
+                                .thenComparing(Method::getParameterCount)
+                                .thenComparing(Method::toString)) // reflection returns overloads in any order
                         .map(method -> row(method, javadoc))
                         .collect(Collectors.joining());
     }

@@ -70,8 +70,10 @@ final class ArchiveTest {
 
     @Test
     void bashCompletesACommand() throws Exception {
-        String script = "source \"$0\"; COMP_WORDS=(pando trans); COMP_CWORD=1; COMP_LINE='pando trans';"
-                + " _complete_pando; echo \"${COMPREPLY[@]}\"";
+        // The compopt builtin works only while bash itself is completing.
+        String script =
+                "compopt() { :; }; source \"$0\"; COMP_WORDS=(pando trans); COMP_CWORD=1; COMP_LINE='pando trans';"
+                        + " _complete_pando; echo \"${COMPREPLY[@]}\"";
         String file = installed.home().resolve("completion/pando.bash").toString();
 
         assertThat(installed.output(List.of("bash", "-c", script, file), Map.of()))
