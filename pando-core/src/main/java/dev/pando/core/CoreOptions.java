@@ -4,8 +4,8 @@ package dev.pando.core;
  * Settings of the Raft core. Time is counted in ticks.
  *
  * @param tickMs the length of a tick in milliseconds; used only to compute replicated time
- * @param electionTicks the election timeout. A follower starts an election after this long without contact from a
- *     leader, plus a random extra of up to 60% (§3.4). A leader steps down after this long without a majority (§6.2)
+ * @param electionTicks the election timeout. Followers start an election, in turn, after this long without contact from
+ *     a leader (§3.4). A leader steps down after this long without a majority (§6.2)
  * @param heartbeatTicks the longest interval between a leader's requests to a follower
  * @param maxAppendBytes the most record bytes in one request; a larger entry is sent alone
  * @param maxInflightMessages the most unacknowledged requests to one follower

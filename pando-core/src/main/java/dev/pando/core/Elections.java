@@ -19,16 +19,38 @@ final class Elections {
     private final MemberState state;
     private final Roles roles;
     private final Appending appending;
+    private final Succession succession;
 
     Elections(MemberState state, Roles roles, Appending appending) {
         this.state = state;
         this.roles = roles;
         this.appending = appending;
+        this.succession = new Succession(state, roles);
     }
 
     /** Handles a tick on a member that is not the leader. */
     void tick() {
         state.timer.tick();
+        succession.tick();
+        campaignIfDue();
+    }
+
+    /**
+     * Stops waiting for a leader that seems to be down, except for the lease that it may hold. Without pre-vote, one
+     * follower's mistake would depose the leader.
+     */
+    void onSuspectedDown(MemberId member) {
+        if (state.options.preVote() && state.role instanceof FollowerState follower && member.equals(follower.leader)) {
+            state.timer.discountLeaseFreeContact();
+            campaignIfDue();
+        }
+    }
+
+    private void campaignIfDue() {
+        VoteRequest early = succession.takeEarlyPreVote();
+        if (early != null) {
+            onPreVoteRequest(early);
+        }
         if (state.role instanceof CandidateState && !state.ballot.isDurable()) {
             return; // no vote request is out yet: the disk is slow, and a new election would wait too
         }
@@ -119,16 +141,19 @@ final class Elections {
     private void requestVotes(long term, boolean isPreVote, boolean isTransfer) {
         for (Server server : state.configuration().servers()) {
             MemberId voter = server.id();
-            if (voter.equals(state.self) || !state.configuration().isVoter(voter)) {
-                continue;
+            if (!voter.equals(state.self) && state.configuration().isVoter(voter)) {
+                requestVote(voter, term, isPreVote, isTransfer);
             }
-            Message request = new VoteRequest(
-                    state.self, voter, term, state.log.lastIndex(), state.log.lastTerm(), isPreVote, isTransfer);
-            if (isPreVote) {
-                state.outbox.sendImmediately(request);
-            } else {
-                state.send(request);
-            }
+        }
+    }
+
+    private void requestVote(MemberId voter, long term, boolean isPreVote, boolean isTransfer) {
+        Message request = new VoteRequest(
+                state.self, voter, term, state.log.lastIndex(), state.log.lastTerm(), isPreVote, isTransfer);
+        if (isPreVote) {
+            state.outbox.sendImmediately(request);
+        } else {
+            state.send(request);
         }
     }
 
@@ -136,13 +161,31 @@ final class Elections {
         boolean isSticky = state.role instanceof LeaderState || state.timer.hasRecentLeaderContact();
         if (isSticky && !request.transfer()) {
             respond(request, false); // §4.2.3: the term is not adopted either
+            if (request.pre()) {
+                succession.onEarlyPreVote(request);
+            }
         } else if (request.pre()) {
-            respond(request, request.term() > state.term() && mayLead(request));
+            onPreVoteRequest(request);
         } else {
             if (request.term() > state.term()) {
                 roles.adoptTerm(request.term());
             }
             vote(request);
+        }
+    }
+
+    /** Answers a pre-vote request while no leader is in contact. A member with a newer log asks for itself instead. */
+    private void onPreVoteRequest(VoteRequest request) {
+        boolean isGranted = request.term() > state.term() && mayLead(request);
+        respond(request, isGranted);
+        if (isGranted) {
+            succession.onPreVoteGranted(request);
+        } else if (!state.log.isUpToDate(request.lastIndex(), request.lastTerm())) {
+            if (succession.isInTurn()) {
+                requestVote(request.from(), state.term() + 1, true, false);
+            } else if (succession.maySkipAhead() && mayCampaign()) {
+                preCampaign();
+            }
         }
     }
 
@@ -215,7 +258,8 @@ final class Elections {
             } else {
                 lead(candidate);
             }
-        } else if (!Quorum.isQuorum(configuration, id -> candidate.votes.getOrDefault(id, true))) {
+        } else if (!candidate.isInTurn // the voters may still notice that the leader is down, and answer again
+                && !Quorum.isQuorum(configuration, id -> candidate.votes.getOrDefault(id, true))) {
             roles.becomeFollower();
         }
     }

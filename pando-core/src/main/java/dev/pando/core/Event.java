@@ -68,8 +68,17 @@ public sealed interface Event {
      */
     record SnapshotFetched(SnapshotPoint point) implements Event {}
 
-    /** Requests a read index (§6.4). Answered by {@link Outcome.ReadIndex} or {@link Outcome.Refused}. */
-    record Read(long requestId) implements Event {}
+    /**
+     * Requests a read index (§6.4). Answered by {@link Outcome.ReadIndex} or {@link Outcome.Refused}.
+     *
+     * @param takesLease whether the caller may take a lease from the answer: see {@link RaftCore#mayHoldLease}
+     */
+    record Read(long requestId, boolean takesLease) implements Event {
+        /** Creates a request from whose answer the caller may take a lease. */
+        public Read(long requestId) {
+            this(requestId, true);
+        }
+    }
 
     /**
      * Bootstraps a cluster by appending the first entry of an empty log. Valid only on a member with no configuration.
@@ -128,6 +137,12 @@ public sealed interface Event {
 
     /** A message to a member could not be delivered, or its connection broke. Messages in flight may be lost. */
     record Unreachable(MemberId member) implements Event {}
+
+    /**
+     * All connections to a member have closed, and a new attempt has failed, so its process has probably ended. If it is
+     * the leader, an election may start early. A false report is safe.
+     */
+    record SuspectedDown(MemberId member) implements Event {}
 
     /**
      * Since the last tick, data has crossed a slow link between this member and another, although no message may be

@@ -1,5 +1,6 @@
 package dev.pando.core;
 
+import dev.pando.core.message.Message.VoteRequest;
 import dev.pando.core.membership.MemberId;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,15 @@ final class FollowerState extends RoleState {
     /** Whether a response is due. One response covers all requests since the last {@link Ready}. */
     boolean isResponseDue;
 
+    /**
+     * The latest pre-vote request that was rejected only for the leader's sake, or null. Its sender may just have been
+     * the first to notice that the leader is down.
+     */
+    @Nullable VoteRequest earlyPreVote;
+
+    /** For how many more ticks {@link #earlyPreVote} is kept. */
+    int earlyPreVoteTicks;
+
     @Override
     FollowerState copy() {
         FollowerState copy = new FollowerState();
@@ -24,11 +34,13 @@ final class FollowerState extends RoleState {
         copy.verifiedIndex = verifiedIndex;
         copy.round = round;
         copy.isResponseDue = isResponseDue;
+        copy.earlyPreVote = earlyPreVote;
+        copy.earlyPreVoteTicks = earlyPreVoteTicks;
         return copy;
     }
 
     @Override
     @Nullable Object[] values() {
-        return new @Nullable Object[] {leader, verifiedIndex, round, isResponseDue};
+        return new @Nullable Object[] {leader, verifiedIndex, round, isResponseDue, earlyPreVote, earlyPreVoteTicks};
     }
 }

@@ -31,7 +31,7 @@ final class Following {
         if (request.term() > state.term()) {
             roles.adoptTerm(request.term());
         }
-        FollowerState follower = roles.follow(request.from());
+        FollowerState follower = roles.follow(request.from(), request.leaseFree());
         boolean isNewRound = request.round() > follower.round;
         follower.round = Math.max(follower.round, request.round());
         if (!state.log.matches(request.previousIndex(), request.previousTerm())) {
@@ -126,7 +126,7 @@ final class Following {
         if (request.term() > state.term()) {
             roles.adoptTerm(request.term());
         }
-        FollowerState follower = roles.follow(request.from());
+        FollowerState follower = roles.follow(request.from(), false);
         // Beyond the verified index, the log may hold either the leader's entry or a conflicting one.
         if (request.index() > Math.max(state.log.commitIndex(), follower.verifiedIndex)) {
             state.outbox.fetch(new Ready.Fetch(request.index(), request.source()));
@@ -188,7 +188,7 @@ final class Following {
      */
     void onInTransit(MemberId member) {
         if (state.role instanceof FollowerState follower && member.equals(follower.leader)) {
-            state.timer.recordLeaderContact(state.random);
+            roles.follow(member, true);
             follower.isResponseDue = true;
         }
     }

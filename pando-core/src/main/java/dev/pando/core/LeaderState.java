@@ -35,6 +35,12 @@ final class LeaderState extends RoleState {
     /** Ids of read requests that are not yet assigned to a round. */
     final List<Long> newReads = new ArrayList<>();
 
+    /** Whether one of {@link #newReads} takes a lease. */
+    boolean isLeaseWanted;
+
+    /** The latest unconfirmed round whose confirmation may grant a lease, or 0 if there is none. */
+    long leaseRound;
+
     /** Batches waiting for a quorum to respond, in round order. */
     final Deque<ReadBatch> readBatches = new ArrayDeque<>();
 
@@ -71,6 +77,8 @@ final class LeaderState extends RoleState {
         copy.ticks = ticks;
         copy.heartbeatElapsedTicks = heartbeatElapsedTicks;
         copy.round = round;
+        copy.isLeaseWanted = isLeaseWanted;
+        copy.leaseRound = leaseRound;
         copy.newReads.addAll(newReads);
         copy.readBatches.addAll(readBatches);
         copy.transferTarget = transferTarget;
@@ -89,6 +97,8 @@ final class LeaderState extends RoleState {
             ticks,
             heartbeatElapsedTicks,
             round,
+            isLeaseWanted,
+            leaseRound,
             newReads,
             List.copyOf(readBatches),
             transferTarget,

@@ -118,6 +118,8 @@ public final class RaftCore {
             transfers.onTransfer(transfer);
         } else if (event instanceof Event.Unreachable unreachable) {
             whenLeading(leader -> replication.onUnreachable(leader, unreachable.member()));
+        } else if (event instanceof Event.SuspectedDown suspected) {
+            elections.onSuspectedDown(suspected.member());
         } else if (event instanceof Event.InTransit transit) {
             following.onInTransit(transit.member());
             whenLeading(leader -> replication.onInTransit(leader, transit.member()));
@@ -351,9 +353,10 @@ public final class RaftCore {
     }
 
     /**
-     * Returns whether a quorum's response to an {@link Event.Read} round prevents the election of another member for an
-     * election timeout (§6.4.1). That holds if this member is the leader, has committed an entry of its term, is a
-     * voter in the current configuration, and has not sent TimeoutNow in this term.
+     * Returns whether a quorum's response to an {@link Event.Read} that takes a lease prevents the election of another
+     * member for an election timeout (§6.4.1), provided that the {@link #configuration} has not changed since the
+     * request. That holds if this member is the leader, has committed an entry of its term, is a voter in the current
+     * configuration, and has not sent TimeoutNow in this term.
      */
     public boolean mayHoldLease() {
         LeaderState leader = state.leading();

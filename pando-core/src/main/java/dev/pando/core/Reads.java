@@ -29,6 +29,7 @@ final class Reads {
             state.reject(event.requestId(), Reason.NOT_READY, detail);
         } else {
             leader.newReads.add(event.requestId());
+            leader.isLeaseWanted |= event.takesLease();
         }
     }
 
@@ -40,6 +41,10 @@ final class Reads {
         leader.round++;
         leader.readBatches.addLast(new ReadBatch(leader.round, state.log.commitIndex(), List.copyOf(leader.newReads)));
         leader.newReads.clear();
+        if (leader.isLeaseWanted) {
+            leader.isLeaseWanted = false;
+            leader.leaseRound = leader.round;
+        }
         leader.followers.values().forEach(progress -> progress.isHeartbeatDue = true);
         confirm(leader);
     }
@@ -50,6 +55,9 @@ final class Reads {
             return;
         }
         long confirmed = Quorum.agreed(state.configuration(), id -> acknowledgedRound(leader, id));
+        if (leader.leaseRound <= confirmed) {
+            leader.leaseRound = 0;
+        }
         ReadBatch batch = leader.readBatches.peekFirst();
         while (batch != null && batch.round() <= confirmed) {
             for (long requestId : batch.requestIds()) {

@@ -1,5 +1,6 @@
 package dev.pando.core;
 
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
@@ -288,6 +289,7 @@ final class Replication {
                 log.termAt(previous),
                 entries,
                 log.commitIndex(),
-                leader.round));
+                leader.round,
+                leader.leaseRound == 0 && state.configuration().level() >= ProtocolLevel.LEASE_FREE_REQUESTS));
     }
 }

@@ -47,8 +47,12 @@ final class Roles {
         leader.newReads.forEach(id -> state.reject(id, Reason.NOT_LEADER, detail));
     }
 
-    /** Follows the leader of the current term. */
-    FollowerState follow(MemberId leader) {
+    /**
+     * Follows the leader of the current term, which was just heard from.
+     *
+     * @param isLeaseFree whether the leader is known to take no lease from this contact
+     */
+    FollowerState follow(MemberId leader, boolean isLeaseFree) {
         if (state.role instanceof LeaderState) {
             throw new InvariantViolation(
                     "Both %s and this member are leaders in term %d.".formatted(leader, state.term()));
@@ -62,7 +66,8 @@ final class Roles {
                     "Both %s and %s are leaders in term %d.".formatted(leader, follower.leader, state.term()));
         }
         follower.leader = leader;
-        state.timer.recordLeaderContact(state.random);
+        int turn = Succession.turnOf(state.self, leader, state.configuration());
+        state.timer.recordLeaderContact(turn * state.options.heartbeatTicks(), isLeaseFree);
         return follower;
     }
 
@@ -81,7 +86,7 @@ final class Roles {
         if (state.role instanceof LeaderState) {
             throw new InvariantViolation("The leader tried to start an election in term " + state.term() + ".");
         }
-        CandidateState candidate = new CandidateState(isPreVote, bootstrap);
+        CandidateState candidate = new CandidateState(isPreVote, isPreVote && state.timer.isAwaitingTurn(), bootstrap);
         state.role = candidate;
         state.timer.start(state.random);
         return candidate;

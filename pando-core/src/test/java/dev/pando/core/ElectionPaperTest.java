@@ -1,5 +1,6 @@
 package dev.pando.core;
 
+import java.util.List;
 import static dev.pando.core.Fixture.A;
 import static dev.pando.core.Fixture.B;
 import static dev.pando.core.Fixture.C;
@@ -101,9 +102,8 @@ class ElectionPaperTest {
         void timeoutsAreSpreadOverHalfAnElectionTimeoutAndDrawnAnew() {
             Set<Integer> timeouts = new TreeSet<>();
             for (int seed = 0; seed < 300; seed++) {
-                RaftCore core = new RaftCore(OPTIONS, GROUP, A, HardState.INITIAL, StoredLog.EMPTY, seed);
-                core.step(new Event.Received(append(B, A, 1, 0, 0, 0, Fixture.config(1, 1, voters(A, B, C)))));
-                core.ready();
+                StoredLog log = Fixture.stored(0, List.of(Fixture.config(1, 1, voters(A, B, C))));
+                RaftCore core = new RaftCore(OPTIONS, GROUP, A, new HardState(1, null), log, seed);
                 int ticks = 0;
                 while (core.role() == Role.FOLLOWER) {
                     core.step(new Event.Tick());
@@ -115,11 +115,9 @@ class ElectionPaperTest {
             Member again = Member.withLog(A, voters(A, B, C), 1);
             Set<Integer> drawn = new TreeSet<>();
             for (int i = 0; i < 50; i++) {
-                again.tickUntilTimeout();
-                again.drain();
-                again.receive(append(B, A, again.core.term() + 1, 1, 1, 0)); // a follower once more
                 drawn.add(again.tickUntilTimeout());
-                again.receive(append(B, A, again.core.term() + 1, 1, 1, 0));
+                again.drain();
+                again.receive(preVoted(B, A, again.core.term(), false), preVoted(C, A, again.core.term(), false));
             }
             assertThat(drawn).hasSizeGreaterThan(2);
         }

@@ -98,7 +98,9 @@ public enum FaultKind {
     /** A state machine sets a deadline, and all clients stay idle until it has passed. */
     IDLE_DEADLINE,
     /** A machine's links get a bandwidth limit, and a client writes an entry that takes long to cross them. */
-    SLOW_LINK;
+    SLOW_LINK,
+    /** A firewall resets and refuses connections between a running member and others, as if its process had ended. */
+    FALSE_RESETS;
 
     /** The faults that an application or its operator causes. All but the mismatches need state machines. */
     public static final Set<FaultKind> MISTAKES =

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 final class Catalogue {
     static final List<Mutant> ALL = Stream.of(
                     ElectionMutants.ALL,
+                    FailoverMutants.ALL,
                     ReplicationMutants.ALL,
                     MembershipMutants.ALL,
                     PeerListMutants.ALL,

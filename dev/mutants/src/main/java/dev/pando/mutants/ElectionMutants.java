@@ -78,12 +78,12 @@ final class ElectionMutants {
                             CORE.edit("Elections", """
                                     for (Server server : state.configuration().servers()) {
                                         MemberId voter = server.id();
-                                        if (voter.equals(state.self) || !state.configuration().isVoter(voter)) {
+                                        if (!voter.equals(state.self) && state.configuration().isVoter(voter)) {
                                     """, """
                                     for (Server server : state.log.committedConfiguration().configuration().servers()) {
                                         MemberId voter = server.id();
-                                        if (voter.equals(state.self)
-                                                || !state.log.committedConfiguration().configuration().isVoter(voter)) {
+                                        if (!voter.equals(state.self)
+                                                && state.log.committedConfiguration().configuration().isVoter(voter)) {
                                     """),
                             CORE.edit("Elections", """
                                     Configuration configuration = state.configuration();
@@ -98,8 +98,8 @@ final class ElectionMutants {
                     "Who is no voter in its own configuration, perhaps an old one, gives no vote.",
                     CORE.edit(
                             "Elections",
-                            "respond(request, request.term() > state.term() && mayLead(request));",
-                            "respond(request, request.term() > state.term() && mayLead(request) && state.isVoter());"),
+                            "boolean isGranted = request.term() > state.term() && mayLead(request);",
+                            "boolean isGranted = request.term() > state.term() && mayLead(request) && state.isVoter();"),
                     CORE.edit(
                             "Elections",
                             "boolean isGranted = request.term() == state.term() && canVote && mayLead(request);",
@@ -172,12 +172,12 @@ final class ElectionMutants {
                     "l4-pre-vote-takes-the-term-over",
                     "A pre-vote moves the voter's term, so that a member that can't win disturbs all.",
                     CORE.edit(
-                            "Elections", "respond(request, request.term() > state.term() && mayLead(request));", """
+                            "Elections", "boolean isGranted = request.term() > state.term() && mayLead(request);", """
                             boolean isLater = request.term() > state.term();
                             if (isLater) {
                                 roles.adoptTerm(request.term());
                             }
-                            respond(request, isLater && mayLead(request));
+                            boolean isGranted = isLater && mayLead(request);
                             """)),
             Mutant.of(
                     "l5-slow-disk-campaigns-for-ever",

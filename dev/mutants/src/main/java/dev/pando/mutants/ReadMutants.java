@@ -56,8 +56,8 @@ final class ReadMutants {
                     "A lease lasts from when a quorum's answers have come, however long they took.",
                     RAFT.edit(
                             "runtime/read/ReadIndexHandler",
-                            "lease.extend(roundTerm, roundStartNanos);",
-                            "lease.extend(roundTerm, node.loop().nanoTime());")),
+                            "lease.extend(roundScope, roundStartNanos);",
+                            "lease.extend(roundScope, node.loop().nanoTime());")),
             Mutant.of(
                     "s20-lease-allows-for-no-drift",
                     "A lease is as long as an election timeout by the leader's own clock.",
@@ -73,9 +73,11 @@ final class ReadMutants {
                     "s20-vote-right-after-a-start",
                     "Whoever has just started gives votes, although it may have heard from a leader just before.",
                     CORE.edit("ElectionTimer", """
-                            recordLeaderContact(random);
+                            this.electionTicks = electionTicks;
+                            start(random);
                             """, """
-                            ticksSinceContact = electionTicks;
+                            this.electionTicks = electionTicks;
+                            forgetLeader();
                             start(random);
                             """)),
             Mutant.of(

@@ -15,6 +15,9 @@ public final class ProtocolLevel {
      */
     public static final int MACHINE_CATALOG = 2;
 
+    /** The level from which a leader marks the append requests that cannot grant it a read lease. */
+    public static final int LEASE_FREE_REQUESTS = 2;
+
     /** The highest level that this release supports. */
     public static final int HIGHEST = 2;
 

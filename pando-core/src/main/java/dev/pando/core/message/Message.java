@@ -1,5 +1,6 @@
 package dev.pando.core.message;
 
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import java.util.List;
@@ -40,6 +41,8 @@ public sealed interface Message {
      * @param entries contiguous entries from {@code previousIndex + 1}; may be empty
      * @param commitIndex the leader's commit index, which a follower may adopt up to the index this request verifies
      * @param round the leader's read index round (§6.4), echoed in the response
+     * @param leaseFree whether the leader takes no read lease (§6.4.1) from the response. Always false below
+     *     {@link ProtocolLevel#LEASE_FREE_REQUESTS}
      */
     record AppendRequest(
             MemberId from,
@@ -49,8 +52,22 @@ public sealed interface Message {
             long previousTerm,
             List<LogEntry> entries,
             long commitIndex,
-            long round)
+            long round,
+            boolean leaseFree)
             implements Message {
+
+        /** Creates a request whose response may grant the leader a lease. */
+        public AppendRequest(
+                MemberId from,
+                MemberId to,
+                long term,
+                long previousIndex,
+                long previousTerm,
+                List<LogEntry> entries,
+                long commitIndex,
+                long round) {
+            this(from, to, term, previousIndex, previousTerm, entries, commitIndex, round, false);
+        }
 
         /** Returns the index up to which the receiver's log matches once it accepts this request. */
         public long lastIndex() {

@@ -36,8 +36,8 @@ final class MemberMonitor {
     /** The longest gap within a transfer of results. */
     private static final long RESULT_GAP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A request that only the leader can serve, and that costs it little. */
-    private static final Packet LEADER_CHECK = new Packet.ReadIndex(FailoverConnection.PING, true, false);
+    /** A cheap request that only the leader can serve. It asks for no lease, which would delay a failover. */
+    private static final Packet LEADER_CHECK = new Packet.ReadIndex(FailoverConnection.PING, false, false);
 
     private final EventLoop loop;
     private final Connection connection;

@@ -126,7 +126,7 @@ final class AppendAdmission {
      * session that its successor opened.
      */
     private void rejectUnknownSession(Append append, Consumer<AppendRefused> reject) {
-        node.request(Event.Read::new, outcome -> {
+        node.request(id -> new Event.Read(id, false), outcome -> {
             if (outcome instanceof Outcome.ReadIndex) {
                 String detail = "The session is not open: it was closed, expired or was evicted (limit: 4,096).";
                 reject.accept(rejection(append, new Refusal(Refusal.Code.NO_SESSION, null, detail), 0));

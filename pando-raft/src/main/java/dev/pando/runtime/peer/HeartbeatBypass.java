@@ -60,6 +60,7 @@ final class HeartbeatBypass {
                 isStored ? node.core().termAt(matchIndex) : 0,
                 Entries.NONE,
                 request.commitIndex(),
-                request.round());
+                request.round(),
+                request.leaseFree());
     }
 }

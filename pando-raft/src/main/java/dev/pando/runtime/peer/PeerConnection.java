@@ -36,6 +36,11 @@ final class PeerConnection implements ConnectionHandler {
     private boolean open;
     private boolean closed;
 
+    /** Whether {@link #connection} has completed its handshake, and when. */
+    private boolean hasOpened;
+
+    private long openedNanos;
+
     /** Connection attempts since the connection was last open. */
     private int attempts;
 
@@ -115,6 +120,7 @@ final class PeerConnection implements ConnectionHandler {
     void connect() {
         retryTimer = null;
         if (!closed) {
+            hasOpened = false;
             List<String> hints = hints();
             int position = attempts++ % (2 * hints.size() + 1);
             dialledAddress = position % 2 == 0 ? server.address() : hints.get(position / 2);
@@ -171,6 +177,19 @@ final class PeerConnection implements ConnectionHandler {
         });
     }
 
+    /** Skips the back-off to find out whether the leader is down, because its connection to this member has closed. */
+    void onInboundClosed() {
+        if (retryTimer != null && isLeader()) {
+            retryTimer.cancel();
+            attempts = 0;
+            connect();
+        }
+    }
+
+    private boolean isLeader() {
+        return server.id().equals(node.core().leader());
+    }
+
     /** Replaces the connection without waiting for it to close, which is slow if its address has vanished. */
     void reconnect() {
         Connection replaced = connection;
@@ -211,6 +230,8 @@ final class PeerConnection implements ConnectionHandler {
         if (!opened.equals(connection)) {
             return; // replaced by reconnect()
         }
+        hasOpened = true;
+        openedNanos = node.loop().nanoTime();
         if (welcome.level() < peers.clusterLevel()) {
             opened.close(); // the level was raised during the handshake
             return;
@@ -266,7 +287,28 @@ final class PeerConnection implements ConnectionHandler {
         if (wasOpen) {
             peers.step.accept(new Event.Unreachable(server.id()));
         }
-        retryTimer = node.loop().schedule(backoff.nextDelayNanos(), this::connect);
+        boolean isSuspect = !hasOpened && suggestsDown(reason) && peers.inbound.from(server.id()) == null;
+        retryTimer = node.loop().schedule(isRedialUrgent() ? 0 : backoff.nextDelayNanos(), this::connect);
+        if (isSuspect && isLeader()) {
+            peers.step.accept(new Event.SuspectedDown(server.id()));
+        }
+    }
+
+    /** Whether a connection to the leader was lost. One that lasted less than a tick gets the usual back-off. */
+    private boolean isRedialUrgent() {
+        long tickNanos = node.config().core().tickMs() * 1_000_000L;
+        return hasOpened && isLeader() && node.loop().nanoTime() - openedNanos >= tickNanos;
+    }
+
+    /**
+     * Whether a failed attempt suggests that the member's process has ended. A proxy in front of it accepts the
+     * connection and then closes it, and a process that is starting or stopping rejects the handshake.
+     */
+    private boolean suggestsDown(CloseReason reason) {
+        return dialledAddress.equals(server.address())
+                && (reason.kind() == CloseReason.Kind.UNREACHABLE
+                        || reason.kind() == CloseReason.Kind.LOST
+                        || reason.refusal() == Verdict.Code.CLOSED);
     }
 
     /** Logs a failed attempt, at growing intervals. Failures at hinted addresses are expected and not logged. */

@@ -334,6 +334,10 @@ public final class PeerConnections {
 
     public void inboundClosed(MemberId from, Connection connection) {
         inbound.closed(from, connection);
+        PeerConnection peer = outbound.get(from);
+        if (peer != null && inbound.from(from) == null) {
+            peer.onInboundClosed();
+        }
     }
 
     /** Redials a member to learn which process is at its address, because another process claims to be it. */

@@ -9,10 +9,16 @@ package dev.pando.runtime.read;
 final class LeaderLease {
     private final long durationNanos;
 
-    /** The term in which the lease was granted; 0 before the first grant. */
-    private long grantedTerm;
+    /** Where the lease applies; term 0 before the first grant. */
+    private Scope grantedScope = new Scope(0, 0);
 
     private long expiryNanos;
+
+    /**
+     * A term and a configuration. A lease ends with its configuration, because a quorum of a later one need not include
+     * a member that granted the lease.
+     */
+    record Scope(long term, long configurationIndex) {}
 
     /**
      * The lease is one tick shorter than the election timeout, because a follower's first tick may come just after it
@@ -22,17 +28,17 @@ final class LeaderLease {
         durationNanos = (electionTicks - 1) * (tickMs * 1_000_000L) / 10 * 9;
     }
 
-    /** Extends the lease after a quorum confirmed leadership in a round that started at the given term and time. */
-    void extend(long roundTerm, long roundStartNanos) {
+    /** Extends the lease after a quorum confirmed leadership in a round that started in the given scope and at that time. */
+    void extend(Scope roundScope, long roundStartNanos) {
         long expiry = roundStartNanos + durationNanos;
-        if (roundTerm != grantedTerm || expiry - expiryNanos > 0) {
-            grantedTerm = roundTerm;
+        if (!roundScope.equals(grantedScope) || expiry - expiryNanos > 0) {
+            grantedScope = roundScope;
             expiryNanos = expiry;
         }
     }
 
-    boolean isValid(long term, long nowNanos) {
-        return term == grantedTerm && expiryNanos - nowNanos > 0;
+    boolean isValid(Scope scope, long nowNanos) {
+        return scope.equals(grantedScope) && expiryNanos - nowNanos > 0;
     }
 
     /** Whether more than half of the lease has elapsed, so that it should be renewed. */

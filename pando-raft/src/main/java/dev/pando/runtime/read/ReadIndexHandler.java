@@ -27,8 +27,8 @@ public final class ReadIndexHandler {
     public void read(Packet.ReadIndex read, Consumer<Packet> reply) {
         long index = node.commitIndex();
         long nowNanos = node.loop().nanoTime(); // read the time last: the lease must have been valid for the index
-        if (!read.leaseSuffices() || !node.core().mayHoldLease() || !lease.isValid(node.term(), nowNanos)) {
-            confirmWithQuorum(read.requestId(), reply);
+        if (!read.leaseSuffices() || !node.core().mayHoldLease() || !lease.isValid(scope(), nowNanos)) {
+            confirmWithQuorum(read.requestId(), read.leaseSuffices(), reply);
             return;
         }
         node.servesByLease();
@@ -36,16 +36,23 @@ public final class ReadIndexHandler {
         reply.accept(new Packet.ReadIndexReply(read.requestId(), index));
         if (lease.needsRenewal(nowNanos) && !isRenewing) {
             isRenewing = true;
-            confirmWithQuorum(0, response -> isRenewing = false);
+            confirmWithQuorum(0, true, response -> isRenewing = false);
         }
     }
 
-    private void confirmWithQuorum(long requestId, Consumer<Packet> reply) {
-        long roundTerm = node.term();
+    private LeaderLease.Scope scope() {
+        return new LeaderLease.Scope(node.term(), node.core().configuration().index());
+    }
+
+    /** @param takesLease whether the round grants a lease. A lease delays a failover, so only lease reads take one */
+    private void confirmWithQuorum(long requestId, boolean takesLease, Consumer<Packet> reply) {
+        LeaderLease.Scope roundScope = scope();
         long roundStartNanos = node.loop().nanoTime();
-        node.request(Event.Read::new, outcome -> {
+        node.request(id -> new Event.Read(id, takesLease), outcome -> {
             if (outcome instanceof Outcome.ReadIndex read) {
-                lease.extend(roundTerm, roundStartNanos);
+                if (takesLease) {
+                    lease.extend(roundScope, roundStartNanos);
+                }
                 node.flushCommitIndex();
                 reply.accept(new Packet.ReadIndexReply(requestId, read.index()));
             } else if (outcome instanceof Outcome.Refused refused) {

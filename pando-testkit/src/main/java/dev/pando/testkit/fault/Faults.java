@@ -94,6 +94,7 @@ public final class Faults {
                     CHAIN,
                     FLAPPING,
                     BROKEN_CONNECTIONS,
+                    FALSE_RESETS,
                     LOSS,
                     REPETITION,
                     REORDERING,

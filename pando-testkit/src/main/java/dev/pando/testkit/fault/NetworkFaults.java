@@ -32,6 +32,9 @@ final class NetworkFaults {
     /** The faults that are currently cutting each one-way link. */
     private final Map<Link, Set<Long>> cuts = new LinkedHashMap<>();
 
+    /** The fault that last made a firewall reset connections, for each pair of hosts in name order. */
+    private final Map<Link, Long> firewalls = new LinkedHashMap<>();
+
     private long lastCut;
     private PacketFaults packets = PacketFaults.NONE;
     private long lastPackets;
@@ -47,7 +50,7 @@ final class NetworkFaults {
     }
 
     boolean inject(Injection injection) {
-        boolean areMembers = injection.kind() == FaultKind.CHAIN;
+        boolean areMembers = injection.kind() == FaultKind.CHAIN || injection.kind() == FaultKind.FALSE_RESETS;
         List<Machine> machines = new ArrayList<>(areMembers ? cluster.running() : cluster.everybody());
         if (machines.size() < 2) {
             return false;
@@ -59,6 +62,7 @@ final class NetworkFaults {
             case CHAIN -> chain(injection, machines);
             case FLAPPING -> flapping(injection, machines);
             case BROKEN_CONNECTIONS -> broken(injection, machines);
+            case FALSE_RESETS -> falseResets(injection, machines);
             case LOSS, REPETITION, REORDERING, SLOW_NETWORK -> packets(injection);
             case SLOW_LINK -> slowLink(injection, machines);
             default -> throw new IllegalArgumentException(injection.kind() + " is not a network fault.");
@@ -196,6 +200,34 @@ final class NetworkFaults {
         return true;
     }
 
+    /** Clients still reach the victim, so a leader goes on serving lease reads while its followers suspect it. */
+    private boolean falseResets(Injection injection, List<Machine> members) {
+        Machine victim = injection.victim(members, cluster.leader());
+        if (victim == null || isOver) {
+            return false;
+        }
+        members.remove(victim);
+        List<Machine> others = injection.random().happens(300) ? List.of(injection.random().oneOf(members)) : members;
+        List<Link> pairs = others.stream()
+                .map(other -> victim.host().compareTo(other.host()) < 0 ? link(victim, other) : link(other, victim))
+                .toList();
+        long mine = ++lastCut;
+        for (Link pair : pairs) {
+            firewalls.put(pair, mine);
+            world.network().resetConnections(pair.from(), pair.to(), true);
+        }
+        long number = listener.began(victim, "a firewall resets connections to " + others);
+        world.time().schedule(injection.lastsNanos(), () -> {
+            listener.ended(number);
+            pairs.stream().filter(pair -> firewalls.remove(pair, mine)).forEach(this::liftFirewall);
+        });
+        return true;
+    }
+
+    private void liftFirewall(Link pair) {
+        world.network().resetConnections(pair.from(), pair.to(), false);
+    }
+
     private boolean packets(Injection injection) {
         int perMille = (int) injection.random().skewed(10, 300);
         int slowness = (int) injection.random().skewed(2, 40);
@@ -249,7 +281,7 @@ final class NetworkFaults {
     }
 
     boolean isPartitioned() {
-        return !cuts.isEmpty();
+        return !cuts.isEmpty() || !firewalls.isEmpty();
     }
 
     void healAll() {
@@ -257,6 +289,8 @@ final class NetworkFaults {
         cuts.clear();
         limits.keySet().forEach(this::liftLimit);
         limits.clear();
+        firewalls.keySet().forEach(this::liftFirewall);
+        firewalls.clear();
         world.network().healAll();
         packets = PacketFaults.NONE;
         world.network().packetFaults(packets);

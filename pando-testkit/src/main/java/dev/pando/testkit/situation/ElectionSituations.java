@@ -84,6 +84,11 @@ final class ElectionSituations implements Observer {
 
     @Override
     public void steps(MemberHistory member, Event event) {
+        if (event instanceof Event.SuspectedDown suspected) {
+            reached.reachedIf(
+                    history.members().stream().anyMatch(other -> other.id().equals(suspected.member()) && other.leads()),
+                    Situation.LEADER_FALSELY_SUSPECTED);
+        }
         if (event instanceof Event.Received received
                 && received.message() instanceof Message.VoteRequest request
                 && member.leads()) {

@@ -138,7 +138,9 @@ public enum Situation {
     /** A timer entry fired a deadline. */
     DEADLINE_FIRED_WITHOUT_COMMAND,
     /** A timer entry fired a deadline that was set in an earlier term. */
-    DEADLINE_FIRED_BY_ANOTHER_LEADER;
+    DEADLINE_FIRED_BY_ANOTHER_LEADER,
+    /** A follower suspected that its leader was down, because it could not connect, while that leader was running. */
+    LEADER_FALSELY_SUSPECTED;
 
     private static final Set<Situation> OF_MACHINES = EnumSet.of(
             MACHINES_HALTED,

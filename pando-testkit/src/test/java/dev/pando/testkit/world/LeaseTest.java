@@ -82,7 +82,7 @@ final class LeaseTest {
         for (long seed = 1; seed <= 6; seed++) {
             SimulatedCluster cluster = cluster(seed);
             Machine leader = cluster.leader();
-            CompletableFuture<Long> first = read(leader, Consistency.LINEARIZABLE);
+            CompletableFuture<Long> first = read(leader, Consistency.LEASE);
             cluster.runFor(1); // the round is under way, and its answers will be late
             cluster.network().packetFaults(new PacketFaults(0, 0, 0, 200));
             cluster.runFor(5);

@@ -252,6 +252,18 @@ final class SimulatedCluster implements Machine.Owner {
         others.forEach(other -> network().cutBoth(machine.host(), other.host()));
     }
 
+    /** Makes a firewall reset and refuse all connections between one machine and others. */
+    void resetConnections(Machine machine, List<Machine> others) {
+        others.forEach(other -> network().resetConnections(machine.host(), other.host(), true));
+    }
+
+    /** Lets time pass until the future is done, and returns how many milliseconds that took. */
+    long millisUntil(CompletableFuture<?> future) {
+        long startNanos = world.nowNanos();
+        await(future);
+        return (world.nowNanos() - startNanos) / 1_000_000;
+    }
+
     /** Limits each link between one machine and the others, in both directions. */
     void limitBandwidth(Machine machine, long bytesPerSecond) {
         for (Machine other : othersThan(machine)) {

@@ -58,6 +58,9 @@ final class RaftFrames {
         out.u64(request.commitIndex());
         out.u64(request.round());
         out.records(request.entries());
+        if (request.leaseFree()) {
+            out.flag(true); // level 1 has no such field
+        }
     }
 
     private static Message.AppendRequest appendRequest(Input in) throws WireFormatException {
@@ -70,7 +73,12 @@ final class RaftFrames {
         long round = in.u63();
         List<LogEntry> entries = in.records();
         requireNoGaps(previousIndex, entries);
-        return new Message.AppendRequest(from, to, term, previousIndex, previousTerm, entries, commitIndex, round);
+        boolean isLeaseFree = in.remaining() > 0;
+        if (isLeaseFree && !in.flag()) {
+            throw new WireFormatException("The lease-free flag is present but not set.");
+        }
+        return new Message.AppendRequest(
+                from, to, term, previousIndex, previousTerm, entries, commitIndex, round, isLeaseFree);
     }
 
     /** The Raft core relies on contiguous entries, and bytes from the network must not break its invariants. */

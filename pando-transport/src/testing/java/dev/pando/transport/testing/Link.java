@@ -13,6 +13,9 @@ final class Link {
     private long maxDelayNanos;
     private boolean cut;
 
+    /** Whether a firewall refuses new connections. */
+    private boolean refusing;
+
     /** Counts partitions, so that a timer can tell whether the one it was started for still lasts. */
     private long cuts;
 
@@ -40,6 +43,14 @@ final class Link {
 
     boolean isCut() {
         return cut;
+    }
+
+    boolean isRefusing() {
+        return refusing;
+    }
+
+    void refuse(boolean isRefusing) {
+        refusing = isRefusing;
     }
 
     boolean isStillCut(long number) {

@@ -81,7 +81,7 @@ final class MemoryConnection implements Connection {
     /** Delivers the hello to the other host. */
     private void deliverHello(Hello said, String target, int port, String localAddress, Link there, Link back) {
         MemoryTransport other = network.find(target);
-        MemoryListener listener = other == null ? null : other.listener(port);
+        MemoryListener listener = other == null || there.isRefusing() ? null : other.listener(port);
         if (listener == null) {
             String problem = other == null ? "the host does not resolve" : "connection refused";
             network.scheduler().schedule(back.delayNanos(), () -> {

@@ -101,6 +101,18 @@ public final class MemoryNetwork {
         }
     }
 
+    /**
+     * Starts or stops resetting connections between two hosts, as a firewall or a proxy may. Open connections break and
+     * new ones are refused, so each host sees what it would see if the other's process had ended.
+     */
+    public void resetConnections(String a, String b, boolean isResetting) {
+        link(a, b).refuse(isResetting);
+        link(b, a).refuse(isResetting);
+        if (isResetting) {
+            breakConnections(a, b);
+        }
+    }
+
     /** Sets the faults to inject into packets from now on. */
     public void packetFaults(PacketFaults faults) {
         packetFaults = faults;

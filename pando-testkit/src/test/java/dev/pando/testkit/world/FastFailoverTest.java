@@ -1,0 +1,196 @@
+package dev.pando.testkit.world;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Consistency;
+import dev.pando.Raft;
+import dev.pando.client.ThreadlessClient;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.transport.testing.MemoryOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Failover on closed and refused connections, true or false. The election timeout is one second. */
+final class FastFailoverTest {
+    private static final long MILLI = 1_000_000;
+    private static final int SEEDS = 15;
+
+    /** Returns a cluster whose members have all run for longer than an election timeout. */
+    private static SimulatedCluster cluster(int members, long seed) {
+        SimulatedCluster cluster = SimulatedCluster.of(
+                members,
+                seed,
+                Raft.options().electionTimeout(Duration.ofSeconds(1)).machine(SumMachine.TYPE, SumMachine::new),
+                MemoryOptions.defaults().withDelays(MILLI / 10, MILLI));
+        cluster.machines().forEach(machine -> cluster.await(submit(machine)));
+        cluster.runFor(1_500 + cluster.random().nextInt(100));
+        return cluster;
+    }
+
+    private static CompletableFuture<Long> submit(Machine on) {
+        return SumMachine.on(on).submitAsync(1L);
+    }
+
+    private static CompletableFuture<Long> read(Machine on, Consistency consistency) {
+        return SumMachine.on(on).readAsync(0L, consistency);
+    }
+
+    private static long term(Machine machine) {
+        return SimulatedCluster.member(machine).status().term();
+    }
+
+    private static long[] sortedOverSeeds(LongUnaryOperator millis) {
+        return LongStream.rangeClosed(1, SEEDS).map(millis).sorted().toArray();
+    }
+
+    /** Keeps the leader busy, so that the logs of its followers differ when it fails. */
+    private static void load(SimulatedCluster cluster, Machine leader) {
+        for (int i = 0; i < 10; i++) {
+            CompletableFuture<Long> unusedWrite = submit(leader);
+            CompletableFuture<Long> unusedRead = read(leader, Consistency.LINEARIZABLE);
+            cluster.runFor(1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4, 5, 7})
+    void aKilledLeaderIsReplacedInOneElectionWithoutATimeout(int members) {
+        long[] millis = sortedOverSeeds(seed -> {
+            SimulatedCluster cluster = cluster(members, seed);
+            Machine leader = cluster.leader();
+            Machine follower = cluster.othersThan(leader).get(0);
+            long term = term(leader);
+            load(cluster, leader);
+            leader.kill();
+            long took = cluster.millisUntil(submit(follower));
+            assertThat(term(follower)).as("seed %s", seed).isEqualTo(term + 1);
+            return took;
+        });
+        assertThat(millis[SEEDS / 2]).isLessThan(50);
+        assertThat(millis[SEEDS - 1]).isLessThan(members <= 4 ? 100 : 400);
+    }
+
+    @Test
+    void anUnresponsiveLeaderIsReplacedJustAfterOneTimeout() {
+        long[] millis = sortedOverSeeds(seed -> {
+            SimulatedCluster cluster = cluster(3, seed);
+            Machine leader = cluster.leader();
+            load(cluster, leader);
+            leader.pauseFor(10_000 * MILLI);
+            return cluster.millisUntil(submit(cluster.othersThan(leader).get(0)));
+        });
+        assertThat(millis[0]).isGreaterThanOrEqualTo(1_000);
+        assertThat(millis[SEEDS - 1]).isLessThan(1_150);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aClientFollowsJustAsQuickly(boolean isAtLeader) {
+        long[] millis = sortedOverSeeds(seed -> {
+            SimulatedCluster cluster = SimulatedCluster.of(
+                    3, seed, Raft.options(), MemoryOptions.defaults().withDelays(MILLI / 10, MILLI));
+            Machine leader = cluster.leader();
+            Machine contact = isAtLeader ? leader : cluster.othersThan(leader).get(0);
+            List<ThreadlessClient> clients = new ArrayList<>();
+            cluster.machine()
+                    .startClient((loop, transport) -> clients.add(
+                            new ThreadlessClient(loop, transport, new SeededRandom(seed), List.of(contact.address()))));
+            cluster.await(clients.get(0).append(new byte[1]));
+            cluster.runFor(1_500);
+            leader.kill();
+            return cluster.millisUntil(clients.get(0).append(new byte[1]));
+        });
+        assertThat(millis).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 5})
+    void oneFollowersRefusedConnectionsNeverDeposeTheLeader(int members) {
+        SimulatedCluster cluster = cluster(members, 1);
+        Machine leader = cluster.leader();
+        long term = term(leader);
+        for (Machine follower : cluster.othersThan(leader)) {
+            cluster.resetConnections(leader, List.of(follower));
+            cluster.runFor(members == 2 ? 200 : 3_000);
+            cluster.network().resetConnections(leader.host(), follower.host(), false);
+            cluster.await(submit(follower));
+        }
+        assertThat(cluster.machines()).allSatisfy(machine -> assertThat(term(machine)).isEqualTo(term));
+        assertThat(cluster.leader()).isSameAs(leader);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void falseResetsElectNobodyWhileALeaseLasts(long seed) {
+        SimulatedCluster cluster = cluster(3, seed);
+        Machine leader = cluster.leader();
+        cluster.await(read(leader, Consistency.LEASE));
+        cluster.runFor(300);
+        cluster.resetConnections(leader, cluster.othersThan(leader));
+        CompletableFuture<Long> write = submit(cluster.othersThan(leader).get(0));
+        readByLeaseFor(cluster, leader, 850);
+
+        assertThat(cluster.readsByLease()).isGreaterThan(50);
+        assertThat(cluster.readsByLeaseTooLate()).isEmpty();
+        assertThat(write).as("the followers wait for the lease, not for a whole timeout").isCompletedWithValue(4L);
+    }
+
+    @Test
+    void aLinearizableReadGrantsNoLease() {
+        SimulatedCluster cluster = cluster(3, 1);
+        Machine leader = cluster.leader();
+        cluster.await(read(leader, Consistency.LINEARIZABLE));
+        cluster.resetConnections(leader, cluster.othersThan(leader));
+        CompletableFuture<Long> write = submit(cluster.othersThan(leader).get(0));
+        readByLeaseFor(cluster, leader, 200);
+
+        assertThat(write).isCompletedWithValue(4L);
+        assertThat(cluster.readsByLease()).isZero();
+    }
+
+    @Test
+    void aLeaseEndsWithItsConfiguration() {
+        SimulatedCluster cluster = cluster(3, 1);
+        Machine leader = cluster.leader();
+        cluster.await(read(leader, Consistency.LEASE));
+        Machine follower = cluster.othersThan(leader).get(0);
+        long took = cluster.millisUntil(SimulatedCluster.member(leader)
+                .removeAsync(SimulatedCluster.member(follower).self().id()));
+        assertThat(took).as("the lease has not expired").isLessThan(400);
+
+        cluster.await(read(leader, Consistency.LEASE));
+        assertThat(cluster.readsByLease()).isZero();
+        cluster.await(read(leader, Consistency.LEASE));
+        assertThat(cluster.readsByLease()).isOne();
+    }
+
+    @Test
+    void followersOfAnOlderLeaderWaitOutTheTimeout() {
+        SimulatedCluster cluster = SimulatedCluster.atLevel(1, 3, 1);
+        Machine leader = cluster.leader();
+        for (Machine follower : cluster.othersThan(leader)) {
+            follower.kill();
+            follower.setHighestLevel(2);
+            cluster.up(follower, MemberBootstrap.Intent.RESUME);
+        }
+        cluster.runFor(2_000);
+        Machine follower = cluster.othersThan(leader).get(0);
+        cluster.await(SimulatedCluster.append(follower, "before"));
+        leader.kill();
+        assertThat(cluster.millisUntil(SimulatedCluster.append(follower, "after"))).isBetween(950L, 1_150L);
+    }
+
+    private static void readByLeaseFor(SimulatedCluster cluster, Machine leader, int millis) {
+        for (int i = 0; i < millis / 10; i++) {
+            CompletableFuture<Long> unused = read(leader, Consistency.LEASE);
+            cluster.runFor(10);
+        }
+    }
+}
