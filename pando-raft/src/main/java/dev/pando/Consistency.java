@@ -12,7 +12,7 @@ public enum Consistency {
      * confirms its leadership, the leader serves reads for almost one {@link RaftOptions#electionTimeout} without
      * contacting other members, because no member of that quorum grants a vote during that time. Costs one round trip
      * to the leader, or none on the leader itself. An occasional round of heartbeats renews the lease, and few reads
-     * wait for it.
+     * wait for it. The price is a slower failover: after the leader crashes, the others wait until its lease has ended.
      *
      * <p>Lease reads assume that all members have the same {@code electionTimeout}, even while that setting is being
      * changed, and that the rates of their monotonic clocks ({@link System#nanoTime}) differ by less than 10%. Wall

@@ -365,6 +365,7 @@ public final class RaftOptions {
      * Sets how long a member waits without contact from the leader before it starts an election: 50 ms to 1 min,
      * default 1 s. The heartbeat interval is one tenth of this. All members must use the same value. Stop all members
      * before changing it; otherwise {@link Consistency#LEASE} reads may be stale until all members have the new value.
+     * If the leader's process ends and its connections close, an election starts without this wait.
      */
     public RaftOptions electionTimeout(Duration timeout) {
         long ms = TimeUnit.MILLISECONDS.convert(Objects.requireNonNull(timeout, "timeout"));

@@ -1,7 +1,7 @@
 package dev.pando.core;
 
-import dev.pando.core.message.Message.VoteRequest;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.message.Message.VoteRequest;
 import org.jspecify.annotations.Nullable;
 
 /** The state of a follower or learner for one term and leader. */

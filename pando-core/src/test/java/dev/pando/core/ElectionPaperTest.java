@@ -1,6 +1,5 @@
 package dev.pando.core;
 
-import java.util.List;
 import static dev.pando.core.Fixture.A;
 import static dev.pando.core.Fixture.B;
 import static dev.pando.core.Fixture.C;
@@ -25,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Nested;

@@ -47,8 +47,8 @@ final class SuccessionTest {
 
     @Test
     void turnsFollowTheIdsAfterTheLeader() {
-        assertThat(Stream.of(D, E, A, B).map(self -> Member.following(self, C, others(self))
-                        .tickUntilTimeout()))
+        assertThat(Stream.of(D, E, A, B)
+                        .map(self -> Member.following(self, C, others(self)).tickUntilTimeout()))
                 .containsExactly(11, 13, 15, 17);
     }
 
@@ -182,7 +182,9 @@ final class SuccessionTest {
         assertThat(leaseFreeFlags(leader)).containsOnly(false);
         leader.receive(appended(B, A, 2, 2, 2), appended(C, A, 2, 2, 1));
         leader.core.step(new Event.Read(3, false));
-        assertThat(leaseFreeFlags(leader)).as("a response to a later round confirms it too").containsOnly(false);
+        assertThat(leaseFreeFlags(leader))
+                .as("a response to a later round confirms it too")
+                .containsOnly(false);
 
         leader.receive(appended(C, A, 2, 2, 3));
         leader.tick(OPTIONS.heartbeatTicks());

@@ -172,7 +172,9 @@ final class ElectionMutants {
                     "l4-pre-vote-takes-the-term-over",
                     "A pre-vote moves the voter's term, so that a member that can't win disturbs all.",
                     CORE.edit(
-                            "Elections", "boolean isGranted = request.term() > state.term() && mayLead(request);", """
+                            "Elections",
+                            "boolean isGranted = request.term() > state.term() && mayLead(request);",
+                            """
                             boolean isLater = request.term() > state.term();
                             if (isLater) {
                                 roles.adoptTerm(request.term());

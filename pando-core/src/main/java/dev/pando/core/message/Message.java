@@ -1,8 +1,8 @@
 package dev.pando.core.message;
 
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
 import java.util.List;
 
 /**

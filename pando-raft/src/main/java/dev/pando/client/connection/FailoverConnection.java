@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Maintains a client's connection to one member at a time, from its first use until it is closed. It stays connected
  * while idle, so that it learns of every membership change. It fails over to the next address when the connection is
- * lost or rejected, or when {@link MemberMonitor} finds the member unresponsive. It leaves a leaderless member as soon
- * as {@link MemberSearch} finds one that has a leader. Runs on the client's event loop.
+ * lost or rejected, or when {@link MemberMonitor} finds the member unresponsive. It leaves a leaderless member or an
+ * unresponsive leader as soon as {@link MemberSearch} finds one that has a leader. Runs on the client's event loop.
  */
 public final class FailoverConnection {
     /** The request id of pings and leader checks, and of the status that a member pushes when its roster changes. */
@@ -118,7 +118,7 @@ public final class FailoverConnection {
         this.addresses = addresses;
         this.owner = owner;
         this.backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(1), random);
-        this.search = new MemberSearch(loop, transport, addresses, this::onAlternativeFound);
+        this.search = new MemberSearch(loop, transport, addresses, this::onAlternativeFound, this::onSuccessorFound);
     }
 
     /** Sets the address to try first, instead of the first configured one. */
@@ -244,6 +244,11 @@ public final class FailoverConnection {
             attempt.alternative = address;
             attempt.monitor.ping();
         }
+    }
+
+    private void onSuccessorFound(String address) {
+        prefer(address);
+        failOver("The member at " + lastTried + " is unresponsive, and the others have elected a new leader.");
     }
 
     /** Handles a connection that closed or failed to open. */
@@ -420,6 +425,13 @@ public final class FailoverConnection {
         @Override
         public boolean isIdle() {
             return !owner.needsConnection();
+        }
+
+        @Override
+        public void onLeaderQuiet() {
+            search.awaitSuccessor(
+                    Objects.requireNonNull(peer).id(),
+                    Objects.requireNonNull(monitor).timeoutNanos());
         }
 
         @Override

@@ -25,6 +25,7 @@ final class MemberMonitor {
 
     private static final int TICKS_PER_ELECTION_TIMEOUT = 4;
     private static final int TICKS_PER_PING = 2;
+    private static final int QUIET_AFTER_TICKS = 3;
     private static final int UNRESPONSIVE_AFTER_TICKS = 6;
 
     /** Limits the cost of an idle client in a cluster with a short election timeout. */
@@ -37,7 +38,7 @@ final class MemberMonitor {
     private static final long RESULT_GAP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** A cheap request that only the leader can serve. It asks for no lease, which would delay a failover. */
-    private static final Packet LEADER_CHECK = new Packet.ReadIndex(FailoverConnection.PING, false, false);
+    static final Packet LEADER_CHECK = new Packet.ReadIndex(FailoverConnection.PING, false, false);
 
     private final EventLoop loop;
     private final Connection connection;
@@ -83,6 +84,9 @@ final class MemberMonitor {
     interface Listener {
         /** Returns whether the client has no pending work on this connection. */
         boolean isIdle();
+
+        /** Called when the client has work and the member, which may be the leader, has almost missed a timeout. */
+        void onLeaderQuiet();
 
         void onUnresponsive(long forNanos);
 
@@ -221,6 +225,9 @@ final class MemberMonitor {
         checkTransfer();
         if (quietTicks == 0) {
             quietSinceNanos = loop.nanoTime();
+        }
+        if (quietTicks == QUIET_AFTER_TICKS && !isFollower && !listener.isIdle()) {
+            listener.onLeaderQuiet();
         }
         if (quietTicks++ == UNRESPONSIVE_AFTER_TICKS) {
             listener.onUnresponsive(loop.nanoTime() - quietSinceNanos);

@@ -25,10 +25,13 @@ final class MemberSearch {
 
     private static final long SLOW_ROUND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private final EventLoop loop;
     private final Transport transport;
     private final KnownAddresses addresses;
     private final Consumer<String> onFound;
+    private final Consumer<String> onSuccessor;
 
     /** The probes in flight, by address. */
     private final Map<String, Probe> probes = new LinkedHashMap<>();
@@ -36,12 +39,21 @@ final class MemberSearch {
     private long rounds;
     private long lastRoundNanos;
 
-    /** @param onFound receives the address of a member that has a leader */
-    MemberSearch(EventLoop loop, Transport transport, KnownAddresses addresses, Consumer<String> onFound) {
+    /**
+     * @param onFound receives the address of a member that has a leader
+     * @param onSuccessor receives the address of a member that {@link #awaitSuccessor} found to have a new leader
+     */
+    MemberSearch(
+            EventLoop loop,
+            Transport transport,
+            KnownAddresses addresses,
+            Consumer<String> onFound,
+            Consumer<String> onSuccessor) {
         this.loop = loop;
         this.transport = transport;
         this.addresses = addresses;
         this.onFound = onFound;
+        this.onSuccessor = onSuccessor;
     }
 
     /** Probes the addresses of all other members at once, unless the previous round is too recent. */
@@ -51,9 +63,21 @@ final class MemberSearch {
         }
         rounds++;
         lastRoundNanos = loop.nanoTime();
+        startProbes(current, timeoutNanos, false);
+    }
+
+    /**
+     * Waits at the other members for the successor of an unresponsive leader. Each gets a request that only a leader can
+     * serve, which it holds until it gives up on the old leader.
+     */
+    void awaitSuccessor(MemberId leader, long timeoutNanos) {
+        startProbes(leader, timeoutNanos, true);
+    }
+
+    private void startProbes(MemberId current, long timeoutNanos, boolean awaitsSuccessor) {
         for (String address : addresses.all()) {
             if (!addresses.belongsTo(address, current) && !probes.containsKey(address)) {
-                Probe probe = new Probe(address, current);
+                Probe probe = new Probe(address, current, awaitsSuccessor);
                 probes.put(address, probe);
                 probe.start(timeoutNanos);
             }
@@ -75,12 +99,14 @@ final class MemberSearch {
     private final class Probe implements ConnectionHandler {
         private final String address;
         private final MemberId current;
+        private final boolean awaitsSuccessor;
         private @Nullable Connection connection;
         private EventLoop.@Nullable Timer timeout;
 
-        Probe(String address, MemberId current) {
+        Probe(String address, MemberId current, boolean awaitsSuccessor) {
             this.address = address;
             this.current = current;
+            this.awaitsSuccessor = awaitsSuccessor;
         }
 
         void start(long timeoutNanos) {
@@ -101,13 +127,18 @@ final class MemberSearch {
 
         @Override
         public void opened(Connection opened, Verdict.Welcome welcome) {
-            loop.execute(() -> opened.send(0, FailoverConnection.PING_PACKET));
+            loop.execute(() ->
+                    opened.send(0, awaitsSuccessor ? MemberMonitor.LEADER_CHECK : FailoverConnection.PING_PACKET));
         }
 
         @Override
         public void received(Connection from, long group, Packet packet) {
             loop.execute(() -> {
-                if (end() && packet instanceof Packet.StatusReply status) {
+                if (packet instanceof Packet.ReadIndexReply) {
+                    from.send(0, FailoverConnection.PING_PACKET);
+                } else if (awaitsSuccessor && packet instanceof Packet.Refused) {
+                    loop.schedule(RECHECK_NANOS, () -> from.send(0, MemberMonitor.LEADER_CHECK));
+                } else if (end() && packet instanceof Packet.StatusReply status) {
                     onStatus(status);
                 }
             });
@@ -124,10 +155,15 @@ final class MemberSearch {
             }
             addresses.identify(address, status.self());
             addresses.learn(status);
-            if (status.canCommit()
-                    && MemberMonitor.listsItself(status)
-                    && !status.self().equals(current)) {
+            if (!status.canCommit()
+                    || !MemberMonitor.listsItself(status)
+                    || status.self().equals(current)) {
+                return;
+            }
+            if (!awaitsSuccessor) {
                 onFound.accept(address);
+            } else if (!current.equals(status.leader())) {
+                onSuccessor.accept(address);
             }
         }
     }

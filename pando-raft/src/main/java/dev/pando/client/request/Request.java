@@ -17,12 +17,16 @@ import org.jspecify.annotations.Nullable;
  * event loop.
  */
 abstract class Request {
-    private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** Short, because an election after a leader's crash takes only a few round trips. */
+    private static final long MIN_RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private static final long MAX_RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     final long id;
     private final Context context;
     private final Consumer<RaftException> onError;
     private EventLoop.@Nullable Timer timeout;
+    private long retryDelayNanos = MIN_RETRY_DELAY_NANOS;
 
     /**
      * What a client's requests share.
@@ -89,7 +93,8 @@ abstract class Request {
 
     final void retryOrFail(@Nullable RaftException failure) {
         if (failure == null) {
-            context.loop().schedule(RETRY_DELAY_NANOS, this::sendIfPending);
+            context.loop().schedule(retryDelayNanos, this::sendIfPending);
+            retryDelayNanos = Math.min(MAX_RETRY_DELAY_NANOS, retryDelayNanos * 3 / 2);
         } else {
             fail(failure);
         }

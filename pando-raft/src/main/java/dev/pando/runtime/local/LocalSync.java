@@ -141,11 +141,11 @@ public final class LocalSync implements Sync {
             }
             inFlight.add(batch);
         }
-        requestReadIndex(batch, leaseSuffices);
+        requestReadIndex(batch, leaseSuffices, node.config().electionTimeoutNanos() / 200);
     }
 
-    /** Retries until a leader responds or no caller is waiting any more. */
-    private void requestReadIndex(List<CompletableFuture<Long>> batch, boolean leaseSuffices) {
+    /** Retries until a leader responds or no caller is waiting any more. The back-off grows to one tick. */
+    private void requestReadIndex(List<CompletableFuture<Long>> batch, boolean leaseSuffices, long backoffNanos) {
         if (batch.stream().allMatch(CompletableFuture::isDone)) {
             forget(batch);
             return;
@@ -157,10 +157,8 @@ public final class LocalSync implements Sync {
                     forget(batch);
                 });
             } else {
-                node.loop()
-                        .schedule(
-                                node.config().electionTimeoutNanos() / 20,
-                                () -> requestReadIndex(batch, leaseSuffices));
+                long nextNanos = Math.min(node.config().electionTimeoutNanos() / 20, backoffNanos * 3 / 2);
+                node.loop().schedule(backoffNanos, () -> requestReadIndex(batch, leaseSuffices, nextNanos));
             }
         });
     }

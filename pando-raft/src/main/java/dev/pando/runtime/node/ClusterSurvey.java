@@ -228,7 +228,9 @@ final class ClusterSurvey {
                     + (isExplained ? "" : " It has no connection to these voters: " + describe(unconnected) + ".");
         }
         if (!node.isLeader()) {
-            return "No message was received from the leader, " + leader.brief() + ", within the election timeout.";
+            return components.peers.isOpen(leader)
+                    ? "No message was received from the leader, " + leader.brief() + ", within the election timeout."
+                    : "This member has no connection to the leader, " + leader.brief() + ".";
         }
         return "Too few voters are reachable for a quorum. Unreachable voters: "
                 + describe(followingVoters(members, ClusterSurvey::isUnreachable)) + ".";

@@ -41,6 +41,9 @@ final class PeerConnection implements ConnectionHandler {
 
     private long openedNanos;
 
+    /** The last term in which this member logged that the peer, as its leader, seems to be down. */
+    private long suspectedTerm;
+
     /** Connection attempts since the connection was last open. */
     private int attempts;
 
@@ -290,8 +293,21 @@ final class PeerConnection implements ConnectionHandler {
         boolean isSuspect = !hasOpened && suggestsDown(reason) && peers.inbound.from(server.id()) == null;
         retryTimer = node.loop().schedule(isRedialUrgent() ? 0 : backoff.nextDelayNanos(), this::connect);
         if (isSuspect && isLeader()) {
-            peers.step.accept(new Event.SuspectedDown(server.id()));
+            suspectLeader(reason);
         }
+    }
+
+    private void suspectLeader(CloseReason reason) {
+        if (suspectedTerm != node.term()) {
+            suspectedTerm = node.term();
+            node.log().log(
+                    Level.WARN,
+                    null,
+                    "The leader {} seems to be down: its connections have closed, and reconnecting failed. {}",
+                    server.id().brief(),
+                    reason.detail());
+        }
+        peers.step.accept(new Event.SuspectedDown(server.id()));
     }
 
     /** Whether a connection to the leader was lost. One that lasted less than a tick gets the usual back-off. */

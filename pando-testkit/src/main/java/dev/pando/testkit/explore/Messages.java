@@ -103,7 +103,15 @@ final class Messages {
             return new VoteResponse(from, to, m.term(), m.granted(), m.pre());
         } else if (message instanceof AppendRequest m) {
             return new AppendRequest(
-                    from, to, m.term(), m.previousIndex(), m.previousTerm(), m.entries(), m.commitIndex(), m.round(), m.leaseFree());
+                    from,
+                    to,
+                    m.term(),
+                    m.previousIndex(),
+                    m.previousTerm(),
+                    m.entries(),
+                    m.commitIndex(),
+                    m.round(),
+                    m.leaseFree());
         } else if (message instanceof AppendResponse m) {
             return new AppendResponse(
                     from, to, m.term(), m.success(), m.index(), m.hintIndex(), m.hintTerm(), m.round());

@@ -207,7 +207,8 @@ final class NetworkFaults {
             return false;
         }
         members.remove(victim);
-        List<Machine> others = injection.random().happens(300) ? List.of(injection.random().oneOf(members)) : members;
+        List<Machine> others =
+                injection.random().happens(300) ? List.of(injection.random().oneOf(members)) : members;
         List<Link> pairs = others.stream()
                 .map(other -> victim.host().compareTo(other.host()) < 0 ? link(victim, other) : link(other, victim))
                 .toList();

@@ -86,7 +86,8 @@ final class ElectionSituations implements Observer {
     public void steps(MemberHistory member, Event event) {
         if (event instanceof Event.SuspectedDown suspected) {
             reached.reachedIf(
-                    history.members().stream().anyMatch(other -> other.id().equals(suspected.member()) && other.leads()),
+                    history.members().stream()
+                            .anyMatch(other -> other.id().equals(suspected.member()) && other.leads()),
                     Situation.LEADER_FALSELY_SUSPECTED);
         }
         if (event instanceof Event.Received received

@@ -36,6 +36,8 @@ final class FrameCodecTest {
 
     /** The samples that end in optional fields, and how far from the end each of these starts. */
     private static final Map<String, List<Integer>> OPTIONAL_BYTES = Map.of(
+            "AppendRequest-lease-free",
+            List.of(1),
             "Compacted-first",
             List.of(8),
             "Append-target",

@@ -99,6 +99,9 @@ final class Samples {
         samples.put("ExportRead", new Packet.ExportRead(21));
         samples.put("ExportChunk", new Packet.ExportChunk(21, ByteBuffer.wrap(utf8("part"))));
         samples.put("ExportEntries", new Packet.ExportEntries(21, 11, 13));
+        samples.put(
+                "AppendRequest-lease-free",
+                new Packet.Raft(new Message.AppendRequest(A, B, 7, 0, 0, List.of(), 9, 0x1112, true)));
         samples.put("Compacted", new Packet.Compacted(21, 14, "gone"));
         samples.put("Compacted-first", new Packet.Compacted(21, 14, "gone", 9));
         samples.put("Compact", new Packet.Compact(21, 14));
