@@ -25,9 +25,13 @@ final class CapturedLog implements AutoCloseable {
     private final int levelBefore;
 
     CapturedLog() throws ReflectiveOperationException {
+        this(LocationAwareLogger.WARN_INT);
+    }
+
+    CapturedLog(int lowestLevel) throws ReflectiveOperationException {
         level.setAccessible(true); // slf4j-simple reads its configuration only once
         levelBefore = level.getInt(LOGGERS.get(0));
-        setLevel(LocationAwareLogger.WARN_INT);
+        setLevel(lowestLevel);
         OutputStream collector = new OutputStream() {
             @Override
             public void write(int b) {

@@ -1,5 +1,6 @@
 package dev.pando;
 
+import org.slf4j.spi.LocationAwareLogger;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,7 +16,7 @@ final class SuspectedLeaderTest {
     void followersNoticeClosedSocketsAndARefusedConnection() throws Exception {
         RaftOptions options = Raft.options().ephemeral().electionTimeout(Duration.ofSeconds(4));
         TcpTransport sockets = new TcpTransport(TcpOptions.defaults());
-        try (CapturedLog log = new CapturedLog();
+        try (CapturedLog log = new CapturedLog(LocationAwareLogger.INFO_INT);
                 Member leader = options.transport(() -> sockets).start("127.0.0.1:0");
                 Member second =
                         options.join("127.0.0.1:0", List.of(leader.self().address()));

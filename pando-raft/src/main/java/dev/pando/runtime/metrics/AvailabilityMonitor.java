@@ -41,6 +41,13 @@ public final class AvailabilityMonitor {
         }
     }
 
+    /** Reports a lost leader between ticks, because its successor may be elected before the next one. */
+    public void onLeaderSuspected(String obstacle) {
+        if (unavailableTicks == 0) {
+            tick(obstacle);
+        }
+    }
+
     private void available() {
         if (isReported) {
             monitor.record(
@@ -67,7 +74,7 @@ public final class AvailabilityMonitor {
         }
     }
 
-    /** A transfer begins with a new term, whereas a failure is noticed by a timeout within the old one. */
+    /** A transfer begins with a new term, whereas a failure is noticed within the old one. */
     private int graceTimeouts() {
         if (availableTerm == NEVER) {
             return START_TIMEOUTS;

@@ -1,5 +1,7 @@
 package dev.pando.runtime.node;
 
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.core.Event;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.append.AppendRouter;
@@ -132,7 +134,7 @@ public final class NodeComponents {
                 resources::backoff,
                 this::connect,
                 this::committedLevel,
-                node::step,
+                event -> onConnectionEvent(node, event),
                 this::onResponse,
                 member -> {
                     sendRegistrations(member);
@@ -212,6 +214,13 @@ public final class NodeComponents {
 
     private int committedLevel() {
         return level.committed();
+    }
+
+    private void onConnectionEvent(NodeContext node, Event event) {
+        node.step(event);
+        if (event instanceof Event.SuspectedDown) {
+            statusPublisher.leaderSuspected();
+        }
     }
 
     private void onResponse(MemberId from, Packet packet) {

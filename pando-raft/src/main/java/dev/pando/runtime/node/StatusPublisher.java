@@ -174,6 +174,13 @@ public final class StatusPublisher {
         }
     }
 
+    void leaderSuspected() {
+        if (!components.lifecycle.isStopping()) {
+            refresh();
+            availability.onLeaderSuspected(loopState.obstacle);
+        }
+    }
+
     /** Called on the node's event loop. */
     void refresh() {
         if (isStopped) {

@@ -301,7 +301,7 @@ final class PeerConnection implements ConnectionHandler {
         if (suspectedTerm != node.term()) {
             suspectedTerm = node.term();
             node.log().log(
-                    Level.WARN,
+                    Level.INFO,
                     null,
                     "The leader {} seems to be down: its connections have closed, and reconnecting failed. {}",
                     server.id().brief(),

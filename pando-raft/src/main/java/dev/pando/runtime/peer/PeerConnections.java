@@ -58,7 +58,7 @@ public final class PeerConnections {
     /**
      * @param hints addresses to try for other members, besides those in the configuration
      * @param committedLevel the committed protocol level; members that do not support it may not connect
-     * @param step tells the Raft core that recent messages to a member may have been lost
+     * @param step tells the Raft core that recent messages to a member may have been lost, or that it seems down
      * @param onResponse receives the packets that arrive over outbound connections
      * @param onConnected called when an outbound connection has opened
      */

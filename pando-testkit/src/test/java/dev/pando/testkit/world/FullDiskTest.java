@@ -206,8 +206,8 @@ final class FullDiskTest {
     void aMemberWithoutRoomVotes() {
         SimulatedCluster cluster = cluster(3);
         Machine leader = cluster.leader();
-        Machine full = cluster.othersThan(leader).get(0);
-        Machine other = cluster.othersThan(leader).get(1);
+        Machine other = cluster.successorsOf(leader).get(0);
+        Machine full = cluster.successorsOf(leader).get(1);
         fill(full);
         appendMany(leader).forEach(cluster::await);
         cluster.runUntil(() -> isFull(full), 5_000, "it says so");

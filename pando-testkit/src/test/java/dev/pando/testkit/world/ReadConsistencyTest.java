@@ -53,7 +53,7 @@ final class ReadConsistencyTest {
     }
 
     private void partitionWithAFreshLease() {
-        cluster.await(SumMachine.on(leader).readAsync(0L, Consistency.LINEARIZABLE));
+        cluster.await(SumMachine.on(leader).readAsync(0L, Consistency.LEASE));
         List<Machine> majority = cluster.othersThan(leader, follower).subList(0, 3);
         cluster.cutOff(leader, majority);
         cluster.cutOff(follower, majority);

@@ -1,5 +1,7 @@
 package dev.pando.testkit.world;
 
+import java.util.Collections;
+import java.util.Comparator;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.Appended;
@@ -245,6 +247,14 @@ final class SimulatedCluster implements Machine.Owner {
         List<Machine> others = new ArrayList<>(machines());
         others.removeAll(List.of(some));
         return others;
+    }
+
+    /** Returns the other machines in the order in which their members would campaign if this one's were lost. */
+    List<Machine> successorsOf(Machine leader) {
+        List<Machine> order = new ArrayList<>(machines());
+        order.sort(Comparator.comparing(machine -> core(machine).self()));
+        Collections.rotate(order, -order.indexOf(leader));
+        return order.subList(1, order.size());
     }
 
     /** No packet passes between one machine and others any more. */

@@ -51,6 +51,18 @@ final class UpgradeTest {
         cluster.up(machine, MemberBootstrap.Intent.RESUME);
     }
 
+    /** Leaves only the third member at the older version, and returns the leader. */
+    private Machine upgradeLeaderAndOneFollower() {
+        restart(first, NEWER);
+        restart(second, NEWER);
+        cluster.runFor(5_000);
+        if (SimulatedCluster.leads(third)) {
+            cluster.await(SimulatedCluster.member(third).transferLeadershipAsync());
+            cluster.runFor(1_000);
+        }
+        return cluster.leader();
+    }
+
     private int level(Machine machine) {
         return cluster.configuration(machine).level();
     }
@@ -203,10 +215,7 @@ final class UpgradeTest {
     /** Nobody but its leader has heard of the new level, and the others have gone back since: it follows them. */
     @Test
     void aRaiseThatWasNeverCommittedIsCutByOlderMembers() {
-        restart(first, NEWER);
-        restart(second, NEWER);
-        cluster.runFor(5_000);
-        Machine lonely = cluster.leader();
+        Machine lonely = upgradeLeaderAndOneFollower();
         List<Machine> others = cluster.othersThan(lonely);
         cluster.whenConfigurationIsAppended(lonely, () -> cluster.cutOff(lonely, others));
         restart(third, NEWER);
@@ -229,10 +238,7 @@ final class UpgradeTest {
     /** Its leader comes back, and is elected by a newer member: the older one, which has connected to it, gets nothing of the raise. */
     @Test
     void anOlderMemberIsSentNoRaiseThatIsNotCommitted() {
-        restart(first, NEWER);
-        restart(second, NEWER);
-        cluster.runFor(5_000);
-        Machine raiser = cluster.leader();
+        Machine raiser = upgradeLeaderAndOneFollower();
         List<Machine> others = cluster.othersThan(raiser);
         cluster.whenConfigurationIsAppended(raiser, () -> cluster.cutOff(raiser, others));
         restart(third, NEWER);
