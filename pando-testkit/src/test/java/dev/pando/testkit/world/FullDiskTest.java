@@ -211,6 +211,7 @@ final class FullDiskTest {
         fill(full);
         appendMany(leader).forEach(cluster::await);
         cluster.runUntil(() -> isFull(full), 5_000, "it says so");
+        cluster.runFor(2_000); // a member that has just started would miss its turn
         leader.crash();
         cluster.runUntil(() -> leads(other), 10_000, "the other one is elected with its vote");
         CompletableFuture<Appended> append = SimulatedCluster.append(other, "waits for room");
