@@ -32,7 +32,7 @@ final class OfflineCommandsTest {
     private static final String LOG = "groups/0000000000000000/log/0000000000000001.log";
 
     /** Where the payload of the second entry begins: behind the header, the first frame, and the second frame's head. */
-    private static final long SECOND_PAYLOAD = 4096 + 144 + 88 + 52;
+    private static final long SECOND_PAYLOAD = 4096 + 104 + 80 + 18;
 
     private final Cli cli = new Cli(new FakeCluster());
 

@@ -9,9 +9,10 @@ import java.nio.file.Path;
 public final class UnknownFormatException extends StorageException {
     private static final long serialVersionUID = 1L;
 
-    /** @param known the only format version that this version of Pando supports */
+    /** @param known the newest format version that this version of Pando supports */
     public UnknownFormatException(Path file, String format, int known) {
-        super(file + " has format version " + format + ", but this version of Pando supports only format " + known
+        super(file + " has format version " + format + ", but this version of Pando supports only "
+                + (known == 1 ? "format 1" : "formats 1 to " + known)
                 + ". The file was written by a newer version of Pando. Run that version or a newer one.");
     }
 

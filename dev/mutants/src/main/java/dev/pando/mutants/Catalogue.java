@@ -15,6 +15,7 @@ final class Catalogue {
                     ReadMutants.ALL,
                     SessionMutants.ALL,
                     StorageMutants.ALL,
+                    FormatMutants.ALL,
                     SnapshotMutants.ALL,
                     BackupMutants.ALL,
                     RetentionMutants.ALL,

@@ -72,10 +72,10 @@ final class FsyncMutants {
                     "repaired-record-is-not-synced",
                     "A member does not fsync a record that it has repaired.",
                     STORAGE.edit("wal/repair/SegmentPatcher", """
-                            .record(), records.get(i).offset());
+                            file.write(body, records.get(i).offset());
                             }
                             file.sync();
-                            """, ".record(), records.get(i).offset()); }")),
+                            """, "file.write(body, records.get(i).offset()); }")),
             Mutant.of(
                     "repaired-frames-are-not-synced",
                     "A member does not fsync frames that it has rebuilt.",

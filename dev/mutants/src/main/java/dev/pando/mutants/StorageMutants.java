@@ -15,8 +15,8 @@ final class StorageMutants {
                             "A member that has been at work goes on although its log and vote are gone.",
                             STORAGE.edit(
                                     "directory/DataDirectory",
-                                    "SegmentedLog.open(disk, folder, group, options, identity.hasHistory(), check);",
-                                    "SegmentedLog.open(disk, folder, group, options, false, check);"))
+                                    "SegmentedLog.open(disk, folder, group, options, identity.hasHistory(), format, check);",
+                                    "SegmentedLog.open(disk, folder, group, options, false, format, check);"))
                     .ruleTestsAlone("A simulated disk is wiped as a whole, never in part."),
             Mutant.of(
                             "s8-vote-is-forgotten-at-a-restart",

@@ -109,7 +109,13 @@ public final class EntryRun {
      * @return the number of bytes copied
      */
     public int writeTo(ByteBuffer target, int from) {
-        int count = Math.min(bytes() - from, target.remaining());
+        return writeTo(target, from, bytes());
+    }
+
+    /** Like {@link #writeTo(ByteBuffer, int)}, but copies nothing from byte {@code to} onwards. */
+    public int writeTo(ByteBuffer target, int from, int to) {
+        Objects.checkFromToIndex(from, to, bytes());
+        int count = Math.min(to - from, target.remaining());
         target.put(first.bytes(), first.offset() + from, count);
         return count;
     }

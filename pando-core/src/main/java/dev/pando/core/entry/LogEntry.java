@@ -190,6 +190,7 @@ public final class LogEntry {
     boolean isInRunWith(int other, int distance) {
         return bytes[offset + KIND] == EntryKind.DATA.code()
                 && (int) INT.get(bytes, other + KIND) == (int) INT.get(bytes, offset + KIND) // kind, flags and machine
+                && sequence() >= 0 // so that the numbers in a run never wrap around to 0
                 && longAt(bytes, other + INDEX) == index() + distance
                 && longAt(bytes, other + TERM) == term()
                 && longAt(bytes, other + TIME) == timeMs()

@@ -25,6 +25,13 @@ public final class Checksum {
         return (int) crc.getValue();
     }
 
+    /** Returns the checksum of a buffer's bytes between two absolute positions. */
+    public static int of(ByteBuffer bytes, int from, int to) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes.slice(from, to - from));
+        return (int) crc.getValue();
+    }
+
     /** Returns the checksum of a block's first {@code length} bytes, skipping the checksum field at {@code crcAt}. */
     public static int ofBlock(ByteBuffer block, int crcAt, int length) {
         int after = crcAt + Integer.BYTES;

@@ -20,6 +20,7 @@ import dev.pando.storage.custom.CustomLogOpener;
 import dev.pando.storage.internal.LockFiles;
 import dev.pando.storage.internal.Remedies;
 import dev.pando.storage.wal.SegmentedLog;
+import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.repair.OfflineLogRepair;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -355,7 +356,12 @@ public final class DataDirectory implements AutoCloseable {
                 customLog = custom.open(folder, group, identity.member(), identity.hasHistory(), check);
                 return customLog;
             }
-            SegmentedLog store = SegmentedLog.open(disk, folder, group, options, identity.hasHistory(), check);
+            // A cluster is bootstrapped at its first member's highest level. Any other member has yet to learn the
+            // level.
+            SegmentFormat format = identity.state() == Identity.State.FOUNDING
+                    ? SegmentFormat.atLevel(options.highestLevel())
+                    : SegmentFormat.PLAIN;
+            SegmentedLog store = SegmentedLog.open(disk, folder, group, options, identity.hasHistory(), format, check);
             open.put(group, store);
             return store;
         } catch (DiskFullException e) {

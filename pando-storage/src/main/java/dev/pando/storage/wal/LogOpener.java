@@ -10,6 +10,7 @@ import dev.pando.storage.internal.Remedies;
 import dev.pando.storage.snapshot.FileSnapshotStore;
 import dev.pando.storage.wal.format.ProtocolLevelCheck;
 import dev.pando.storage.wal.format.SealedSegment;
+import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentIndex;
 import dev.pando.storage.wal.format.SegmentNames;
 import dev.pando.storage.wal.format.VoteFile;
@@ -45,12 +46,14 @@ final class LogOpener {
     private final LogDirectory directory;
     private final Disk disk;
     private final Path log;
+    private final SegmentFormat firstFormat;
     private final Consumer<LogStore> check;
 
     /** Whether the newest segment was created by this opener, and so is known to be preallocated. */
     private boolean isNewestPreallocated;
 
-    LogOpener(LogDirectory directory, Consumer<LogStore> check) {
+    LogOpener(LogDirectory directory, SegmentFormat firstFormat, Consumer<LogStore> check) {
+        this.firstFormat = firstFormat;
         this.check = check;
         this.directory = directory;
         this.disk = directory.disk();
@@ -110,6 +113,9 @@ final class LogOpener {
         if (restarts) {
             return restart(vote, found, snapshots.point());
         }
+        if (isEmptyAndTooNew(found)) {
+            return reopenAfter(vote, found, snapshots.point());
+        }
         deleteLeftovers(found);
         rebuilt.forEach(
                 (segment, index) -> SealedSegmentCache.writeIndexFile(disk, segment, index, directory.notices()));
@@ -127,6 +133,21 @@ final class LogOpener {
                         found.end().index(),
                         point.index(),
                         point.term());
+        return reopenAfter(vote, found, point);
+    }
+
+    /**
+     * Returns whether the log was created to bootstrap a cluster at a level that the member no longer allows. The
+     * member then bootstraps at a lower level, and must remain able to be downgraded.
+     */
+    private boolean isEmptyAndTooNew(LogRecovery.Found found) {
+        return found.end().index() == 0
+                && found.active().header().key().format().level()
+                        > directory.options().highestLevel();
+    }
+
+    /** Replaces all segments with an empty one that follows a snapshot, then opens the log again. */
+    private SegmentedLog reopenAfter(VoteFile vote, LogRecovery.Found found, SnapshotPoint point) throws IOException {
         directory.deleteUnfinishedFiles();
         BatchWriter.createAfter(directory, found.active().header().sequence() + 1, point);
         isNewestPreallocated = true;
@@ -141,7 +162,7 @@ final class LogOpener {
             throw missing(log, "the log's files were not found");
         }
         directory.prepareForNewSegment();
-        BatchWriter.createFirst(directory);
+        BatchWriter.createFirst(directory, firstFormat);
         isNewestPreallocated = true;
     }
 

@@ -17,7 +17,7 @@ import dev.pando.storage.StorageFullException;
 import dev.pando.storage.internal.Failures;
 import dev.pando.storage.snapshot.FileSnapshotStore;
 import dev.pando.storage.wal.format.LogPosition;
-import dev.pando.storage.wal.format.SegmentHeader;
+import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.TermIndex;
 import dev.pando.storage.wal.format.VoteFile;
 import dev.pando.storage.wal.repair.SealedSegmentRepair;
@@ -44,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  * unknown. Later calls throw with the original cause. {@link LogStore} states the threading rules.
  */
 public final class SegmentedLog implements LogStore {
-    public static final int FORMAT = SegmentHeader.FORMAT;
+    /** The newest segment format. */
+    public static final int FORMAT = SegmentFormat.HIGHEST;
 
     private final LogDirectory directory;
     private final VoteFile vote;
@@ -104,14 +105,25 @@ public final class SegmentedLog implements LogStore {
      */
     public static SegmentedLog open(Disk disk, Path directory, long group, LogOptions options, boolean mustExist)
             throws IOException {
-        return open(disk, directory, group, options, mustExist, store -> {});
+        return open(disk, directory, group, options, mustExist, SegmentFormat.PLAIN, store -> {});
     }
 
-    /** Like the method above, with a check that may read the log and reject it by throwing. */
+    /**
+     * Like the method above.
+     *
+     * @param firstFormat the format in which an empty log is created
+     * @param check may read the log, and reject it by throwing
+     */
     public static SegmentedLog open(
-            Disk disk, Path directory, long group, LogOptions options, boolean mustExist, Consumer<LogStore> check)
+            Disk disk,
+            Path directory,
+            long group,
+            LogOptions options,
+            boolean mustExist,
+            SegmentFormat firstFormat,
+            Consumer<LogStore> check)
             throws IOException {
-        return new LogOpener(new LogDirectory(disk, directory, group, options), check).open(mustExist);
+        return new LogOpener(new LogDirectory(disk, directory, group, options), firstFormat, check).open(mustExist);
     }
 
     private static List<StoredLog.ConfigurationAt> decode(Map<Long, LogEntry> entries) throws StorageException {

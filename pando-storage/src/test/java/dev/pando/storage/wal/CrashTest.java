@@ -1,5 +1,6 @@
 package dev.pando.storage.wal;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -48,7 +49,8 @@ class CrashTest {
         TRANSFER_RESUMED,
         TRANSFER_RESUMED_IN_A_LATER_LIFE,
         LOG_BEGUN_ANEW,
-        LOG_BEGUN_ANEW_AT_START
+        LOG_BEGUN_ANEW_AT_START,
+        FORMAT_CHANGED
     }
 
     /** How a process ends. */
@@ -94,12 +96,18 @@ class CrashTest {
         SnapshotDriver snapshots = new SnapshotDriver(model, disk, random.nextInt(3) > 0, tried);
         for (int life = 0; life < LIVES; life++) {
             String when = "seed " + seed + ", life " + life;
+            if (life == seed % LIVES / 2) { // so a log starts in format 1, and changes to format 2 sooner or later
+                model.raiseLevel();
+            }
             try {
                 End end = live(disk, model, snapshots, random, when);
                 ends.merge(end, 1, Integer::sum);
             } catch (IOException | RuntimeException | AssertionError e) {
                 fail(when, e);
             }
+        }
+        if (disk.files().values().stream().anyMatch(bytes -> new String(bytes, ISO_8859_1).contains("PFM2"))) {
+            tried.merge(Tried.FORMAT_CHANGED, 1, Integer::sum);
         }
     }
 

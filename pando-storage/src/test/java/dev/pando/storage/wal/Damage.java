@@ -6,11 +6,19 @@ import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
+import dev.pando.storage.wal.format.BadFrameException;
+import dev.pando.storage.wal.format.Frame;
+import dev.pando.storage.wal.format.FrameCursor;
+import dev.pando.storage.wal.format.SegmentFormat;
+import dev.pando.storage.wal.format.SegmentHeader;
+import dev.pando.storage.wal.format.SegmentNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.SplittableRandom;
 
 /** A small log with all that a log can have, to be damaged in tests. */
@@ -27,6 +35,21 @@ public final class Damage {
     public record Stored(NavigableMap<Path, byte[]> files, List<LogEntry> entries) {
         public MemoryDisk disk() {
             return MemoryDisk.holding(files);
+        }
+
+        /** Returns the file and offsets of the newest copy of an entry's body. */
+        public Map.Entry<Path, Frame.Listed> locate(long index) throws IOException {
+            Map.Entry<Path, Frame.Listed> newest = null;
+            MemoryDisk disk = disk();
+            for (Path segment : segments()) {
+                for (Frame frame : frames(disk, segment)) {
+                    long position = index - frame.header().firstIndex();
+                    if (position >= 0 && position < frame.header().count()) {
+                        newest = Map.entry(segment, listed(frame).get((int) position));
+                    }
+                }
+            }
+            return Objects.requireNonNull(newest, "the entry is not stored");
         }
 
         /** The segments' files, oldest first. */
@@ -57,10 +80,39 @@ public final class Damage {
         return SegmentedLog.open(disk, DIRECTORY, LogModel.GROUP, options(), true);
     }
 
+    /** Opens a log, creating it in this format if there is none. */
+    public static LogStore create(Disk disk, LogOptions options, SegmentFormat format) throws IOException {
+        return SegmentedLog.open(disk, DIRECTORY, LogModel.GROUP, options, false, format, store -> {});
+    }
+
+    /** Returns the frames of a segment, up to the first invalid one. */
+    public static List<Frame> frames(Disk disk, Path segment) throws IOException {
+        List<Frame> frames = new ArrayList<>();
+        try (Disk.File file = disk.open(segment)) {
+            SegmentHeader.Found found = header(disk, segment);
+            FrameCursor cursor =
+                    new FrameCursor(file, found.header().key(), found.length(), file.size(), Integer.MAX_VALUE);
+            while (cursor.tryHead() != null) {
+                frames.add(cursor.next());
+            }
+        } catch (BadFrameException e) {
+            throw new AssertionError(e);
+        }
+        return frames;
+    }
+
+    public static SegmentHeader.Found header(Disk disk, Path segment) throws IOException {
+        long sequence = SegmentNames.sequences(List.of(String.valueOf(segment.getFileName())))
+                .get(0);
+        try (Disk.File file = disk.open(segment)) {
+            return SegmentHeader.read(file, segment, LogModel.GROUP, sequence);
+        }
+    }
+
     /** Three segments and more, with cuts within them and across them; closed in order, or cut off by a power loss. */
-    public static Stored log(boolean closed) throws IOException {
+    public static Stored log(SegmentFormat format, boolean closed) throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        LogStore store = SegmentedLog.open(disk, DIRECTORY, LogModel.GROUP, options(), false);
+        LogStore store = create(disk, options(), format);
         LogModel model = new LogModel(4, 300);
         while (segmentsOn(disk) < SEGMENTS) {
             store.write(model.nextBatch());
@@ -85,6 +137,14 @@ public final class Damage {
         }
         disk.crash(1);
         return new Stored(disk.files(), entries);
+    }
+
+    private static List<Frame.Listed> listed(Frame frame) {
+        try {
+            return frame.listed();
+        } catch (BadFrameException e) {
+            throw new AssertionError(e);
+        }
     }
 
     private static long segmentsOn(MemoryDisk disk) {

@@ -59,7 +59,10 @@ class GoldenTest {
     private static final Configuration CONFIGURATION = Configuration.of(new Server(ALICE, "alice.example:10240"));
 
     private static LogOptions options() {
-        return LogOptions.defaults().withSegmentBytes(8 << 10).withRandom(new SplittableRandom(42));
+        return LogOptions.defaults()
+                .withSegmentBytes(8 << 10)
+                .withRandom(new SplittableRandom(42))
+                .withHighestLevel(1);
     }
 
     private static List<LogEntry> expected() {
@@ -137,7 +140,7 @@ class GoldenTest {
         raiseFormat(disk, segment, 8, 16, SegmentHeader.BLOCK_BYTES);
         assertThatThrownBy(() -> SegmentedLog.open(disk, GROUP, LogStoreContract.GROUP, options(), true))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining(segment + " has format version 2")
+                .hasMessageContaining(segment + " has format version 3")
                 .hasMessageContaining("newer version of Pando");
     }
 
@@ -147,7 +150,7 @@ class GoldenTest {
         raiseFormat(disk, GROUP.resolve("vote"), 8, 12, SegmentHeader.BLOCK_BYTES);
         assertThatThrownBy(() -> SegmentedLog.open(disk, GROUP, LogStoreContract.GROUP, options(), true))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("vote has format version 2")
+                .hasMessageContaining("vote has format version 3")
                 .hasMessageContaining("newer version of Pando");
     }
 
@@ -166,7 +169,7 @@ class GoldenTest {
 
     static void raiseFormat(MemoryDisk disk, Path path, int formatAt, int crcAt, int length) throws IOException {
         ByteBuffer block = ByteBuffer.wrap(disk.bytes(path), 0, length).slice();
-        block.putInt(formatAt, 2);
+        block.putInt(formatAt, 3);
         CRC32C crc = new CRC32C();
         crc.update(block.slice(0, crcAt));
         crc.update(block.slice(crcAt + 4, length - crcAt - 4));

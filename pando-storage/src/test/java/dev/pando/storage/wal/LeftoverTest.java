@@ -24,7 +24,8 @@ class LeftoverTest {
     private static final int PAYLOAD_BYTES = 100;
 
     /** Of a frame with one such entry: a multiple of 8. */
-    private static final int FRAME_BYTES = FrameHeader.headLength(1) + LogEntry.HEADER_BYTES + PAYLOAD_BYTES;
+    private static final int FRAME_BYTES =
+            FrameHeader.BYTES + FrameHeader.plainBytes(LogEntry.HEADER_BYTES + PAYLOAD_BYTES);
 
     private final NavigableMap<Path, byte[]> files;
     private final int tornAt;

@@ -13,6 +13,7 @@ import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.snapshot.Made;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
+import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentNames;
 import java.io.IOException;
@@ -23,9 +24,16 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A log rots while it is in use; a scrub finds that, and it is mended while it is in use. */
+@ParameterizedClass
+@EnumSource(SegmentFormat.class)
 class LiveRepairTest {
+    @Parameter
+    private SegmentFormat format = SegmentFormat.PLAIN;
 
     /** What a round of the scrub comes upon first; null if all is well. */
     private static @Nullable CorruptLogException damageIn(LogStore store) throws IOException {
@@ -69,7 +77,7 @@ class LiveRepairTest {
 
     @Test
     void any_flipped_bit_in_a_sealed_segment_is_found_and_put_back() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         int alone = 0;
         int together = 0;
         for (Path path : sealed(stored)) {
@@ -96,7 +104,7 @@ class LiveRepairTest {
     /** Whoever reads comes upon it as well, and never gets anything else than what was written. */
     @Test
     void any_lost_block_is_put_back_and_read_by_nobody() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         for (Path path : sealed(stored)) {
             for (int sectors : new int[] {1, 2, 4}) {
                 for (int at = SegmentHeader.BLOCK_BYTES; at < Damage.SEGMENT_BYTES; at += sectors * 512) {
@@ -154,7 +162,7 @@ class LiveRepairTest {
     @Test
     void what_was_cut_does_not_come_back_with_the_damage() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        try (LogStore store = SegmentedLog.open(disk, Damage.DIRECTORY, LogModel.GROUP, Damage.options(), false)) {
+        try (LogStore store = Damage.create(disk, Damage.options(), format)) {
             store.write(List.of(LogStoreContract.term(2, null)));
             store.write(List.of(LogStoreContract.append(LogStoreContract.entries(1, 10, 1, 40))));
             int from = (int) store.logBytes();
@@ -176,8 +184,27 @@ class LiveRepairTest {
     }
 
     @Test
+    void a_corrupt_record_is_not_asked_for_if_a_lost_frame_truncated_it() throws IOException {
+        MemoryDisk disk = new MemoryDisk();
+        try (LogStore store = Damage.create(disk, Damage.options(), format)) {
+            store.write(List.of(LogStoreContract.term(2, null)));
+            store.write(List.of(LogStoreContract.append(LogStoreContract.entries(1, 10, 1, 40))));
+            int from = (int) store.logBytes() - 20;
+            store.write(List.of(LogStoreContract.replace(6, LogStoreContract.entries(6, 12, 2, 40))));
+            int to = (int) store.logBytes();
+            store.write(List.of(LogStoreContract.append(LogStoreContract.entries(13, 40, 2, 300))));
+            List<LogEntry> entries = LogModel.readAll(store);
+            overwrite(disk, SegmentNames.log(Damage.LOG, 1), from, to - from);
+
+            assertThat(mend(store, assertDamaged(store), entries)).isOne();
+
+            isWhole(new Damage.Stored(disk.files(), entries), disk, store, "repaired");
+        }
+    }
+
+    @Test
     void what_another_log_has_in_the_place_is_not_taken() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         MemoryDisk disk = stored.disk();
         try (LogStore store = Damage.open(disk)) {
             overwrite(disk, stored.segments().get(1), SegmentHeader.BLOCK_BYTES, 2048);
@@ -229,10 +256,10 @@ class LiveRepairTest {
         assertThat(mended).isGreaterThan(10);
     }
 
-    private static Damage.Stored withoutCuts() throws IOException {
+    private Damage.Stored withoutCuts() throws IOException {
         MemoryDisk disk = new MemoryDisk();
         List<LogEntry> entries = LogStoreContract.entries(1, 60, 1, 100);
-        try (LogStore store = SegmentedLog.open(disk, Damage.DIRECTORY, LogModel.GROUP, Damage.options(), false)) {
+        try (LogStore store = Damage.create(disk, Damage.options(), format)) {
             store.write(List.of(LogStoreContract.term(1, null)));
             for (int i = 0; i < entries.size(); i += 5) {
                 store.write(List.of(LogStoreContract.append(entries.subList(i, i + 5))));
@@ -259,7 +286,7 @@ class LiveRepairTest {
 
     @Test
     void what_is_dropped_in_the_middle_of_a_repair_is_not_missed() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         for (boolean hasAsked : new boolean[] {true, false}) {
             MemoryDisk disk = stored.disk();
             try (LogStore store = Damage.open(disk)) {
@@ -284,7 +311,7 @@ class LiveRepairTest {
     /** Whoever reads the log is given what the cache has. It is right, and so it is what is written once more. */
     @Test
     void what_has_rotted_below_the_cache_is_written_once_more() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         for (int at = SegmentHeader.BLOCK_BYTES; at < SegmentHeader.BLOCK_BYTES + 2048; at += 61) {
             CachedDisk disk = new CachedDisk(stored.disk(), stored.segments().get(1), at);
             try (LogStore store = Damage.open(disk)) {
@@ -301,7 +328,7 @@ class LiveRepairTest {
 
     @Test
     void a_snapshot_that_can_not_be_opened_for_a_moment_is_not_damaged() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         CachedDisk disk = new CachedDisk(stored.disk(), stored.active(), 0);
         try (LogStore store = Damage.open(disk)) {
             LogEntry first = stored.entries().get(0);
@@ -320,7 +347,7 @@ class LiveRepairTest {
     /** The log begins after entries that others' snapshots do not stand for: so none of these can take its place. */
     @Test
     void a_damaged_snapshot_that_is_set_aside_is_missed_at_the_next_start() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         MemoryDisk disk = stored.disk();
         Path folder = Damage.DIRECTORY.resolve("snapshots");
         Path snapshot = folder.resolve("0000000000000014-0000000000000001.snapshot");
@@ -349,7 +376,7 @@ class LiveRepairTest {
     /** The segment that is written to, and headers: the next start has other means. */
     @Test
     void what_can_not_be_mended_in_use_is_refused_by_name() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         MemoryDisk disk = stored.disk();
         try (LogStore store = Damage.open(disk)) {
             CorruptLogException inActive = new CorruptLogException(stored.active(), 4096, 1, "damaged.");
@@ -366,7 +393,7 @@ class LiveRepairTest {
     /** It may come at any point: the next start finds what is left to do, or nothing. */
     @Test
     void a_crash_in_a_repair_leaves_what_the_next_start_can_mend() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         int crashes = 0;
         int damaged = 0;
         for (int seed = 0; seed < 120; seed++) {

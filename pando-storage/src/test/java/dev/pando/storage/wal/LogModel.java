@@ -13,6 +13,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.wal.format.LogEnd;
@@ -36,6 +37,7 @@ public final class LogModel {
     private List<State> legal = List.of(current);
     private long commitIndex;
     private int made;
+    private int level = ProtocolLevel.LOWEST;
 
     /** The newest that is durable, and one that may be. */
     private SnapshotPoint snapshot = SnapshotPoint.NONE;
@@ -90,6 +92,11 @@ public final class LogModel {
         this.maxPayloadBytes = maxPayloadBytes;
     }
 
+    /** Makes later configurations have the highest protocol level. */
+    void raiseLevel() {
+        level = ProtocolLevel.HIGHEST;
+    }
+
     State current() {
         return current;
     }
@@ -103,7 +110,8 @@ public final class LogModel {
     }
 
     /** What a snapshot of this member's own would stand for; null if there is nothing new that is committed. */
-    @Nullable SnapshotPoint nextOwn() {
+    @Nullable
+    SnapshotPoint nextOwn() {
         long lowest = Math.max(snapshot.index(), current.start().index());
         if (commitIndex <= lowest) {
             return null;
@@ -251,7 +259,7 @@ public final class LogModel {
         made++;
         if (random.nextInt(12) == 0) {
             Server server = new Server(new MemberId(1, made), "host-" + made + ":1");
-            byte[] encoded = Configuration.of(server).encode();
+            byte[] encoded = Configuration.of(server).atLevel(level).encode();
             return LogEntry.encode(GROUP, index, term, made, Proposal.configuration(encoded));
         }
         int size = random.nextInt(40) == 0 ? 12 * maxPayloadBytes : random.nextInt(maxPayloadBytes);
@@ -260,7 +268,10 @@ public final class LogModel {
         if (random.nextInt(3) == 0) {
             Arrays.fill(payload, (byte) 0); // looks like space that was never used
         }
-        return LogEntry.encode(GROUP, index, term, made, Proposal.data(payload));
+        long session =
+                made / 3 % 3 * 0x7123456789abcdefL; // each field changes between some entries, and not between others
+        Proposal proposal = new Proposal(EntryKind.DATA, session, session == 0 ? 0 : made, made / 5 % 2, payload);
+        return LogEntry.encode(GROUP, index, term, made / 2, proposal);
     }
 
     /** The batch in flight returned. */

@@ -18,15 +18,24 @@ import dev.pando.storage.LogStore;
 import dev.pando.storage.LostVoteException;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
+import dev.pando.storage.wal.format.SegmentFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Term and vote are lost, and made anew from what others say. */
+@ParameterizedClass
+@EnumSource(SegmentFormat.class)
 class LostVoteTest {
+    @Parameter
+    private SegmentFormat format = SegmentFormat.PLAIN;
+
     private static final Path VOTE = Damage.DIRECTORY.resolve("vote");
     private static final MemberId SELF = new MemberId(7, 7);
 
@@ -47,7 +56,7 @@ class LostVoteTest {
 
     @Test
     void nothing_is_written_before_the_others_have_said_their_term() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         MemoryDisk disk = withoutVote(stored);
         byte[] lost = disk.bytes(VOTE);
         assertThatThrownBy(() -> Damage.open(disk)).isInstanceOf(LostVoteException.class);
@@ -64,7 +73,7 @@ class LostVoteTest {
 
     @Test
     void a_missing_file_is_made_anew_too_and_no_log_is_ahead_of_it() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         MemoryDisk disk = stored.disk();
         disk.delete(VOTE);
         disk.syncDirectory(Damage.DIRECTORY);
@@ -78,7 +87,7 @@ class LostVoteTest {
     /** Whatever else is damaged is mended first; but nobody can say any more where a leader's log may take its place. */
     @Test
     void entries_that_are_damaged_too_are_got_from_others() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         MemoryDisk disk = withoutVote(stored);
         disk.flip(stored.segments().get(1), 5000, 1);
         LogRepair repair = examine(disk);
@@ -91,7 +100,7 @@ class LostVoteTest {
     /** A crash may have torn it, and it may have been acknowledged: only term and vote could have told. */
     @Test
     void what_cannot_be_read_at_the_end_counts_as_lost() throws IOException {
-        Damage.Stored stored = Damage.log(false);
+        Damage.Stored stored = Damage.log(format, false);
         byte[] bytes = stored.bytes(stored.active());
         int last = bytes.length - 1;
         while (bytes[last] == 0) {
@@ -115,7 +124,7 @@ class LostVoteTest {
     /** Only term and vote say that there was another segment; but who was written to last has no sidecar. */
     @Test
     void a_newest_segment_that_is_missing_too_is_missed() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         MemoryDisk whole = stored.disk();
         Damage.open(whole).close(); // a start makes sidecars that a crash has taken
         MemoryDisk disk = withoutVote(new Damage.Stored(whole.files(), stored.entries()));
@@ -126,7 +135,7 @@ class LostVoteTest {
 
     @Test
     void a_crash_in_the_middle_leaves_it_lost_or_restored() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         int lost = 0;
         int restored = 0;
         for (int seed = 0; seed < 200; seed++) {
@@ -159,7 +168,7 @@ class LostVoteTest {
     void the_log_says_who_may_be_a_candidate() throws IOException {
         List<ConfigurationAt> written = new ArrayList<>();
         MemoryDisk disk = new MemoryDisk();
-        try (LogStore store = SegmentedLog.open(disk, Damage.DIRECTORY, LogModel.GROUP, Damage.options(), false)) {
+        try (LogStore store = Damage.create(disk, Damage.options(), format)) {
             store.write(List.of(LogStoreContract.term(1, null)));
             for (int index = 1; index <= 4; index++) {
                 Configuration configuration = Configuration.of(new Server(new MemberId(index, 0), "host:" + index));

@@ -198,6 +198,7 @@ class NewerLogTest {
                 head.type(),
                 head.length(),
                 head.count(),
+                head.directoryBytes(),
                 previousCrc,
                 head.firstIndex(),
                 head.term(),

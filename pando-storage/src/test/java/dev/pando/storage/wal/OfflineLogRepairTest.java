@@ -13,24 +13,33 @@ import dev.pando.storage.LogRepair;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
+import dev.pando.storage.wal.format.Frame;
+import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.repair.OfflineLogRepair;
 import dev.pando.storage.wal.verify.LogVerifier;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A log in which something has rotted is put together again from what other members have. */
+@ParameterizedClass
+@EnumSource(SegmentFormat.class)
 public class OfflineLogRepairTest {
+    @Parameter
+    private SegmentFormat format = SegmentFormat.PLAIN;
 
     /** Another member's log. */
     public interface Other {
@@ -103,7 +112,7 @@ public class OfflineLogRepairTest {
 
     @Test
     void any_flipped_bit_behind_the_headers_is_put_back() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         int alone = 0;
         int together = 0;
         for (Path path : stored.segments()) {
@@ -125,7 +134,7 @@ public class OfflineLogRepairTest {
     /** A disk loses sectors, not bits. Where the log's last frames are gone nothing says where it had come to, and a leader has to. */
     @Test
     void any_lost_sectors_are_put_back() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         List<String> ends = new ArrayList<>();
         for (Path path : stored.segments()) {
             for (int sectors : new int[] {1, 2, 4, 8}) {
@@ -142,17 +151,20 @@ public class OfflineLogRepairTest {
             }
         }
         assertThat(ends)
-                .containsExactly(
-                        "0000000000000004.log 1 at 5632",
-                        "0000000000000004.log 4 at 4096",
-                        "0000000000000004.log 8 at 4096");
+                .allMatch(end -> end.startsWith("0000000000000004.log "))
+                .map(end -> end.substring(end.indexOf(' ') + 1))
+                .isEqualTo(
+                        format == SegmentFormat.PLAIN
+                                ? List.of("1 at 5632", "4 at 4096", "8 at 4096")
+                                : List.of(
+                                        "1 at 4608", "1 at 5120", "2 at 4096", "2 at 5120", "4 at 4096", "8 at 4096"));
     }
 
     /** What a disk can't read is damaged, in whichever segment, and is put back where it was. */
     @Test
     void any_block_that_the_disk_can_not_read_is_put_back() throws IOException {
         for (boolean closed : new boolean[] {true, false}) {
-            Damage.Stored stored = Damage.log(closed);
+            Damage.Stored stored = Damage.log(format, closed);
             for (Path path : stored.segments()) {
                 for (int at = SegmentHeader.BLOCK_BYTES; at < Damage.SEGMENT_BYTES; at += Disk.BLOCK_BYTES) {
                     MemoryDisk disk = stored.disk();
@@ -168,7 +180,7 @@ public class OfflineLogRepairTest {
     /** It is derived from its segment. */
     @Test
     void an_index_that_the_disk_can_not_read_is_made_anew() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         MemoryDisk disk = stored.disk();
         for (Path path : stored.files().keySet()) {
             if (path.toString().endsWith(".idx")) {
@@ -185,7 +197,7 @@ public class OfflineLogRepairTest {
         MemoryDisk disk = new MemoryDisk();
         LogOptions larger = Damage.options().withSegmentBytes(4 * Damage.SEGMENT_BYTES);
         List<LogEntry> entries = LogStoreContract.entries(1, 3, 1, 10);
-        try (LogStore store = SegmentedLog.open(disk, Damage.DIRECTORY, LogModel.GROUP, larger, false)) {
+        try (LogStore store = Damage.create(disk, larger, format)) {
             store.write(List.of(LogStoreContract.term(1, null), LogStoreContract.append(entries)));
         }
         Path only = Damage.LOG.resolve("0000000000000001.log");
@@ -244,11 +256,10 @@ public class OfflineLogRepairTest {
     }
 
     /** @param together whether all but the first entry are written at once */
-    private static MemoryDisk crashedWithoutBlock(List<LogEntry> entries, boolean together, int block)
-            throws IOException {
+    private MemoryDisk crashedWithoutBlock(List<LogEntry> entries, boolean together, int block) throws IOException {
         MemoryDisk disk = new MemoryDisk();
         LogOptions larger = Damage.options().withSegmentBytes(4 * Damage.SEGMENT_BYTES);
-        LogStore store = SegmentedLog.open(disk, Damage.DIRECTORY, LogModel.GROUP, larger, false);
+        LogStore store = Damage.create(disk, larger, format);
         store.write(List.of(LogStoreContract.term(1, null), LogStoreContract.append(entries.subList(0, 1))));
         for (int i = 1; i < entries.size(); i += together ? entries.size() : 1) {
             store.write(List.of(LogStoreContract.append(entries.subList(i, together ? entries.size() : i + 1))));
@@ -264,7 +275,7 @@ public class OfflineLogRepairTest {
         MemoryDisk disk = new MemoryDisk();
         LogOptions larger = Damage.options().withSegmentBytes(4 * Damage.SEGMENT_BYTES);
         List<LogEntry> entries = LogStoreContract.entries(1, 4, 1, 3_000);
-        LogStore store = SegmentedLog.open(disk, Damage.DIRECTORY, LogModel.GROUP, larger, false);
+        LogStore store = Damage.create(disk, larger, format);
         store.write(List.of(LogStoreContract.term(1, null), LogStoreContract.append(entries.subList(0, 2))));
         disk.failSync(1);
         assertThatThrownBy(() -> store.write(List.of(LogStoreContract.append(entries.subList(2, 4)))))
@@ -285,7 +296,7 @@ public class OfflineLogRepairTest {
         MemoryDisk written = new MemoryDisk();
         LogOptions larger = Damage.options().withSegmentBytes(4 * Damage.SEGMENT_BYTES);
         List<LogEntry> entries = LogStoreContract.entries(1, 9, 1, 1000);
-        try (LogStore store = SegmentedLog.open(written, Damage.DIRECTORY, LogModel.GROUP, larger, false)) {
+        try (LogStore store = Damage.create(written, larger, format)) {
             store.write(List.of(LogStoreContract.term(1, null)));
             for (LogEntry entry : entries) {
                 store.write(List.of(LogStoreContract.append(List.of(entry))));
@@ -307,7 +318,7 @@ public class OfflineLogRepairTest {
     /** After a crash damage that reaches the log's last frame is taken for a torn write; all other is put back. */
     @Test
     void lost_sectors_of_a_log_that_ended_in_a_crash_are_put_back() throws IOException {
-        Damage.Stored stored = Damage.log(false);
+        Damage.Stored stored = Damage.log(format, false);
         List<LogEntry> entries = stored.entries();
         List<String> torn = new ArrayList<>();
         for (Path path : stored.segments()) {
@@ -321,12 +332,15 @@ public class OfflineLogRepairTest {
                 }
             }
         }
-        assertThat(torn).containsExactly("0000000000000004.log at 5632", "0000000000000004.log at 6144");
+        int lastWrite = format == SegmentFormat.PLAIN ? 5632 : 4608;
+        assertThat(torn)
+                .containsExactly(
+                        "0000000000000004.log at " + lastWrite, "0000000000000004.log at " + (lastWrite + 512));
     }
 
     @Test
     void what_a_leader_of_a_later_term_has_comes_with_that_term() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         List<LogEntry> longer = new ArrayList<>(stored.entries());
         long term = longer.get(longer.size() - 1).term() + 1;
         longer.add(LogStoreContract.entry(longer.size() + 1L, term, 10));
@@ -351,11 +365,14 @@ public class OfflineLogRepairTest {
     @Test
     @Tag("slow")
     void two_members_that_have_lost_different_records_help_each_other() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         List<LogEntry> entries = stored.entries();
+        List<LogEntry> withBody = entries.stream()
+                .filter(entry -> entry.length() > format.encoding().omittedBytes())
+                .toList();
         int pairs = 0;
-        for (LogEntry here : entries) {
-            for (LogEntry there : entries.subList(0, entries.size())) {
+        for (LogEntry here : withBody) {
+            for (LogEntry there : withBody) {
                 if (here.index() == there.index()) {
                     continue;
                 }
@@ -375,25 +392,15 @@ public class OfflineLogRepairTest {
 
     /** The last byte of its record has flipped, wherever that stands. */
     private static MemoryDisk without(Damage.Stored stored, LogEntry entry) throws IOException {
-        ByteBuffer record = entry.record();
-        byte[] sought = new byte[record.remaining()];
-        record.get(sought);
-        for (Path path : stored.segments()) {
-            byte[] bytes = stored.bytes(path);
-            for (int at = SegmentHeader.BLOCK_BYTES; at + sought.length <= bytes.length; at++) {
-                if (Arrays.equals(bytes, at, at + sought.length, sought, 0, sought.length)) {
-                    MemoryDisk disk = stored.disk();
-                    disk.flip(path, at + sought.length - 1, 1);
-                    return disk;
-                }
-            }
-        }
-        throw new AssertionError(entry + " is nowhere");
+        Map.Entry<Path, Frame.Listed> body = stored.locate(entry.index());
+        MemoryDisk disk = stored.disk();
+        disk.flip(body.getKey(), body.getValue().endOffset() - 1, 1);
+        return disk;
     }
 
     @Test
     void what_another_log_has_in_the_place_is_not_taken() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         LogEntry lost = stored.entries().get(9);
         LogRepair repair = examine(without(stored, lost));
         long term = stored.entries().get(8).term();
@@ -409,7 +416,7 @@ public class OfflineLogRepairTest {
     /** Or else whoever repairs it would ask those that can't help again and again, and never anybody else. */
     @Test
     void to_ask_for_something_else_is_no_progress() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         List<LogEntry> others = LogStoreContract.entries(1, stored.entries().size(), 77, 100);
         int askedOn = 0;
         for (Path path : stored.segments()) {
@@ -434,7 +441,7 @@ public class OfflineLogRepairTest {
     /** It may end at any point, and is begun anew. */
     @Test
     void a_crash_in_a_repair_leaves_what_can_be_repaired() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         int crashes = 0;
         for (int seed = 0; seed < 200; seed++) {
             Path path = stored.segments().get(seed % 4); // of the last one the end is lost

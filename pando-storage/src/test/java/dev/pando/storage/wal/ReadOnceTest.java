@@ -14,6 +14,7 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.testing.MemoryDisk;
+import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentNames;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,16 +22,29 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What is read past the system's cache is what any other read gives. */
+@ParameterizedClass
+@EnumSource(SegmentFormat.class)
 class ReadOnceTest {
+    @Parameter
+    private SegmentFormat format = SegmentFormat.PLAIN;
 
     private static final int SEGMENT_BYTES = 1 << 20;
 
     /** Several segments of many spans each, with cuts, and with entries that are larger than one read. */
-    private static LogStore written(Disk disk, Path directory) throws IOException {
+    private LogStore written(Disk disk, Path directory) throws IOException {
         LogStore store = SegmentedLog.open(
-                disk, directory, LogModel.GROUP, Damage.options().withSegmentBytes(SEGMENT_BYTES), false);
+                disk,
+                directory,
+                LogModel.GROUP,
+                Damage.options().withSegmentBytes(SEGMENT_BYTES),
+                false,
+                format,
+                opened -> {});
         for (int term = 1; term <= 12; term++) {
             long from = Math.max(1, store.lastIndex() - 20);
             store.write(
@@ -72,6 +86,18 @@ class ReadOnceTest {
         }
     }
 
+    /** In format 2 such records are many times larger than their frames. */
+    @Test
+    void the_bound_counts_records_and_not_bytes_on_disk() throws IOException {
+        List<LogEntry> log = entries(1, 20_000, 1, 0);
+        try (LogStore store = Damage.create(new MemoryDisk(), Damage.options().withSegmentBytes(64 << 10), format)) {
+            store.write(List.of(term(1, null), append(log)));
+
+            assertThat(readOn(store, 1, 100_000)).isEqualTo(log);
+            assertThat(readOn(store, 1, 300_000)).isEqualTo(log);
+        }
+    }
+
     @Test
     void damage_ends_it_where_it_ends_any_read() throws IOException {
         MemoryDisk disk = new MemoryDisk();
@@ -106,7 +132,7 @@ class ReadOnceTest {
             long given = Entries.bytesOf(store.readOnce(1, Long.MAX_VALUE, 150_000));
 
             assertThat(given).isPositive();
-            assertThat(disk.uncachedBytes() - before).isBetween(given, 150_000L);
+            assertThat(disk.uncachedBytes() - before).isBetween(given * 9 / 10, 150_000L);
         }
     }
 

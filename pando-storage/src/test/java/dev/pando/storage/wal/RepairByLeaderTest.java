@@ -17,6 +17,8 @@ import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.snapshot.Made;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
+import dev.pando.storage.wal.format.Frame;
+import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.repair.OfflineLogRepair;
 import java.io.IOException;
@@ -25,13 +27,22 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Logs whose damage can't just be put back: the leader has other entries there, or none any more. */
+@ParameterizedClass
+@EnumSource(SegmentFormat.class)
 class RepairByLeaderTest {
+    @Parameter
+    private SegmentFormat format = SegmentFormat.PLAIN;
+
     private static final int SECTOR_BYTES = 512;
     private static final int COUNT = 30;
     private static final List<LogEntry> ENTRIES = LogStoreContract.entries(1, COUNT, 1, 1000);
@@ -47,7 +58,7 @@ class RepairByLeaderTest {
 
     private void store(List<LogEntry> entries, SnapshotPoint snapshot) throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        try (LogStore store = SegmentedLog.open(disk, Damage.DIRECTORY, LogModel.GROUP, Damage.options(), false)) {
+        try (LogStore store = Damage.create(disk, Damage.options(), format)) {
             store.write(List.of(LogStoreContract.term(1, null)));
             for (LogEntry entry : entries) {
                 long committed = Math.min(entry.index(), snapshot.index());
@@ -65,22 +76,14 @@ class RepairByLeaderTest {
     }
 
     /** The records of these entries can't be read any more, nor what is in the same sectors. */
-    private MemoryDisk without(LogEntry... lost) {
+    private MemoryDisk without(LogEntry... lost) throws IOException {
         NavigableMap<Path, byte[]> damaged = new TreeMap<>(files);
         for (LogEntry entry : lost) {
-            byte[] record = new byte[entry.length()];
-            entry.record().get(record);
-            for (Path path : segments) {
-                byte[] bytes = Objects.requireNonNull(damaged.get(path)).clone();
-                for (int at = SegmentHeader.BLOCK_BYTES; at + record.length <= bytes.length; at++) {
-                    if (Arrays.equals(bytes, at, at + record.length, record, 0, record.length)) {
-                        int from = Math.max(SegmentHeader.BLOCK_BYTES, at / SECTOR_BYTES * SECTOR_BYTES);
-                        Arrays.fill(bytes, from, at + record.length, (byte) 0x5a);
-                        damaged.put(path, bytes);
-                        break;
-                    }
-                }
-            }
+            Map.Entry<Path, Frame.Listed> body = locate(entry);
+            byte[] bytes = Objects.requireNonNull(damaged.get(body.getKey())).clone();
+            int from = (int) body.getValue().offset() / SECTOR_BYTES * SECTOR_BYTES;
+            Arrays.fill(bytes, from, (int) body.getValue().endOffset(), (byte) 0x5a);
+            damaged.put(body.getKey(), bytes);
         }
         assertThat(damaged).isNotEqualTo(files);
         return MemoryDisk.holding(damaged);
@@ -88,18 +91,12 @@ class RepairByLeaderTest {
 
     /** The last byte of its record is another. */
     private void flipIn(MemoryDisk disk, LogEntry entry) throws IOException {
-        byte[] record = new byte[entry.length()];
-        entry.record().get(record);
-        for (Path path : segments) {
-            byte[] bytes = disk.bytes(path);
-            for (int at = 0; at + record.length <= bytes.length; at++) {
-                if (Arrays.equals(bytes, at, at + record.length, record, 0, record.length)) {
-                    disk.flip(path, at + record.length - 1L, 1);
-                    return;
-                }
-            }
-        }
-        throw new AssertionError(entry + " is nowhere");
+        Map.Entry<Path, Frame.Listed> body = locate(entry);
+        disk.flip(body.getKey(), body.getValue().endOffset() - 1, 1);
+    }
+
+    private Map.Entry<Path, Frame.Listed> locate(LogEntry entry) throws IOException {
+        return new Damage.Stored(files, List.of()).locate(entry.index());
     }
 
     private static LogRepair examine(MemoryDisk disk) throws IOException {
@@ -254,7 +251,7 @@ class RepairByLeaderTest {
         LogOptions large = Damage.options().withSegmentBytes(64 << 10);
         List<LogEntry> later = LogStoreContract.entries(21, 28, 2, 900);
         MemoryDisk written = new MemoryDisk();
-        try (LogStore store = SegmentedLog.open(written, Damage.DIRECTORY, LogModel.GROUP, large, false)) {
+        try (LogStore store = Damage.create(written, large, format)) {
             store.write(List.of(LogStoreContract.term(2, null), LogStoreContract.append(ENTRIES)));
             store.write(List.of(LogStoreContract.replace(21, later.subList(0, 7))));
             store.write(List.of(LogStoreContract.append(later.subList(7, 8))));
@@ -263,8 +260,9 @@ class RepairByLeaderTest {
         files.putAll(written.files());
         Path only = Damage.LOG.resolve("0000000000000001.log");
         byte[] bytes = written.bytes(only);
-        int from = endOf(bytes, ENTRIES.get(COUNT - 1));
-        Arrays.fill(bytes, (from + 7) & -8, endOf(bytes, later.get(6)), (byte) 0x5a);
+        int from = (int) locate(ENTRIES.get(COUNT - 1)).getValue().endOffset();
+        Arrays.fill(
+                bytes, (from + 7) & -8, (int) locate(later.get(6)).getValue().endOffset(), (byte) 0x5a);
         files.put(only, bytes);
         MemoryDisk disk = MemoryDisk.holding(files);
         List<LogEntry> other = new ArrayList<>(ENTRIES.subList(0, 20));
@@ -273,17 +271,6 @@ class RepairByLeaderTest {
         assertThat(repair(examine(disk), other, 15)).isTrue();
 
         isNow(disk, other);
-    }
-
-    private static int endOf(byte[] bytes, LogEntry entry) {
-        byte[] record = new byte[entry.length()];
-        entry.record().get(record);
-        for (int at = 0; at + record.length <= bytes.length; at++) {
-            if (Arrays.equals(bytes, at, at + record.length, record, 0, record.length)) {
-                return at + record.length;
-            }
-        }
-        throw new AssertionError(entry + " is nowhere");
     }
 
     @Test
@@ -356,7 +343,7 @@ class RepairByLeaderTest {
         Path snapshot = Damage.DIRECTORY.resolve("snapshots/0000000000000014-0000000000000001.snapshot");
         for (int other : new int[] {2, 13, 19, 20, 25}) {
             MemoryDisk empty = new MemoryDisk();
-            try (LogStore store = SegmentedLog.open(empty, Damage.DIRECTORY, LogModel.GROUP, Damage.options(), false)) {
+            try (LogStore store = Damage.create(empty, Damage.options(), format)) {
                 store.write(List.of(LogStoreContract.term(1, null)));
             }
             NavigableMap<Path, byte[]> stored = new TreeMap<>(empty.files());

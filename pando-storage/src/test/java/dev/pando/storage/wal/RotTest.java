@@ -10,9 +10,8 @@ import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.testing.MemoryDisk;
-import dev.pando.storage.wal.format.BadFrameException;
-import dev.pando.storage.wal.format.FrameCursor;
-import dev.pando.storage.wal.format.FrameHeader;
+import dev.pando.storage.wal.format.Frame;
+import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,9 +24,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Bits that flip, and files that are cut off, lost or misplaced: never wrong data, and a refusal says where. */
+@ParameterizedClass
+@EnumSource(SegmentFormat.class)
 class RotTest {
+    @Parameter
+    private SegmentFormat format = SegmentFormat.PLAIN;
 
     /** What came of opening a damaged log and reading all of it. */
     private record Outcome(
@@ -59,7 +65,7 @@ class RotTest {
     @Test
     @Tag("slow")
     void s25_any_flipped_bit_in_a_log_that_was_closed_is_refused_or_does_no_harm() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         HardState hardState = hardStateOf(stored);
         assertThat(stored.segments()).hasSizeGreaterThanOrEqualTo(3);
         int refused = 0;
@@ -90,12 +96,14 @@ class RotTest {
      */
     @Test
     void s25_after_a_crash_only_the_last_write_can_be_taken_for_a_torn_tail() throws IOException {
-        Damage.Stored stored = Damage.log(false);
+        Damage.Stored stored = Damage.log(format, false);
         HardState hardState = hardStateOf(stored);
         Path active = stored.active();
         byte[] bytes = stored.bytes(active);
-        long lastWrite = lastFrameOffset(stored);
-        int frameBytes = FrameHeader.headLength(3) + 3 * LogEntry.HEADER_BYTES + 100 + 50;
+        List<Frame> frames = Damage.frames(stored.disk(), active);
+        Frame last = frames.get(frames.size() - 1);
+        long lastWrite = last.offset();
+        int frameBytes = last.header().length();
         int lost = 0;
         for (int at = 0; at < bytes.length; at++) {
             MemoryDisk disk = stored.disk();
@@ -111,31 +119,9 @@ class RotTest {
         assertThat(lost).isEqualTo(frameBytes);
     }
 
-    private static long lastFrameOffset(Damage.Stored stored) throws IOException {
-        MemoryDisk disk = stored.disk();
-        Path active = stored.active();
-        try (var file = disk.open(active)) {
-            SegmentHeader.Found found = SegmentHeader.read(file, active, LogModel.GROUP, sequenceOf(active));
-            FrameCursor cursor =
-                    new FrameCursor(file, found.header().key(), found.length(), Damage.SEGMENT_BYTES, 1 << 16);
-            long last = found.length();
-            try {
-                while (true) {
-                    last = cursor.next().offset();
-                }
-            } catch (BadFrameException atTheEnd) {
-                return last;
-            }
-        }
-    }
-
-    private static long sequenceOf(Path segment) {
-        return Long.parseLong(String.valueOf(segment.getFileName()).substring(0, 16), 16);
-    }
-
     @Test
     void s25_a_corrupt_record_in_the_middle_is_refused_by_name_and_nothing_is_changed() throws IOException {
-        Damage.Stored stored = Damage.log(false);
+        Damage.Stored stored = Damage.log(format, false);
         MemoryDisk disk = stored.disk();
         disk.flip(stored.active(), SegmentHeader.BLOCK_BYTES + 200, 0x10);
         Map<Path, ByteBuffer> before = contents(disk);
@@ -155,7 +141,7 @@ class RotTest {
 
     @Test
     void a_segment_that_was_cut_off_is_refused_at_any_length() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         HardState hardState = hardStateOf(stored);
         for (Path segment : stored.segments()) {
             byte[] whole = stored.bytes(segment);
@@ -171,7 +157,7 @@ class RotTest {
 
     @Test
     void a_missing_segment_is_refused_by_name() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         for (Path segment : stored.segments()) {
             NavigableMap<Path, byte[]> files = new TreeMap<>(stored.files());
             files.remove(segment);
@@ -184,7 +170,7 @@ class RotTest {
 
     @Test
     void segments_in_a_wrong_order_are_refused_by_name() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         Path first = stored.segments().get(0);
         Path second = stored.segments().get(1);
         NavigableMap<Path, byte[]> files = new TreeMap<>(stored.files());
@@ -197,7 +183,7 @@ class RotTest {
 
     @Test
     void another_groups_log_is_refused_by_name() throws IOException {
-        MemoryDisk disk = Damage.log(true).disk();
+        MemoryDisk disk = Damage.log(format, true).disk();
         assertThatThrownBy(() -> SegmentedLog.open(disk, Damage.DIRECTORY, 99, Damage.options(), true))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("belongs to group 0000000000000007, not to group 0000000000000063");
@@ -206,7 +192,7 @@ class RotTest {
     /** A write that the disk put into the wrong place, or a stale copy of a block. */
     @Test
     void a_misplaced_or_stale_block_is_never_taken_for_entries() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         HardState hardState = hardStateOf(stored);
         for (Path to : stored.segments()) {
             for (Path from : stored.segments()) {
@@ -226,7 +212,7 @@ class RotTest {
 
     @Test
     void a_damaged_or_missing_sidecar_is_made_anew() throws IOException {
-        MemoryDisk sound = Damage.log(true).disk();
+        MemoryDisk sound = Damage.log(format, true).disk();
         Damage.open(sound).close();
         Damage.Stored stored = new Damage.Stored(sound.files(), LogModel.readAll(Damage.open(sound)));
         HardState hardState = hardStateOf(stored);

@@ -127,7 +127,7 @@ class SnapshotGoldenTest {
         Set<Path> before = disk.files().keySet();
         assertThatThrownBy(() -> SegmentedLog.open(disk, GROUP, LogModel.GROUP, options(), true))
                 .isInstanceOf(UnknownFormatException.class)
-                .hasMessageContaining(state + " has format version 2")
+                .hasMessageContaining(state + " has format version 3")
                 .hasMessageContaining("newer version of Pando");
         assertThat(disk.files().keySet()).isEqualTo(before);
     }

@@ -242,24 +242,31 @@ final class DiskFaults {
             return null;
         }
         LogEntry entry = member.durable().get(injection.random().nextInt((int) member.markedIndex()));
-        byte[] record = new byte[entry.length()];
-        entry.writeTo(ByteBuffer.wrap(record));
+
         List<Map.Entry<Path, byte[]>> logs = victim.disk().files().entrySet().stream()
                 .filter(file -> file.getKey().toString().endsWith(".log"))
                 .toList();
         for (int i = 0; i < logs.size(); i++) {
-            int at = indexOf(logs.get(i).getValue(), record);
+            int end = endOf(entry, logs.get(i).getValue());
             // Truncating the last file just looks like a shorter log, which no member could detect.
             boolean isLast = i == logs.size() - 1;
-            if (at >= 0 && !(isLast && injection.kind() == FaultKind.TRUNCATED_FILE)) {
-                return new Place(logs.get(i).getKey(), at + record.length);
+            if (end >= 0 && !(isLast && injection.kind() == FaultKind.TRUNCATED_FILE)) {
+                return new Place(logs.get(i).getKey(), end);
             }
         }
         return null;
     }
 
-    private static int indexOf(byte[] bytes, byte[] part) {
-        for (int at = 0; at <= bytes.length - part.length; at++) {
+    /** Returns where an entry ends in a segment of any format, whose frames store the checksum before the payload; or -1. */
+    private static int endOf(LogEntry entry, byte[] segment) {
+        int crcAt = indexOf(
+                segment, ByteBuffer.allocate(Integer.BYTES).putInt(entry.crc()).array(), 0);
+        int payloadAt = crcAt < 0 ? -1 : indexOf(segment, entry.payload(), crcAt + Integer.BYTES);
+        return payloadAt < 0 ? -1 : payloadAt + entry.payloadLength();
+    }
+
+    private static int indexOf(byte[] bytes, byte[] part, int from) {
+        for (int at = from; at <= bytes.length - part.length; at++) {
             if (Arrays.equals(bytes, at, at + part.length, part, 0, part.length)) {
                 return at;
             }

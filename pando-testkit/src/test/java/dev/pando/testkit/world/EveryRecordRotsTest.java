@@ -63,11 +63,15 @@ final class EveryRecordRotsTest {
             machine.kill();
             damaged.add(machine);
             what.add(log.get(record) + " on " + machine);
-            String bytes = ISO_8859_1.decode(log.get(record).record()).toString();
+            // Both segment formats store a record's checksum in the frame's directory, and its payload after that.
+            String crc = ISO_8859_1.decode(log.get(record).record().slice(4, 4)).toString();
+            String payload = new String(log.get(record).payload(), ISO_8859_1);
             for (Map.Entry<Path, byte[]> file : machine.disk().files().entrySet()) {
-                int at = new String(file.getValue(), ISO_8859_1).indexOf(bytes);
-                if (at >= 0) {
-                    machine.disk().flip(file.getKey(), at + bytes.length() / 2, 0xff);
+                String bytes = new String(file.getValue(), ISO_8859_1);
+                int crcAt = bytes.indexOf(crc);
+                if (crcAt >= 0) {
+                    int at = payload.isEmpty() ? crcAt : bytes.indexOf(payload, crcAt + 4) + payload.length() / 2;
+                    machine.disk().flip(file.getKey(), at, 0xff);
                 }
             }
             return this;

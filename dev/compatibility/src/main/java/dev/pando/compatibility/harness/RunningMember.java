@@ -1,5 +1,6 @@
 package dev.pando.compatibility.harness;
 
+import java.util.regex.Pattern;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.URI;
@@ -34,12 +35,12 @@ public record RunningMember(Child process, Path data, JsonNode announcement, Htt
         return new RunningMember(process, data, announcement, http);
     }
 
-    /** Runs {@code command} like {@link #launch}; fails unless the member is rejected with the expected text. */
+    /** Runs {@code command} like {@link #launch}; fails unless the member is rejected with the expected pattern. */
     public static void expectRejection(
             Sandbox sandbox, Build build, Path data, String listen, List<String> command, String expected)
             throws IOException, InterruptedException {
         Child process = spawn(sandbox, build, data, listen, command);
-        if (!process.awaitFailure().contains(expected)) {
+        if (!Pattern.compile(expected).matcher(process.awaitFailure()).find()) {
             throw new IOException(process.describe("failed without mentioning '" + expected + "'"));
         }
     }
@@ -53,13 +54,19 @@ public record RunningMember(Child process, Path data, JsonNode announcement, Htt
         return sandbox.pando(build, arguments);
     }
 
-    /** Fails unless a build rejects this stopped member's data with the expected text, and changes none of it. */
+    /** Fails unless a build rejects this stopped member's data with the expected pattern, and changes none of it. */
     public void expectRejectedResume(Sandbox sandbox, Build build, List<String> options, String expected)
+            throws IOException, InterruptedException {
+        expectRejectedResume(sandbox, build, data, address(), options, expected);
+    }
+
+    /** Like the method above, for any data directory. */
+    public static void expectRejectedResume(Sandbox sandbox, Build build, Path data, String listen, List<String> options, String expected)
             throws IOException, InterruptedException {
         DirectoryContent before = DirectoryContent.read(data);
         List<String> command = new ArrayList<>(List.of("resume"));
         command.addAll(options);
-        expectRejection(sandbox, build, data, address(), command, expected);
+        expectRejection(sandbox, build, data, listen, command, expected);
         List<Path> changed = before.differences(DirectoryContent.read(data));
         if (!changed.isEmpty()) {
             throw new IOException("Build " + build.name() + " rejected " + data + " but changed " + changed);

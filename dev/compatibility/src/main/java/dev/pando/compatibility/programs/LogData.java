@@ -1,5 +1,6 @@
 package dev.pando.compatibility.programs;
 
+import dev.pando.compatibility.harness.RunningMember;
 import static dev.pando.compatibility.programs.StoredData.LISTEN;
 import static dev.pando.compatibility.programs.StoredData.digest;
 import static dev.pando.compatibility.programs.StoredData.payload;
@@ -26,7 +27,8 @@ import java.util.stream.IntStream;
  *
  * <p>{@code write} leaves a whole log and a backup of it; {@code write-compacted} leaves a snapshot and entries after
  * it. {@code read} resumes the data directory; {@code restore} starts a new cluster from the backup.
- * {@code back-up-compacted} leaves a backup with a snapshot, and prints its path.
+ * {@code back-up-compacted} leaves a backup with a snapshot, and prints its path. {@code extend} resumes the data
+ * directory and appends several segments at the newest protocol level.
  */
 public final class LogData {
     private static final int BATCH = 100;
@@ -44,7 +46,8 @@ public final class LogData {
             case "write" -> data.writeWithBackup();
             case "write-compacted" -> data.writeCompacted();
             case "back-up-compacted" -> data.backUpCompacted();
-            case "read" -> data.read();
+            case "extend" -> data.extend();
+case "read" -> data.read();
             case "restore" -> data.restore();
             default -> throw new IllegalArgumentException("Unknown action: " + args[0]);
         }
@@ -94,6 +97,17 @@ public final class LogData {
                     .join();
             print(member);
         }
+    }
+
+    private void extend() {
+        try (Member member = options(StoredData.dataDirectory(directory)).resume(LISTEN)) {
+            while (member.status().protocolLevel() < RunningMember.CATALOG_LEVEL) {
+                append(member, 1);
+            }
+            append(member, 1);
+            append(member, 1);
+        }
+        content.forEach(System.out::println);
     }
 
     private void restore() {

@@ -1,5 +1,8 @@
 package dev.pando.compatibility.storage;
 
+import dev.pando.compatibility.harness.Json;
+import dev.pando.compatibility.harness.RunningMember;
+import java.util.Optional;
 import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Check;
 import dev.pando.compatibility.harness.Child;
@@ -16,7 +19,8 @@ import java.util.List;
 
 /**
  * Has the release write data and be killed, then compares what the current build reads with what was acknowledged. Also
- * gives the release a backup with a snapshot, which it must restore or reject by its format.
+ * gives the release a backup with a snapshot, which it must restore or reject by its format, and a log in a newer
+ * format, which it must reject unchanged.
  */
 public final class StoredDataCheck implements Check {
     /** A program, its action that writes, and its action that reads the result. */
@@ -58,7 +62,36 @@ public final class StoredDataCheck implements Check {
         } catch (IOException e) {
             problems.add("backup-with-snapshot: " + e.getMessage());
         }
+        try {
+            extendInNewerFormat(release, current, sandbox);
+        } catch (IOException e) {
+            problems.add("newer-log-format: " + e.getMessage());
+        }
         return new Result("stored items: " + String.join(", ", counts), problems);
+    }
+
+    /** Has the current build continue the release's log, which then has segments of both builds' formats. */
+    private static void extendInNewerFormat(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
+        int format = logFormat(current, sandbox);
+        if (format == logFormat(release, sandbox)) {
+            return;
+        }
+        Path directory = Files.createDirectory(sandbox.path("newer-log-format"));
+        Path data = StoredData.dataDirectory(directory);
+        List<String> acknowledged = readUntilWrittenAndKill(sandbox.program(release, LogData.class, List.of("write", directory.toString())));
+        acknowledged.addAll(sandbox.program(current, LogData.class, List.of("extend", directory.toString())).finishSuccessfully());
+        RunningMember.expectRejectedResume(sandbox, release, data, RunningMember.ANY_PORT, List.of(), "log has format version " + format);
+        sandbox.pando(current, List.of("verify", data.toString())).finishSuccessfully();
+        List<String> read = sandbox.program(current, LogData.class, List.of("read", directory.toString())).finishSuccessfully();
+        Optional<String> difference = Transcripts.difference(acknowledged, read);
+        if (difference.isPresent()) {
+            throw new IOException(difference.get());
+        }
+    }
+
+    private static int logFormat(Build build, Sandbox sandbox) throws IOException, InterruptedException {
+        List<String> printed = sandbox.pando(build, List.of("version", "--json")).finishSuccessfully();
+        return Json.parse(printed.get(0)).required("formats").required("log").asInt();
     }
 
     private static void offerBackupWithSnapshot(Build release, Build current, Sandbox sandbox)

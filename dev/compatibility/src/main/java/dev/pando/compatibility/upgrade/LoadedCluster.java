@@ -127,7 +127,8 @@ final class LoadedCluster {
     void expectNoRollback() throws IOException, InterruptedException {
         RunningMember member = members.get(0);
         member.process().terminate();
-        member.expectRejectedResume(sandbox, release, workload.memberOptions(), "protocol level");
+        // The release names the level, unless the member has already started a segment in a newer format.
+        member.expectRejectedResume(sandbox, release, workload.memberOptions(), "protocol level|log has format version");
     }
 
     /** Returns a problem for each member that does not hold exactly the acknowledged writes, in their order. */

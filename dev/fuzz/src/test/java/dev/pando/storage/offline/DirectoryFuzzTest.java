@@ -49,8 +49,9 @@ final class DirectoryFuzzTest {
     /** Stood where others stand now, and were never committed. */
     private static final List<LogEntry> CUT_AGAIN = entries(42, 44, 1);
 
-    private static final NavigableMap<Path, byte[]> CLOSED = written(true);
-    private static final NavigableMap<Path, byte[]> CRASHED = written(false);
+    /** Closed and crashed at protocol level 1, which writes format 1, and then the same at level 2. */
+    private static final List<NavigableMap<Path, byte[]>> WRITTEN =
+            List.of(written(true, 1), written(false, 1), written(true, 2), written(false, 2));
 
     private static LogOptions options() {
         return LogOptions.defaults().withSegmentBytes(8 << 10).withRandom(new SplittableRandom(3));
@@ -71,10 +72,11 @@ final class DirectoryFuzzTest {
     }
 
     /** Segments with a cut in them, a snapshot, and a last write of three entries. */
-    private static NavigableMap<Path, byte[]> written(boolean isClosed) {
+    private static NavigableMap<Path, byte[]> written(boolean isClosed, int level) {
         MemoryDisk disk = new MemoryDisk();
         try {
-            DataDirectory directory = DataDirectory.open(disk, DIRECTORY, options());
+            DataDirectory directory =
+                    DataDirectory.open(disk, DIRECTORY, options().withHighestLevel(level));
             Identity founder = new Identity(
                     new MemberId(1, 2), new ClusterId(3, 4), Identity.State.FOUNDING, "a:1", Admission.NONE);
             directory.save(founder);
@@ -109,7 +111,7 @@ final class DirectoryFuzzTest {
     @FuzzTest
     void aDirectory(byte[] harm) throws IOException {
         boolean isClosed = harm.length == 0 || (harm[0] & 1) == 0;
-        NavigableMap<Path, byte[]> files = isClosed ? CLOSED : CRASHED;
+        NavigableMap<Path, byte[]> files = WRITTEN.get((isClosed ? 0 : 1) + (harm.length > 1 && harm[1] < 0 ? 2 : 0));
         MemoryDisk disk = MemoryDisk.holding(files);
         List<Path> paths = List.copyOf(files.keySet());
         ByteBuffer in = ByteBuffer.wrap(harm);

@@ -3,6 +3,7 @@ package dev.pando.storage.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import dev.pando.core.entry.LogEntry;
 import dev.pando.fuzz.Allocation;
 import dev.pando.fuzz.Checksums;
 import dev.pando.storage.Disk;
@@ -18,6 +19,7 @@ import dev.pando.storage.wal.format.IndexFile;
 import dev.pando.storage.wal.format.LogEnd;
 import dev.pando.storage.wal.format.LogPosition;
 import dev.pando.storage.wal.format.SealedSegment;
+import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentIndex;
 import dev.pando.storage.wal.format.SegmentKey;
@@ -26,13 +28,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 
 /** The parts of a log's files: headers, frames, sidecars, term and vote; as they are, and with checksums that fit. */
 final class SegmentFuzzTest {
     private static final Path PATH = Path.of("/log/0000000000000001.log");
     private static final long GROUP = 7;
-    private static final SegmentKey KEY = new SegmentKey(GROUP, 0x5a17);
+    private static final SegmentKey KEY = new SegmentKey(GROUP, 0x5a17, SegmentFormat.PLAIN);
     private static final int BLOCK_BYTES = SegmentHeader.BLOCK_BYTES;
 
     private static Disk.File file(byte[] bytes) throws IOException {
@@ -68,20 +71,35 @@ final class SegmentFuzzTest {
     /** Frames one after the other, each given the checksum that it needs to be believed. */
     @FuzzTest
     void frames(byte[] bytes) throws Exception {
-        byte[] mended = bytes.clone();
-        mendFrames(mended);
-        Allocation.bounded(bytes.length, () -> {
-            follow(bytes);
-            follow(mended);
-        });
+        for (SegmentFormat format : SegmentFormat.values()) {
+            SegmentKey key = new SegmentKey(GROUP, KEY.salt(), format);
+            byte[] mended = bytes.clone();
+            mendFrames(mended, format);
+            Allocation.bounded((int) format.encoding().maxRecordBytes(bytes.length), () -> {
+                follow(bytes, key);
+                follow(mended, key);
+            });
+        }
     }
 
-    private static void mendFrames(byte[] bytes) {
+    /** The entries of a frame whose header is lost: whatever is recovered is consecutive, and of one term. */
+    @FuzzTest
+    void salvage(byte[] bytes) throws Exception {
+        for (SegmentFormat format : SegmentFormat.values()) {
+            List<LogEntry> entries = format.encoding().salvage(bytes, GROUP, 1);
+            for (int i = 0; i < entries.size(); i++) {
+                assertThat(entries.get(i).index()).isEqualTo(i + 1L);
+                assertThat(entries.get(i).term()).isEqualTo(entries.get(0).term());
+            }
+        }
+    }
+
+    private static void mendFrames(byte[] bytes, SegmentFormat format) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         long at = 0;
         while (at + FrameHeader.BYTES <= bytes.length) {
-            in.putInt((int) at, FrameHeader.MAGIC);
-            int head = FrameHeader.unverifiedHeadLength(in, (int) at, bytes.length - at);
+            in.putInt((int) at, format.frameMagic());
+            int head = FrameHeader.unverifiedHeadLength(in, (int) at, format, bytes.length - at);
             if (head == 0) {
                 return;
             }
@@ -97,11 +115,12 @@ final class SegmentFuzzTest {
         }
     }
 
-    private static void follow(byte[] bytes) throws IOException {
+    private static void follow(byte[] bytes, SegmentKey key) throws IOException {
         try (Disk.File file = file(bytes)) {
-            FrameCursor cursor = new FrameCursor(file, KEY, 0, bytes.length, 1 << 16);
+            FrameCursor cursor = new FrameCursor(file, key, 0, bytes.length, 1 << 16);
             while (cursor.position() < bytes.length) {
                 Frame frame = cursor.next();
+                assertThat(frame.listed()).hasSize(frame.header().count());
                 frame.entries().forEach(entry -> assertThat(entry.term())
                         .isEqualTo(frame.header().term()));
             }

@@ -20,6 +20,16 @@ import java.util.function.Consumer;
  */
 public record Frame(FrameHeader header, int crc, long offset, SegmentKey key, ByteBuffer window, int at) {
 
+    /**
+     * What the directory says about one record.
+     *
+     * @param offset the file offset of the record's {@linkplain EntryEncoding body}
+     * @param endOffset the offset at which the body ends
+     * @param length the length of the whole record
+     * @param crc the record's checksum
+     */
+    public record Listed(long offset, long endOffset, int length, int crc) {}
+
     /** Returns the offset of the next frame. */
     public long end() {
         return offset + header.alignedLength();
@@ -37,18 +47,36 @@ public record Frame(FrameHeader header, int crc, long offset, SegmentKey key, By
     public List<LogEntry> entries(long from, long to) throws BadFrameException {
         int first = (int) Math.min(header.count(), Math.max(0, from - header.firstIndex()));
         int end = (int) Math.max(first, Math.min(header.count() - 1, to - header.firstIndex()) + 1);
-        int begin = skip(header.headLength(), 0, first);
-        byte[] records = new byte[skip(begin, first, end) - begin];
-        skip(begin + records.length, end, header.count()); // also validates the rest of the directory
-        window.get(at + begin, records);
+        byte[] records = new byte[checkDirectory(first, end)];
+        ByteBuffer rebuilt = ByteBuffer.wrap(records);
         Entries.Builder entries = new Entries.Builder();
-        int used = 0;
-        for (int i = first; i < end; i++) {
-            LogEntry entry = entry(i, begin + used, records, used);
-            entries.add(entry);
-            used += entry.length();
+        EntryEncoding.Directory directory = directory();
+        int position = header.headLength();
+        for (int i = 0; i < end && directory.next(); i++) {
+            int bodyBytes = bodyBytes(directory);
+            if (i >= first) {
+                int start = rebuilt.position();
+                directory.putOmitted(rebuilt, header.firstIndex() + i);
+                window.get(at + position, records, rebuilt.position(), bodyBytes);
+                rebuilt.position(start + directory.recordLength());
+                entries.add(entry(directory, header.firstIndex() + i, position, records, start));
+            }
+            position += bodyBytes;
         }
         return entries.build();
+    }
+
+    /** Returns the directory's entries, without verifying the records. */
+    public List<Listed> listed() throws BadFrameException {
+        checkDirectory(0, 0);
+        List<Listed> listed = new ArrayList<>();
+        EntryEncoding.Directory directory = directory();
+        long body = offset + header.headLength();
+        while (listed.size() < header.count() && directory.next()) {
+            listed.add(new Listed(body, body + bodyBytes(directory), directory.recordLength(), directory.recordCrc()));
+            body += bodyBytes(directory);
+        }
+        return listed;
     }
 
     /** Like {@link #entries(long, long)}, but reports and omits the entries that cannot be read. */
@@ -68,26 +96,41 @@ public record Frame(FrameHeader header, int crc, long offset, SegmentKey key, By
         }
     }
 
-    /** Returns the position after records {@code first} to {@code end - 1}, given the position of the first. */
-    private int skip(int position, int first, int end) throws BadFrameException {
-        int next = position;
-        for (int i = first; i < end; i++) {
-            int length = FrameHeader.recordLength(window, at, i);
-            if (length < LogEntry.HEADER_BYTES || length > header.length() - next) {
+    private EntryEncoding.Directory directory() {
+        return key.encoding().read(window.slice(at + FrameHeader.BYTES, header.directoryBytes()));
+    }
+
+    private int bodyBytes(EntryEncoding.Directory directory) {
+        return directory.recordLength() - key.encoding().omittedBytes();
+    }
+
+    /** Validates the whole directory, and returns the size of records {@code first} to {@code end - 1}. */
+    private int checkDirectory(int first, int end) throws BadFrameException {
+        EntryEncoding.Directory directory = directory();
+        int remaining = header.length() - header.headLength();
+        long plainBytes = 0;
+        int recordBytes = 0;
+        for (int i = 0; i < header.count(); i++) {
+            if (!directory.next() || bodyBytes(directory) > remaining) {
                 throw new BadFrameException(
                         offset,
                         header.firstIndex() + i,
                         "the record lengths in the frame's directory do not match the frame's length.");
             }
-            next += length;
+            remaining -= bodyBytes(directory);
+            plainBytes += FrameHeader.plainBytes(directory.recordLength());
+            recordBytes += first <= i && i < end ? directory.recordLength() : 0;
         }
-        return next;
+        if (!header.mayHold(plainBytes)) {
+            throw new BadFrameException(offset, header.firstIndex(), "the frame's records exceed its size limit.");
+        }
+        return recordBytes;
     }
 
-    /** Decodes the record at a position of the frame, using its copy at {@code from} in {@code records}. */
-    private LogEntry entry(int i, int position, byte[] records, int from) throws BadFrameException {
-        long index = header.firstIndex() + i;
-        int length = FrameHeader.recordLength(window, at, i);
+    /** Decodes the record whose body is at a position of the frame, using its copy at {@code from} in {@code records}. */
+    private LogEntry entry(EntryEncoding.Directory directory, long index, int position, byte[] records, int from)
+            throws BadFrameException {
+        int length = directory.recordLength();
         LogEntry entry;
         try {
             entry = LogEntry.decode(key.group(), records, from, from + length);
@@ -97,7 +140,7 @@ public record Frame(FrameHeader header, int crc, long offset, SegmentKey key, By
             throw new BadFrameException(offset + position, index, String.valueOf(e.getMessage()));
         }
         boolean matches = entry.length() == length
-                && entry.crc() == FrameHeader.recordCrc(window, at, i)
+                && entry.crc() == directory.recordCrc()
                 && entry.index() == index
                 && entry.term() == header.term();
         if (!matches) {

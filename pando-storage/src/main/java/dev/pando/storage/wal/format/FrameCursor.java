@@ -79,7 +79,8 @@ public final class FrameCursor {
         if (!load(FrameHeader.BYTES)) {
             return null;
         }
-        int headLength = FrameHeader.unverifiedHeadLength(window, (int) (position - windowStart), limit - position);
+        int headLength = FrameHeader.unverifiedHeadLength(
+                window, (int) (position - windowStart), key.format(), limit - position);
         if (headLength == 0 || !load(headLength)) {
             return null;
         }
@@ -93,7 +94,7 @@ public final class FrameCursor {
     /** Searches every aligned offset from the position for a valid frame header. Returns null if none is found. */
     public @Nullable Frame find(long end) throws IOException {
         for (; position < end; position += FrameHeader.ALIGNMENT) {
-            if ((int) (peek() >>> 32) == FrameHeader.MAGIC) {
+            if ((int) (peek() >>> 32) == key.format().frameMagic()) {
                 Frame frame = tryHead();
                 if (frame != null) {
                     return frame;

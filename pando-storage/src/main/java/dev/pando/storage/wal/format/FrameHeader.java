@@ -1,7 +1,5 @@
 package dev.pando.storage.wal.format;
 
-import dev.pando.core.entry.Entries;
-import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.checksum.Checksum;
 import java.nio.ByteBuffer;
@@ -10,12 +8,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The header of a frame, which is the unit in which a log segment is written. The header is followed by the frame's
- * <i>directory</i>, a table with the length and checksum of each entry. A corrupt entry can therefore still be
- * identified by index, term and checksum, and the entries after it can still be found.
+ * <i>directory</i>, which has the length and checksum of each entry. A corrupt entry can therefore still be
+ * identified by index, term and checksum, and the entries after it can still be found. See {@link EntryEncoding}.
  *
  * @param type the frame's type
  * @param length the frame's size in bytes, including header and directory but not alignment padding
  * @param count the number of entries
+ * @param directoryBytes the size of the directory
  * @param previousCrc the checksum of the previous frame, or of the segment header; this chains the frames
  * @param firstIndex the index of the first entry; for a truncation, the first index removed
  * @param term the term of all entries in the frame; 0 if there are none
@@ -32,6 +31,7 @@ public record FrameHeader(
         FrameType type,
         int length,
         int count,
+        int directoryBytes,
         int previousCrc,
         long firstIndex,
         long term,
@@ -42,24 +42,27 @@ public record FrameHeader(
         long voteVersion) {
 
     public static final int BYTES = 80;
-    public static final int DIRECTORY_ENTRY_BYTES = 8;
+
     public static final int ALIGNMENT = 8;
 
-    /** Only a frame with a single entry may be larger than this. Bounds how much a reader may have to skip. */
+    /**
+     * Only a frame with a single entry may be larger than this, counting entries at their {@linkplain #plainBytes plain
+     * size}. Bounds how much a reader may have to skip or rebuild.
+     */
     public static final int MAX_SHARED_BYTES = 32 << 10;
 
     /** The same limit for a repair frame, not counting its padding. */
     public static final int MAX_REPAIR_FRAME_BYTES = 2 * MAX_SHARED_BYTES;
 
-    /** The largest frame: the largest entry, plus a repair frame's padding, which is smaller than a header. */
-    private static final int MAX_BYTES =
-            BYTES + DIRECTORY_ENTRY_BYTES + LogEntry.HEADER_BYTES + LogEntry.MAX_PAYLOAD_BYTES + BYTES;
+    /** The most entries that a frame can hold. */
+    public static final int MAX_COUNT = MAX_REPAIR_FRAME_BYTES / plainBytes(LogEntry.HEADER_BYTES);
 
-    public static final int MAGIC = 0x50464d31; // "PFM1"
+    /** The largest frame: the largest entry, plus a repair frame's padding, which is smaller than a header. */
+    private static final int MAX_BYTES = BYTES + plainBytes(LogEntry.HEADER_BYTES + LogEntry.MAX_PAYLOAD_BYTES) + BYTES;
 
     private static final int CRC_AT = 4;
     private static final int LENGTH_AT = 8;
-    private static final int TYPE_AT = 12; // followed by 3 zero bytes
+    private static final int TYPE_AT = 12; // followed by the directory field, in 3 bytes
     private static final int COUNT_AT = 16;
     private static final int PREVIOUS_CRC_AT = 20;
     private static final int FIRST_INDEX_AT = 24;
@@ -83,20 +86,28 @@ public record FrameHeader(
 
     /** Returns the size of the header and directory. */
     public int headLength() {
-        return headLength(count);
+        return BYTES + directoryBytes;
     }
 
-    public static int headLength(int count) {
-        return BYTES + count * DIRECTORY_ENTRY_BYTES;
+    /** Returns the bytes that a record of this length adds to a frame in format 1. No format needs more. */
+    public static int plainBytes(int recordLength) {
+        return PlainEncoding.DIRECTORY_ENTRY_BYTES + recordLength;
     }
 
     /** Returns the size of a frame that holds these entries, without alignment padding. */
-    public static int lengthOf(List<LogEntry> entries) {
-        int length = headLength(entries.size());
+    public static int lengthOf(EntryEncoding encoding, List<LogEntry> entries) {
+        int length = BYTES;
+        LogEntry previous = null;
         for (LogEntry entry : entries) {
-            length += entry.length();
+            length += encoding.storedBytes(previous, entry);
+            previous = entry;
         }
         return length;
+    }
+
+    /** Returns whether this frame may hold entries of this total {@linkplain #plainBytes plain size}. */
+    boolean mayHold(long plainBytes) {
+        return count <= 1 || BYTES + plainBytes <= maxSharedBytes(type.code());
     }
 
     public static long align(long length) {
@@ -121,9 +132,9 @@ public record FrameHeader(
      * @return the frame's checksum
      */
     public int encode(ByteBuffer out, int at, SegmentKey key, long offset) {
-        out.putInt(at, MAGIC);
+        out.putInt(at, key.format().frameMagic());
         out.putInt(at + LENGTH_AT, length);
-        out.putInt(at + TYPE_AT, type.code() << 24);
+        out.putInt(at + TYPE_AT, type.code() << 24 | key.encoding().directoryField(directoryBytes));
         out.putInt(at + COUNT_AT, count);
         out.putInt(at + PREVIOUS_CRC_AT, previousCrc);
         out.putLong(at + FIRST_INDEX_AT, firstIndex);
@@ -138,43 +149,33 @@ public record FrameHeader(
         return crc;
     }
 
-    /** Returns the length of an entry's record, from the directory of the frame at {@code at}. */
-    public static int recordLength(ByteBuffer frame, int at, int entry) {
-        return frame.getInt(at + headLength(entry));
-    }
-
-    /** Returns the checksum of an entry's record, from the directory of the frame at {@code at}. */
-    public static int recordCrc(ByteBuffer frame, int at, int entry) {
-        return frame.getInt(at + headLength(entry) + Integer.BYTES);
-    }
-
-    public static void putDirectory(ByteBuffer out, List<LogEntry> entries) {
-        for (EntryRun run : Entries.runsOf(entries)) {
-            for (int at = 0; at < run.bytes(); at += run.lengthAt(at)) {
-                out.putInt(run.lengthAt(at)).putInt(run.crcAt(at));
-            }
-        }
-    }
-
     /**
      * Returns the unverified size of a frame's header and directory, given its first {@link #BYTES} bytes.
      *
      * @param availableBytes the number of bytes from the frame's start to the end of the file
      * @return 0 if the bytes cannot be a frame
      */
-    public static int unverifiedHeadLength(ByteBuffer in, int at, long availableBytes) {
+    public static int unverifiedHeadLength(ByteBuffer in, int at, SegmentFormat format, long availableBytes) {
         int length = in.getInt(at + LENGTH_AT);
         int count = in.getInt(at + COUNT_AT);
-        int type = in.getInt(at + TYPE_AT);
-        boolean plausible = in.getInt(at) == MAGIC
+        int type = in.getInt(at + TYPE_AT) >>> 24;
+        int directoryBytes = directoryBytesIn(in, at, format);
+        long leastBodyBytes =
+                (long) count * (LogEntry.HEADER_BYTES - format.encoding().omittedBytes());
+        boolean plausible = in.getInt(at) == format.frameMagic()
                 && length >= BYTES
                 && length <= Math.min(availableBytes, MAX_BYTES)
-                && (type & 0xffffff) == 0
-                && FrameType.isKnown(type >>> 24)
+                && FrameType.isKnown(type)
                 && count >= 0
-                && (long) count * (DIRECTORY_ENTRY_BYTES + LogEntry.HEADER_BYTES) <= length - BYTES
-                && (count <= 1 || length <= maxSharedBytes(type >>> 24));
-        return plausible ? headLength(count) : 0;
+                && count <= MAX_COUNT
+                && directoryBytes >= 0
+                && directoryBytes + leastBodyBytes <= length - BYTES
+                && (count <= 1 || length <= maxSharedBytes(type));
+        return plausible ? BYTES + directoryBytes : 0;
+    }
+
+    private static int directoryBytesIn(ByteBuffer in, int at, SegmentFormat format) {
+        return format.encoding().directoryBytes(in.getInt(at + COUNT_AT), in.getInt(at + TYPE_AT) & 0xffffff);
     }
 
     /** Repair frames may be larger: the entries of several frames may go into fewer, which must fill the same space. */
@@ -188,14 +189,15 @@ public record FrameHeader(
      * @return null if the checksum is wrong
      */
     public static @Nullable FrameHeader decode(ByteBuffer in, int at, SegmentKey key, long offset) {
-        int count = in.getInt(at + COUNT_AT);
-        if (crcIn(in, at) != crc(in, at, headLength(count), key, offset)) {
+        int directoryBytes = directoryBytesIn(in, at, key.format());
+        if (crcIn(in, at) != crc(in, at, BYTES + directoryBytes, key, offset)) {
             return null;
         }
         return new FrameHeader(
                 FrameType.ofCode(in.getInt(at + TYPE_AT) >>> 24),
                 in.getInt(at + LENGTH_AT),
-                count,
+                in.getInt(at + COUNT_AT),
+                directoryBytes,
                 in.getInt(at + PREVIOUS_CRC_AT),
                 in.getLong(at + FIRST_INDEX_AT),
                 in.getLong(at + TERM_AT),
@@ -218,9 +220,10 @@ public record FrameHeader(
      *
      * @param in the header and directory, of the size that {@link #unverifiedHeadLength} returned
      */
-    public static long saltOf(ByteBuffer in, int at, long group, long offset) {
-        int headLength = headLength(in.getInt(at + COUNT_AT));
-        return Checksum.solve(salt -> crc(in, at, headLength, new SegmentKey(group, salt), offset), crcIn(in, at));
+    public static long saltOf(ByteBuffer in, int at, long group, SegmentFormat format, long offset) {
+        int headLength = BYTES + directoryBytesIn(in, at, format);
+        return Checksum.solve(
+                salt -> crc(in, at, headLength, new SegmentKey(group, salt, format), offset), crcIn(in, at));
     }
 
     private static int crcIn(ByteBuffer in, int at) {

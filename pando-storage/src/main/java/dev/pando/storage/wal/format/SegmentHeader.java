@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A header also implies two things: entries in earlier segments from {@code firstIndex} onwards are truncated, and
  * all data in earlier segments was durable before the header was written.
  *
- * @param key the group and salt
+ * @param key the group, salt and format
  * @param sequence the segment's number, as in its file name; increasing, with gaps where segments were deleted
  * @param segmentBytes the size of the file
  * @param before the end of the log when the segment was created
@@ -39,7 +39,6 @@ public record SegmentHeader(
         long commitIndex,
         @Nullable LogEntry configuration) {
 
-    public static final int FORMAT = 1;
     public static final int BLOCK_BYTES = 4096;
 
     private static final long MAGIC = 0x50414e444f4c4f47L; // "PANDOLOG"
@@ -153,7 +152,7 @@ public record SegmentHeader(
 
     private ByteBuffer encode(int length) {
         ByteBuffer out = ByteBuffer.allocate(length);
-        out.putLong(0, MAGIC).putInt(FORMAT_AT, FORMAT).putInt(LENGTH_AT, out.capacity());
+        out.putLong(0, MAGIC).putInt(FORMAT_AT, key.format().number()).putInt(LENGTH_AT, out.capacity());
         out.putLong(GROUP_AT, key.group()).putLong(SALT_AT, key.salt());
         out.putLong(SEQUENCE_AT, sequence).putLong(SEGMENT_BYTES_AT, segmentBytes);
         out.putLong(FIRST_INDEX_AT, firstIndex());
@@ -226,10 +225,11 @@ public record SegmentHeader(
             }
             throw corrupt(path, "the checksum of the segment header is wrong.");
         }
-        if (format != FORMAT) {
-            throw new UnknownFormatException(path, Integer.toUnsignedString(format), FORMAT);
+        SegmentFormat known = SegmentFormat.ofNumber(format);
+        if (known == null) {
+            throw new UnknownFormatException(path, Integer.toUnsignedString(format), SegmentFormat.HIGHEST);
         }
-        SegmentHeader header = decode(whole, path);
+        SegmentHeader header = decode(whole, known, path);
         header.check(path, group, sequence);
         return new Found(header, length, whole.getInt(CRC_AT));
     }
@@ -246,13 +246,13 @@ public record SegmentHeader(
         if (file.read(start, 0) < BLOCK_BYTES || !correct(start)) {
             return null;
         }
-        boolean isHeader = start.getLong(0) == MAGIC
-                && start.getInt(FORMAT_AT) == FORMAT
-                && start.getInt(LENGTH_AT) == BLOCK_BYTES; // larger headers are rare
-        if (!isHeader) {
+        SegmentFormat format = SegmentFormat.ofNumber(start.getInt(FORMAT_AT));
+        boolean isHeader =
+                start.getLong(0) == MAGIC && start.getInt(LENGTH_AT) == BLOCK_BYTES; // larger headers are rare
+        if (format == null || !isHeader) {
             return null;
         }
-        SegmentHeader header = decode(start, path);
+        SegmentHeader header = decode(start, format, path);
         header.check(path, group, sequence);
         return new Found(header, BLOCK_BYTES, start.getInt(CRC_AT));
     }
@@ -283,15 +283,18 @@ public record SegmentHeader(
      * what is corrupt.
      */
     private static void checkNotNewerFormat(int format, ByteBuffer header, Path path) throws UnknownFormatException {
-        boolean isThisOne = header.getInt(CRC_AT) == crcOf(header.putInt(FORMAT_AT, FORMAT));
-        if (Integer.compareUnsigned(format, FORMAT) > 0 && !isThisOne) {
+        boolean isKnown = false;
+        for (SegmentFormat known : SegmentFormat.values()) {
+            isKnown |= header.getInt(CRC_AT) == crcOf(header.putInt(FORMAT_AT, known.number()));
+        }
+        if (Integer.compareUnsigned(format, SegmentFormat.HIGHEST) > 0 && !isKnown) {
             throw new UnknownFormatException(
-                    path, Integer.toUnsignedString(format) + " (and a corrupt header)", FORMAT);
+                    path, Integer.toUnsignedString(format) + " (and a corrupt header)", SegmentFormat.HIGHEST);
         }
     }
 
-    private static SegmentHeader decode(ByteBuffer in, Path path) throws CorruptLogException {
-        SegmentKey key = new SegmentKey(in.getLong(GROUP_AT), in.getLong(SALT_AT));
+    private static SegmentHeader decode(ByteBuffer in, SegmentFormat format, Path path) throws CorruptLogException {
+        SegmentKey key = new SegmentKey(in.getLong(GROUP_AT), in.getLong(SALT_AT), format);
         return new SegmentHeader(
                 key,
                 in.getLong(SEQUENCE_AT),

@@ -11,6 +11,7 @@ import dev.pando.storage.wal.format.IndexFile;
 import dev.pando.storage.wal.format.LogEnd;
 import dev.pando.storage.wal.format.LogPosition;
 import dev.pando.storage.wal.format.SegmentFile;
+import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentKey;
 import dev.pando.storage.wal.format.SegmentNames;
@@ -298,7 +299,7 @@ final class ChainReconstructor {
                     hasEntries ? candidate.asPredecessor() : candidate.header().predecessor();
         }
         SegmentHeader header = new SegmentHeader(
-                new SegmentKey(group, 0),
+                new SegmentKey(group, 0, SegmentFormat.PLAIN),
                 sequence,
                 SegmentFile.wholeBlocks(Math.max(directory.options().segmentBytes(), endOffset)),
                 before,

@@ -91,7 +91,7 @@ record CorruptPrefixDropper(LogDirectory directory, CorruptionMap log) {
         }
         SegmentHeader header = SegmentHeader.after(
                 point,
-                directory.newKey(),
+                directory.newKey(log.format()),
                 segment.header().sequence(),
                 segment.header().segmentBytes());
         SealedSegment sealed = segment.sealed();

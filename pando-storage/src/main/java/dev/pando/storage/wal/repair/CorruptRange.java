@@ -2,8 +2,10 @@ package dev.pando.storage.wal.repair;
 
 import dev.pando.core.TermRun;
 import dev.pando.storage.LogRepair;
+import dev.pando.storage.wal.format.Frame;
 import dev.pando.storage.wal.format.LogEnd;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A byte range of a segment whose entries cannot be read, with everything that is still known about them. */
 sealed interface CorruptRange {
@@ -30,13 +32,17 @@ sealed interface CorruptRange {
      * A corrupt record in a frame whose header is intact, so that the original record can be identified.
      *
      * @param frames the enclosing frame
-     * @param length the record's length in bytes
-     * @param crc the record's checksum
+     * @param listed what the frame's directory says about the record
      */
-    record LostRecord(LostFrames frames, long offset, int length, int crc, long index) implements CorruptRange {
+    record LostRecord(LostFrames frames, Frame.Listed listed, long index) implements CorruptRange {
+        @Override
+        public long offset() {
+            return listed.offset();
+        }
+
         @Override
         public long endOffset() {
-            return offset + length;
+            return listed.endOffset();
         }
 
         @Override
@@ -88,6 +94,20 @@ sealed interface CorruptRange {
         /** Extends the range to a point at which all of its entries have been truncated or are known. */
         LostFrames upTo(long newEndOffset, int newNextCrc, LogEnd newAfter) {
             return new LostFrames(offset, newEndOffset, previousCrc, newNextCrc, before, termsBefore, newAfter);
+        }
+
+        /**
+         * Extends the range over the last lost frames among a sealed segment's corrupt ranges. Returns null if no lost
+         * frames follow it.
+         */
+        @Nullable
+        LostFrames widenedOver(List<CorruptRange> ranges) {
+            for (int i = ranges.size() - 1; i >= 0; i--) {
+                if (ranges.get(i) instanceof LostFrames last && last.offset() >= endOffset) {
+                    return upTo(last.endOffset(), last.nextCrc(), last.after());
+                }
+            }
+            return null;
         }
 
         /** Returns the term that an entry of this segment had before the lost frames were written; 0 if it had none. */

@@ -10,6 +10,7 @@ import dev.pando.storage.wal.format.LogPosition;
 import dev.pando.storage.wal.format.ProtocolLevelCheck;
 import dev.pando.storage.wal.format.SealedSegment;
 import dev.pando.storage.wal.format.SegmentFile;
+import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentIndex;
 import dev.pando.storage.wal.recovery.LogRecovery;
@@ -193,7 +194,8 @@ final class CorruptionMap {
      * @param isCoveredCompacted whether other members have compacted the entries that the snapshot covers. A range that
      *     spans the snapshot's index then comes after all later ranges, because the rest of its segment must be intact
      */
-    @Nullable Corruption next(boolean isCoveredCompacted) {
+    @Nullable
+    Corruption next(boolean isCoveredCompacted) {
         Corruption across = null;
         Corruption covered = null;
         for (int at = 0; at < segments.size(); at++) {
@@ -214,7 +216,8 @@ final class CorruptionMap {
      * Extends a range to the end of the last lost frames in its segment. Returns null if there are no later lost
      * frames, or the end of the log was in them.
      */
-    @Nullable Corruption widened(Corruption corruption) {
+    @Nullable
+    Corruption widened(Corruption corruption) {
         List<CorruptRange> ranges = segment(corruption.at()).result().ranges();
         CorruptRange.LostFrames frames = corruption.range().frames();
         return ranges.get(ranges.size() - 1) instanceof CorruptRange.LostFrames last
@@ -242,17 +245,29 @@ final class CorruptionMap {
                 .orElse(0);
     }
 
-    /** Returns the size that the files had from a position onwards; {@link Long#MAX_VALUE} if a file is lost. */
+    /** Returns the format for new segments: the newest that the log already uses, which needs the least space. */
+    SegmentFormat format() {
+        return segments.stream()
+                .map(segment -> segment.header().key().format())
+                .reduce(SegmentFormat.PLAIN, SegmentFormat::orNewer);
+    }
+
+    /**
+     * Returns an upper bound on the size of the records that the files held from a position onwards;
+     * {@link Long#MAX_VALUE} if a file is lost.
+     */
     long bytesFrom(int at, long offset) {
         boolean isAnyLost = segments.subList(at, segments.size()).stream()
                 .anyMatch(segment -> segment.salvaged().state() == SalvagedSegment.State.LOST);
         if (isAnyLost || durable.isOffsetUnknown()) {
             return Long.MAX_VALUE;
         }
-        return segments.subList(at, segments.size()).stream()
-                        .mapToLong(segment -> segment.header().segmentBytes())
-                        .sum()
-                - offset;
+        long bytes = 0;
+        for (int i = at; i < segments.size(); i++) {
+            SegmentHeader header = segment(i).header();
+            bytes += header.key().encoding().maxRecordBytes(header.segmentBytes() - (i == at ? offset : 0));
+        }
+        return bytes;
     }
 
     /**
@@ -301,13 +316,15 @@ final class CorruptionMap {
         }
     }
 
-    @Nullable LogEntry readOne(long index) throws IOException {
+    @Nullable
+    LogEntry readOne(long index) throws IOException {
         List<LogEntry> found = readSome(index, index);
         return found.isEmpty() ? null : found.get(0);
     }
 
     /** Returns the latest configuration up to an index, which must not be before {@link #base}. */
-    @Nullable LogEntry configurationAt(long index) throws IOException {
+    @Nullable
+    LogEntry configurationAt(long index) throws IOException {
         LogEntry covered = SegmentHeader.configurationOf(snapshot, directory.group());
         for (LogEntry configuration : configurations()) {
             if (configuration.index() <= index) {

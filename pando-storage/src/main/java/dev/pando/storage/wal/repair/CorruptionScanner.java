@@ -5,6 +5,7 @@ import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.LogRepair;
 import dev.pando.storage.wal.format.BadFrameException;
+import dev.pando.storage.wal.format.EntryEncoding;
 import dev.pando.storage.wal.format.Frame;
 import dev.pando.storage.wal.format.FrameCursor;
 import dev.pando.storage.wal.format.FrameHeader;
@@ -146,17 +147,14 @@ final class CorruptionScanner {
         CorruptRange.LostFrames whole =
                 lostUpTo(frame.end(), frame.crc(), new LogEnd(head.lastIndexAfter(), head.term(), 0));
         List<LogEntry> readable = new ArrayList<>();
-        long at = frame.offset() + head.headLength();
-        for (int i = 0; i < head.count(); i++) {
-            int length = FrameHeader.recordLength(frame.window(), frame.at(), i);
-            long index = head.firstIndex() + i;
+        long index = head.firstIndex();
+        for (Frame.Listed listed : listedIn(frame)) {
             try {
                 readable.addAll(frame.entries(index, index));
             } catch (BadFrameException e) {
-                ranges.add(new CorruptRange.LostRecord(
-                        whole, at, length, FrameHeader.recordCrc(frame.window(), frame.at(), i), index));
+                ranges.add(new CorruptRange.LostRecord(whole, listed, index));
             }
-            at += length;
+            index++;
         }
         if (ranges.size() == known) {
             return false; // the problem is not in a record
@@ -164,6 +162,15 @@ final class CorruptionScanner {
         LogEnd after = new LogEnd(head.lastIndexAfter(), head.term(), timeOfLast(readable, head));
         scan.skip(head, frame.crc(), after, SegmentScanner.configurationsIn(readable));
         return true;
+    }
+
+    /** Returns the entries of a frame's directory; none if it is malformed, in which case the whole frame is lost. */
+    private static List<Frame.Listed> listedIn(Frame frame) {
+        try {
+            return frame.listed();
+        } catch (BadFrameException e) {
+            return List.of();
+        }
     }
 
     private static long timeOfLast(List<LogEntry> readable, FrameHeader head) {
@@ -203,9 +210,11 @@ final class CorruptionScanner {
         long end = Math.min(limit, FrameHeader.align(Math.max(durableUpTo, nonZeroEnd)));
         byte[] bytes = new byte[Math.toIntExact(end - position())];
         file.read(ByteBuffer.wrap(bytes), position());
-        List<LogEntry> entries = FrameReconstructor.entries(
-                bytes, header.key().group(), scan.index().end().index() + 1);
-        long frameEnd = position() + (entries.isEmpty() ? 0 : FrameHeader.align(FrameHeader.lengthOf(entries)));
+        EntryEncoding encoding = header.key().encoding();
+        List<LogEntry> entries =
+                encoding.salvage(bytes, header.key().group(), scan.index().end().index() + 1);
+        long frameEnd =
+                position() + (entries.isEmpty() ? 0 : FrameHeader.align(FrameHeader.lengthOf(encoding, entries)));
         if (frameEnd < durableUpTo || entries.isEmpty()) {
             return false;
         }

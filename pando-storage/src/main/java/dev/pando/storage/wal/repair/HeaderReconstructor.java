@@ -6,6 +6,7 @@ import dev.pando.storage.wal.format.Frame;
 import dev.pando.storage.wal.format.FrameCursor;
 import dev.pando.storage.wal.format.FrameHeader;
 import dev.pando.storage.wal.format.FrameType;
+import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentKey;
 import java.io.IOException;
@@ -13,7 +14,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the fields of a corrupt segment header from the segment's frames. If the checksum salt is not known from
+ * Derives the fields of a corrupt segment header from the segment's frames, which also show its format. If the checksum salt is not known from
  * elsewhere, it is computed from the first frame's checksum and confirmed against the second frame.
  *
  * @param key the key under which the segment's frames verify
@@ -33,33 +34,47 @@ record HeaderReconstructor(SegmentKey key, FrameHeader first, int offset) {
         for (int at = SegmentHeader.BLOCK_BYTES;
                 at < Math.min(size, MAX_HEADER_BYTES);
                 at += SegmentHeader.BLOCK_BYTES) {
-            for (long salt : salts) {
-                SegmentKey known = new SegmentKey(group, salt);
-                FrameHeader first = first(file, known, at, size, false);
-                if (first != null) {
-                    return new HeaderReconstructor(known, first, at);
+            for (SegmentFormat format : SegmentFormat.values()) {
+                HeaderReconstructor found = at(file, group, format, at, size, salts);
+                if (found != null) {
+                    return found;
                 }
-            }
-            SegmentKey key = keyAt(file, group, at, size);
-            FrameHeader first = key == null ? null : first(file, key, at, size, true);
-            if (key != null && first != null) {
-                return new HeaderReconstructor(key, first, at);
             }
         }
         return null;
     }
 
-    private static @Nullable SegmentKey keyAt(Disk.File file, long group, int at, long size) throws IOException {
+    private static @Nullable HeaderReconstructor at(
+            Disk.File file, long group, SegmentFormat format, int at, long size, long[] salts) throws IOException {
+        SegmentKey solved = keyAt(file, group, format, at, size);
+        if (solved == null) {
+            return null; // no frame of this format starts here
+        }
+        for (long salt : salts) {
+            SegmentKey known = new SegmentKey(group, salt, format);
+            FrameHeader first = first(file, known, at, size, false);
+            if (first != null) {
+                return new HeaderReconstructor(known, first, at);
+            }
+        }
+        FrameHeader first = first(file, solved, at, size, true);
+        return first == null ? null : new HeaderReconstructor(solved, first, at);
+    }
+
+    private static @Nullable SegmentKey keyAt(Disk.File file, long group, SegmentFormat format, int at, long size)
+            throws IOException {
         ByteBuffer head = ByteBuffer.allocate(FrameHeader.BYTES);
         if (file.read(head, at) < FrameHeader.BYTES) {
             return null;
         }
-        int length = FrameHeader.unverifiedHeadLength(head, 0, size - at);
+        int length = FrameHeader.unverifiedHeadLength(head, 0, format, size - at);
         if (length == 0) {
             return null;
         }
         ByteBuffer whole = ByteBuffer.allocate(length);
-        return file.read(whole, at) < length ? null : new SegmentKey(group, FrameHeader.saltOf(whole, 0, group, at));
+        return file.read(whole, at) < length
+                ? null
+                : new SegmentKey(group, FrameHeader.saltOf(whole, 0, group, format, at), format);
     }
 
     /** Returns the first frame's header if the frame is intact and, where required, the second frame chains to it. */

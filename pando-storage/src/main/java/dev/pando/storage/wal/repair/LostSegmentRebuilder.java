@@ -26,7 +26,7 @@ record LostSegmentRebuilder(LogDirectory directory, CorruptionMap log) {
         directory.prepareForNewSegment();
         SealedSegment lost = Objects.requireNonNull(log.segment(at).sealed());
         SegmentHeader header = new SegmentHeader(
-                directory.newKey(),
+                directory.newKey(log.format()),
                 lost.sequence(),
                 0,
                 before,

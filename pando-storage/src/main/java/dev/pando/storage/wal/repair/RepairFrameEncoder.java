@@ -1,19 +1,18 @@
 package dev.pando.storage.wal.repair;
 
 import dev.pando.core.entry.LogEntry;
+import dev.pando.storage.wal.format.EntryEncoding;
 import dev.pando.storage.wal.format.FrameHeader;
 import dev.pando.storage.wal.format.FrameType;
 import dev.pando.storage.wal.format.LogEnd;
 import dev.pando.storage.wal.format.SegmentKey;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes entries as repair frames ({@link FrameType#MENDED}) that exactly fill a corrupt range, so that nothing else
- * in the segment changes. Uses as few frames as possible. The original entries always fit, because they were stored in
- * at least as many frames. Runs on the caller's thread.
+ * in the segment changes. The original entries always fit; see {@link RepairFrameSplitter}. Runs on the caller's thread.
  */
 final class RepairFrameEncoder {
     /** The maximum size of a padding frame. The last one may be twice as large. */
@@ -47,8 +46,8 @@ final class RepairFrameEncoder {
     static @Nullable ByteBuffer encode(
             SegmentKey key, CorruptRange.LostFrames range, LogEnd before, List<LogEntry> entries) {
         RepairFrameEncoder frames = new RepairFrameEncoder(key, range, before);
-        for (List<LogEntry> frame : split(entries)) {
-            if (FrameHeader.lengthOf(frame) > frames.out.remaining()) {
+        for (List<LogEntry> frame : RepairFrameSplitter.split(key.encoding(), entries)) {
+            if (FrameHeader.lengthOf(key.encoding(), frame) > frames.out.remaining()) {
                 return null;
             }
             frames.add(frame);
@@ -72,6 +71,7 @@ final class RepairFrameEncoder {
                 FrameType.MENDED,
                 range.length(),
                 (int) Math.max(0, range.lastIndex() + 1 - first),
+                0,
                 range.previousCrc(),
                 first,
                 range.after().term(),
@@ -83,39 +83,16 @@ final class RepairFrameEncoder {
     }
 
     /** Returns a size that is sufficient for the entries. */
-    static int lengthOfAll(List<LogEntry> entries) {
+    static int lengthOfAll(EntryEncoding encoding, List<LogEntry> entries) {
         long length = 0;
-        for (List<LogEntry> frame : split(entries)) {
-            length += FrameHeader.align(FrameHeader.lengthOf(frame));
+        for (List<LogEntry> frame : RepairFrameSplitter.split(encoding, entries)) {
+            length += FrameHeader.align(FrameHeader.lengthOf(encoding, frame));
         }
         return Math.toIntExact(length);
     }
 
-    /** Groups entries into frames, each of one term and within the size limit. */
-    private static List<List<LogEntry>> split(List<LogEntry> entries) {
-        List<List<LogEntry>> frames = new ArrayList<>();
-        List<LogEntry> frame = new ArrayList<>();
-        for (LogEntry entry : entries) {
-            if (!frame.isEmpty() && !fits(frame, entry)) {
-                frames.add(frame);
-                frame = new ArrayList<>();
-            }
-            frame.add(entry);
-        }
-        if (!frame.isEmpty()) {
-            frames.add(frame);
-        }
-        return frames;
-    }
-
-    private static boolean fits(List<LogEntry> frame, LogEntry entry) {
-        return entry.term() == frame.get(0).term()
-                && FrameHeader.lengthOf(frame) + FrameHeader.DIRECTORY_ENTRY_BYTES + entry.length()
-                        <= FrameHeader.MAX_REPAIR_FRAME_BYTES;
-    }
-
     private void add(List<LogEntry> entries) {
-        int length = FrameHeader.lengthOf(entries);
+        int length = FrameHeader.lengthOf(key.encoding(), entries);
         long left = out.remaining() - FrameHeader.align(length);
         put(left < FrameHeader.BYTES ? out.remaining() : length, entries); // no frame fits into less
     }
@@ -132,10 +109,12 @@ final class RepairFrameEncoder {
 
     private void put(int length, List<LogEntry> entries) {
         int at = out.position();
+        key.encoding().putDirectory(out.position(at + FrameHeader.BYTES), entries);
         FrameHeader header = new FrameHeader(
                 FrameType.MENDED,
                 length,
                 entries.size(),
+                out.position() - at - FrameHeader.BYTES,
                 previousCrc,
                 end.index() + 1,
                 entries.isEmpty() ? 0 : entries.get(0).term(),
@@ -144,10 +123,9 @@ final class RepairFrameEncoder {
                 Integer.toUnsignedLong(range.nextCrc()),
                 0,
                 0);
-        out.position(at + FrameHeader.BYTES);
-        FrameHeader.putDirectory(out, entries);
+
         header.encode(out, at, key, range.offset() + at);
-        entries.forEach(entry -> entry.writeTo(out));
+        entries.forEach(entry -> out.put(entry.record().position(key.encoding().omittedBytes())));
         out.position(at + (int) header.alignedLength());
         previousCrc = range.nextCrc();
         end = entries.isEmpty() ? end : LogEnd.of(entries.get(entries.size() - 1));

@@ -21,7 +21,8 @@ record RepairSegmentWriter(SegmentHeader header, List<LogEntry> entries) {
 
     /** Returns the offset at which the last frame ends if no padding is needed. */
     long length() {
-        return header.length() + (long) RepairFrameEncoder.lengthOfAll(entries);
+        return header.length()
+                + (long) RepairFrameEncoder.lengthOfAll(header.key().encoding(), entries);
     }
 
     /**

@@ -161,7 +161,8 @@ public final class SealedSegmentRepair implements LiveRepair {
                     "the data is corrupt again after being repaired: the disk does not retain writes"
                             + " at this offset.");
         }
-        if (ranges.get(0) instanceof CorruptRange.LostFrames frames) {
+        List<CorruptRange> records = adjacentRecords(ranges);
+        if (widenedIfReplaced(records.get(records.size() - 1), ranges) instanceof CorruptRange.LostFrames frames) {
             LogEnd common = lastCommon(segment, found.index(), frames);
             return new Corruption(
                     segment,
@@ -169,10 +170,19 @@ public final class SealedSegmentRepair implements LiveRepair {
                     common,
                     new Missing(common.index() + 1, frames.after().index()));
         }
-        List<CorruptRange> records = adjacentRecords(ranges);
         Missing missing = new Missing(
                 records.get(0).firstIndex(), records.get(records.size() - 1).lastIndex());
         return new Corruption(segment, records, null, missing);
+    }
+
+    /**
+     * Widens a range whose last entry is no longer in the log. A later frame, also lost, truncated that entry, so no
+     * member can supply it.
+     */
+    private CorruptRange widenedIfReplaced(CorruptRange range, List<CorruptRange> all) {
+        boolean isReplaced = range.frames().after().term() != terms.termAt(range.lastIndex());
+        CorruptRange wider = isReplaced ? range.frames().widenedOver(all) : null;
+        return wider == null ? range : wider;
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.pando.storage.wal.repair;
 
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.Disk;
+import dev.pando.storage.wal.format.FrameHeader;
 import dev.pando.storage.wal.format.IndexFile;
 import dev.pando.storage.wal.format.LogEnd;
 import dev.pando.storage.wal.format.SegmentFile;
@@ -28,7 +29,8 @@ record SegmentPatcher(Disk disk, Path path, SegmentKey key, Opener toRead, Opene
 
     interface EntryReader {
         /** Returns an entry; null if it is unreadable. */
-        @Nullable LogEntry read(long index) throws IOException;
+        @Nullable
+        LogEntry read(long index) throws IOException;
     }
 
     /**
@@ -71,9 +73,20 @@ record SegmentPatcher(Disk disk, Path path, SegmentKey key, Opener toRead, Opene
 
     /** Returns the entries of a range that is a single frame with only its header corrupt; otherwise an empty list. */
     List<LogEntry> salvageSingleFrame(CorruptRange.LostFrames range) throws IOException {
-        try (SegmentFile file = toRead.open()) {
-            return FrameReconstructor.in(file, key.group(), range);
+        long count = range.after().index() - range.before().index();
+        if (count < 1 || count > FrameHeader.MAX_COUNT) {
+            return List.of();
         }
+        byte[] bytes = new byte[range.length()];
+        try (SegmentFile file = toRead.open()) {
+            file.read(ByteBuffer.wrap(bytes), range.offset());
+        }
+        List<LogEntry> entries =
+                key.encoding().salvage(bytes, key.group(), range.before().index() + 1);
+        boolean isAll = entries.size() == count
+                && entries.get(0).term() == range.after().term()
+                && FrameHeader.align(FrameHeader.lengthOf(key.encoding(), entries)) == bytes.length;
+        return isAll ? entries : List.of();
     }
 
     /**
@@ -85,15 +98,19 @@ record SegmentPatcher(Disk disk, Path path, SegmentKey key, Opener toRead, Opene
     boolean writeRecords(List<CorruptRange> records, List<LogEntry> entries) throws IOException {
         for (int i = 0; i < records.size(); i++) {
             boolean isOriginal = records.get(i) instanceof CorruptRange.LostRecord record
-                    && entries.get(i).crc() == record.crc()
-                    && entries.get(i).length() == record.length();
+                    && entries.get(i).crc() == record.listed().crc()
+                    && entries.get(i).length() == record.listed().length();
             if (!isOriginal) {
                 return false;
             }
         }
         try (SegmentFile file = toWrite.open()) {
             for (int i = 0; i < records.size(); i++) {
-                file.write(entries.get(i).record(), records.get(i).offset());
+                ByteBuffer body = entries.get(i)
+                        .record()
+                        .position(key.encoding().omittedBytes())
+                        .slice();
+                file.write(body, records.get(i).offset());
             }
             file.sync();
         }

@@ -32,7 +32,7 @@ record SuffixReplacer(LogDirectory directory, CorruptionMap log, VoteRepair vote
                 entries.isEmpty() ? end.term() : entries.get(entries.size() - 1).term());
         directory.prepareForNewSegment();
         SegmentHeader header = new SegmentHeader(
-                directory.newKey(),
+                directory.newKey(log.format()),
                 sequence,
                 0,
                 end,

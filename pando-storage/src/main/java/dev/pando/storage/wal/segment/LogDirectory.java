@@ -4,6 +4,7 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.Notices;
 import dev.pando.storage.snapshot.FileSnapshotStore;
+import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentKey;
 import dev.pando.storage.wal.format.SegmentNames;
 import dev.pando.storage.wal.format.VoteFile;
@@ -28,8 +29,8 @@ public record LogDirectory(Disk disk, Path groupFolder, long group, LogOptions o
     }
 
     /** Returns a key with a new random salt, for a new segment. */
-    public SegmentKey newKey() {
-        return new SegmentKey(group, options.random().nextLong());
+    public SegmentKey newKey(SegmentFormat format) {
+        return new SegmentKey(group, options.random().nextLong(), format);
     }
 
     /** Creates the directory if it is missing, and frees the space that unfinished files take. */

@@ -83,22 +83,29 @@ public final class LogReader {
     private List<LogEntry> readUncached(SealedSegment segment, long from, long to, int maxBytes) {
         try {
             List<SegmentIndex.Span> spans = spansWithin(segment, from, to, maxBytes);
-            return spans.isEmpty() ? List.of() : readSpans(segment, from, to, spans);
+            return spans.isEmpty() ? List.of() : readSpans(segment, from, to, spans, maxBytes);
         } catch (IOException e) {
             return List.of();
         }
     }
 
-    private List<LogEntry> readSpans(SealedSegment segment, long from, long to, List<SegmentIndex.Span> spans)
-            throws IOException {
+    /** Reads spans while their records fit into {@code maxBytes}. Records can be larger than their frames. */
+    private List<LogEntry> readSpans(
+            SealedSegment segment, long from, long to, List<SegmentIndex.Span> spans, int maxBytes) throws IOException {
         SegmentIndex.Span last = spans.get(spans.size() - 1);
         Entries.Builder found = new Entries.Builder();
         try (SegmentFile file = SegmentFile.toCheck(disk, segment.path())) {
             FrameCursor cursor = new FrameCursor(
                     file, segment.key(), spans.get(0).offset(), last.endOffset(), UNCACHED_WINDOW_BYTES);
+            long remainingBytes = maxBytes;
             for (SegmentIndex.Span span : spans) {
                 cursor.moveTo(span.offset());
-                found.addAll(readFrames(cursor, segment.path(), span, from + found.size(), to));
+                List<LogEntry> more = readFrames(cursor, segment.path(), span, from + found.size(), to);
+                remainingBytes -= Entries.bytesOf(more);
+                if (remainingBytes < 0) {
+                    break;
+                }
+                found.addAll(more);
                 if (from + found.size() < span.limitIndex()) {
                     break; // stopped at corruption, or at the last requested entry
                 }

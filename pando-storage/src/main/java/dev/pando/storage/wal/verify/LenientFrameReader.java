@@ -38,7 +38,7 @@ final class LenientFrameReader {
             try {
                 frame = cursor.next();
             } catch (BadFrameException e) {
-                skip(cursor, limit, e, visitor);
+                skip(cursor, key, limit, e, visitor);
                 continue;
             }
             visitor.frame(frame);
@@ -46,7 +46,7 @@ final class LenientFrameReader {
     }
 
     /** Advances to the next valid frame, or to the end if there is none. */
-    private static void skip(FrameCursor cursor, long limit, BadFrameException why, Visitor visitor)
+    private static void skip(FrameCursor cursor, SegmentKey key, long limit, BadFrameException why, Visitor visitor)
             throws IOException {
         long from = cursor.position();
         long end = from;
@@ -54,7 +54,7 @@ final class LenientFrameReader {
         while (at < limit) {
             cursor.moveTo(at);
             long word = cursor.peek();
-            if (at > from && (int) (word >>> 32) == FrameHeader.MAGIC && cursor.tryHead() != null) {
+            if (at > from && (int) (word >>> 32) == key.format().frameMagic() && cursor.tryHead() != null) {
                 end = at;
                 break;
             }

@@ -12,6 +12,7 @@ import dev.pando.storage.wal.format.FrameHeader;
 import dev.pando.storage.wal.format.FrameType;
 import dev.pando.storage.wal.format.IndexFile;
 import dev.pando.storage.wal.format.SegmentFile;
+import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentKey;
 import dev.pando.storage.wal.format.SegmentNames;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies one log segment, however corrupt it is. If the header is corrupt, it tries the checksum salt stored there
- * and then the salt in the index file; a frame that verifies confirms the salt. Not thread-safe.
+ * and then the salt in the index file; a frame that verifies confirms the salt and shows the format. Not thread-safe.
  */
 public final class SegmentVerifier {
     private static final int MAX_FINDINGS = 100;
@@ -105,9 +106,11 @@ public final class SegmentVerifier {
     private @Nullable SegmentKey salvagedKey(Disk.File file) throws IOException {
         for (long salt :
                 new long[] {SegmentHeader.saltIn(file), IndexFile.saltIn(disk, SegmentNames.indexFileOf(path))}) {
-            SegmentKey candidate = new SegmentKey(group, salt);
-            if (new FrameCursor(file, candidate, SegmentHeader.BLOCK_BYTES, bytes).find(bytes) != null) {
-                return candidate;
+            for (SegmentFormat format : SegmentFormat.values()) {
+                SegmentKey candidate = new SegmentKey(group, salt, format);
+                if (new FrameCursor(file, candidate, SegmentHeader.BLOCK_BYTES, bytes).find(bytes) != null) {
+                    return candidate;
+                }
             }
         }
         return null;
@@ -247,7 +250,8 @@ public final class SegmentVerifier {
         return bytes;
     }
 
-    @Nullable SegmentHeader header() {
+    @Nullable
+    SegmentHeader header() {
         return header == null ? null : header.header();
     }
 

@@ -2,8 +2,11 @@ package dev.pando.storage.wal.write;
 
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryRun;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.storage.wal.format.EntryEncoding;
 import dev.pando.storage.wal.format.FrameHeader;
 import dev.pando.storage.wal.format.SegmentFile;
+import dev.pando.storage.wal.format.SegmentFormat;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,18 +27,25 @@ final class BatchLayout {
     record Truncate(long fromIndex) implements Step {}
 
     /** Starts a new segment of at least {@code minBytes}, which also truncates entries from its first index onwards. */
-    record Roll(long firstIndex, long minBytes) implements Step {}
+    record Roll(long firstIndex, long minBytes, SegmentFormat format) implements Step {}
 
     /** Resets the log to the batch's snapshot, in a new segment of at least {@code minBytes}. */
-    record Restart(long minBytes) implements Step {}
+    record Restart(long minBytes, SegmentFormat format) implements Step {}
 
-    /** Writes a frame with the batch's entries from position {@code from}, inclusive, to {@code to}, exclusive. */
-    record Append(int from, int to) implements Step {}
+    /**
+     * Writes a frame of {@code length} bytes with the batch's entries from position {@code from}, inclusive, to
+     * {@code to}, exclusive.
+     */
+    record Append(int from, int to, int length) implements Step {}
 
     private final BatchPlan batch;
     private final int segmentBytes;
     private final int headerBytes;
+    private final SegmentFormat nextFormat;
     private final List<Step> steps = new ArrayList<>();
+
+    /** The encoding of the current segment. */
+    private EntryEncoding encoding;
 
     /** The offset of the next frame in the current segment, and the offset by which entries must end. */
     private long position;
@@ -47,12 +57,16 @@ final class BatchLayout {
 
     private int placed;
 
-    /** The size of the current frame. */
+    /** The size of the current frame, as stored and with its entries at their plain size. */
     private long frameBytes = BARE_FRAME_BYTES;
+
+    private long plainFrameBytes = BARE_FRAME_BYTES;
 
     private long term;
 
-    private BatchLayout(BatchPlan batch, int segmentBytes, int headerBytes) {
+    private BatchLayout(BatchPlan batch, Space space, int segmentBytes, int headerBytes) {
+        this.encoding = space.format().encoding();
+        this.nextFormat = space.nextFormat();
         this.batch = batch;
         this.segmentBytes = segmentBytes;
         this.headerBytes = headerBytes;
@@ -64,8 +78,10 @@ final class BatchLayout {
      * @param position the offset of its next frame
      * @param bytes its usable size
      * @param firstIndex its first index
+     * @param format its format
+     * @param nextFormat the format of the segments after it
      */
-    record Space(long position, long bytes, long firstIndex) {}
+    record Space(long position, long bytes, long firstIndex, SegmentFormat format, SegmentFormat nextFormat) {}
 
     /**
      * Computes the steps.
@@ -75,7 +91,7 @@ final class BatchLayout {
      * @param reserve whether the reserved space at the end of the active segment may be used
      */
     static List<Step> of(BatchPlan batch, Space space, int segmentBytes, int headerBytes, boolean reserve) {
-        BatchLayout layout = new BatchLayout(batch, segmentBytes, headerBytes);
+        BatchLayout layout = new BatchLayout(batch, space, segmentBytes, headerBytes);
         layout.position = space.position();
         layout.limit = space.bytes() - (reserve ? 0 : reserveBytes(segmentBytes));
         layout.place(space);
@@ -84,7 +100,7 @@ final class BatchLayout {
 
     /** Returns an upper bound on the space that a batch needs in one segment, including the reserve. */
     static long maxBytesOf(BatchPlan batch, int segmentBytes) {
-        long inFrameOfItsOwn = FrameHeader.headLength(1) + FrameHeader.ALIGNMENT - 1L;
+        long inFrameOfItsOwn = BARE_FRAME_BYTES + FrameHeader.plainBytes(0) + FrameHeader.ALIGNMENT - 1;
         return BARE_FRAME_BYTES
                 + reserveBytes(segmentBytes)
                 + Entries.bytesOf(batch.entries())
@@ -114,32 +130,43 @@ final class BatchLayout {
 
     private void place(Space space) {
         if (batch.restart() != null) {
-            steps.add(new Restart(newSegment(0)));
+            steps.add(new Restart(newSegment(0), nextFormat));
         } else if (batch.truncateFrom() > 0) {
             placeTruncation(space);
         }
+        LogEntry previous = null;
         for (EntryRun run : Entries.runsOf(batch.entries())) {
             if (run.first().term() != term) {
                 endFrame();
                 term = run.first().term();
             }
-            long index = run.first().index();
-            for (int at = 0; at < run.bytes(); at += run.lengthAt(at)) {
-                placeEntry(index++, FrameHeader.DIRECTORY_ENTRY_BYTES + run.lengthAt(at));
+            placeEntry(run.first().length(), encoding.storedBytes(previous, run.first()));
+            for (int at = run.first().length(); at < run.bytes(); at += run.lengthAt(at)) {
+                placeEntry(run.lengthAt(at), encoding.storedBytesInRun(run.lengthAt(at)));
             }
+            previous = run.last();
         }
         endFrame();
     }
 
-    private void placeEntry(long index, int bytes) {
-        if (frameBytes + bytes > FrameHeader.MAX_SHARED_BYTES || !hasSpaceFor(bytes)) {
+    /** @param bytes what the entry would add to the frame of the previous entry */
+    private void placeEntry(int recordLength, int bytes) {
+        int plainBytes = FrameHeader.plainBytes(recordLength);
+        if (placed > framed && plainFrameBytes + plainBytes <= FrameHeader.MAX_SHARED_BYTES && hasSpaceFor(bytes)) {
+            frameBytes += bytes;
+        } else {
             endFrame();
-            if (!hasSpaceFor(bytes)) {
-                roll(index, bytes);
-            }
+            startFrame(batch.entries().get(placed));
         }
-        frameBytes += bytes;
+        plainFrameBytes += plainBytes;
         placed++;
+    }
+
+    private void startFrame(LogEntry first) {
+        if (!hasSpaceFor(encoding.storedBytes(null, first))) {
+            roll(first.index(), FrameHeader.plainBytes(first.length()));
+        }
+        frameBytes += encoding.storedBytes(null, first); // the new segment may have another format
     }
 
     private boolean hasSpaceFor(int bytes) {
@@ -148,10 +175,11 @@ final class BatchLayout {
 
     private void endFrame() {
         if (placed > framed) {
-            steps.add(new Append(framed, placed));
+            steps.add(new Append(framed, placed, (int) frameBytes));
             position += FrameHeader.align(frameBytes);
             framed = placed;
             frameBytes = BARE_FRAME_BYTES;
+            plainFrameBytes = BARE_FRAME_BYTES;
         }
     }
 
@@ -166,12 +194,13 @@ final class BatchLayout {
     }
 
     private void roll(long firstIndex, long entryBytes) {
-        steps.add(new Roll(firstIndex, newSegment(entryBytes)));
+        steps.add(new Roll(firstIndex, newSegment(entryBytes), nextFormat));
     }
 
     /** Moves on to a new segment and returns its minimum size. */
     private long newSegment(long entryBytes) {
         long aligned = minSegmentBytes(headerBytes, entryBytes, segmentBytes);
+        encoding = nextFormat.encoding();
         position = headerBytes;
         limit = Math.max(aligned, segmentBytes) - reserveBytes(segmentBytes);
         return aligned;

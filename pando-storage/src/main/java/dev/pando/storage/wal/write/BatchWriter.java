@@ -12,6 +12,7 @@ import dev.pando.storage.snapshot.FileSnapshotStore;
 import dev.pando.storage.wal.format.LogEnd;
 import dev.pando.storage.wal.format.LogPosition;
 import dev.pando.storage.wal.format.SealedSegment;
+import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentIndex;
 import dev.pando.storage.wal.format.SegmentKey;
@@ -59,6 +60,7 @@ public final class BatchWriter {
 
     private final LargeWriteDetector largeWrites;
     private final SegmentSpace space;
+    private final FormatSelector formats;
 
     private final TermIndex terms;
     private final NavigableMap<Long, LogEntry> configurations;
@@ -88,6 +90,7 @@ public final class BatchWriter {
         this.terms = found.terms();
         this.reader = new LogReader(disk, chain, sealedSegments, terms);
         this.configurations = found.configurations();
+        this.formats = new FormatSelector(configurations);
         this.end = found.end();
         this.commitIndex =
                 Math.max(found.tail().scan().commitIndex(), snapshots.point().index());
@@ -118,14 +121,14 @@ public final class BatchWriter {
             }
             end = endAfterTruncation;
             for (BatchLayout.Step step : steps) {
-                if (step instanceof BatchLayout.Restart) {
-                    restart(Objects.requireNonNull(batch.restart()), reserved.remove());
+                if (step instanceof BatchLayout.Restart restart) {
+                    restart(Objects.requireNonNull(batch.restart()), restart.format(), reserved.remove());
                 } else if (step instanceof BatchLayout.Truncate truncate) {
                     frames.appendTruncation(context(truncate.fromIndex(), voteVersion));
                 } else if (step instanceof BatchLayout.Roll roll) {
-                    roll(roll.firstIndex(), reserved.remove());
+                    roll(roll.firstIndex(), roll.format(), reserved.remove());
                 } else if (step instanceof BatchLayout.Append append) {
-                    append(batch.entries().subList(append.from(), append.to()), voteVersion);
+                    append(batch.entries().subList(append.from(), append.to()), append.length(), voteVersion);
                 }
             }
             if (frames.hasUnsynced()) {
@@ -198,8 +201,14 @@ public final class BatchWriter {
 
     private List<BatchLayout.Step> place(BatchPlan batch, long usableEnd, boolean reserve) {
         SegmentHeader header = chain.active().header();
-        BatchLayout.Space here = new BatchLayout.Space(frames.position(), usableEnd, header.firstIndex());
+        BatchLayout.Space here = new BatchLayout.Space(
+                frames.position(), usableEnd, header.firstIndex(), header.key().format(), nextFormat(batch.restart()));
         return BatchLayout.of(batch, here, options.segmentBytes(), maxHeaderBytes(batch), reserve);
+    }
+
+    /** @param restart the snapshot that the new segment follows, if any */
+    private SegmentFormat nextFormat(@Nullable SnapshotPoint restart) {
+        return formats.next(chain.active().header().key().format(), commitIndex, restart);
     }
 
     /**
@@ -257,9 +266,9 @@ public final class BatchWriter {
         return index == end.index() ? end : LogEnd.of(reader.readOne(index));
     }
 
-    private void append(List<LogEntry> entries, long voteVersion) throws IOException {
+    private void append(List<LogEntry> entries, int length, long voteVersion) throws IOException {
         LogEntry first = entries.get(0);
-        end = frames.append(entries, context(first.index(), voteVersion));
+        end = frames.append(entries, length, context(first.index(), voteVersion));
         terms.append(first.index(), first.term());
         for (EntryRun run : Entries.runsOf(entries)) {
             if (run.first().kind() == EntryKind.CONFIG) {
@@ -285,13 +294,13 @@ public final class BatchWriter {
     }
 
     /** Seals the active segment and starts a new one. {@link #end} must be the entry just before its first index. */
-    private void roll(long firstIndex, SegmentPreallocator.Spare spare) throws IOException {
+    private void roll(long firstIndex, SegmentFormat format, SegmentPreallocator.Spare spare) throws IOException {
         if (frames.hasUnsynced()) {
             sync();
         }
         ActiveSegment old = chain.active();
         SealedSegment former = old.sealed(frames.lastCrc());
-        SegmentHeader header = headerOf(firstIndex, spare, former);
+        SegmentHeader header = headerOf(firstIndex, format, spare, former);
         ByteBuffer encoded = header.encode();
         ActiveSegment next = create(header, encoded, spare);
         if (header.predecessor().sequence() == former.sequence()) {
@@ -320,10 +329,11 @@ public final class BatchWriter {
     }
 
     /** Installs the received snapshot, starts a new segment after it, and then deletes all other segments. */
-    private void restart(SnapshotPoint point, SegmentPreallocator.Spare spare) throws IOException {
+    private void restart(SnapshotPoint point, SegmentFormat format, SegmentPreallocator.Spare spare)
+            throws IOException {
         snapshots.install(point);
         ActiveSegment old = chain.active();
-        SegmentKey key = new SegmentKey(group(), options.random().nextLong());
+        SegmentKey key = new SegmentKey(group(), options.random().nextLong(), format);
         SegmentHeader header = SegmentHeader.after(point, key, old.header().sequence() + 1, spare.bytes());
         ByteBuffer first = header.encode();
         ActiveSegment next = create(header, first, spare);
@@ -350,7 +360,10 @@ public final class BatchWriter {
         }
         Map.@Nullable Entry<Long, LogEntry> configuration = configurations.lastEntry();
         int headerBytes = SegmentHeader.lengthWith(configuration == null ? null : configuration.getValue());
-        roll(end.index() + 1, spares.take(BatchLayout.minSegmentBytes(headerBytes, 0, options.segmentBytes())));
+        roll(
+                end.index() + 1,
+                nextFormat(null),
+                spares.take(BatchLayout.minSegmentBytes(headerBytes, 0, options.segmentBytes())));
         settle();
     }
 
@@ -396,11 +409,12 @@ public final class BatchWriter {
         return chain.active().header().key().group();
     }
 
-    private SegmentHeader headerOf(long firstIndex, SegmentPreallocator.Spare spare, SealedSegment former) {
+    private SegmentHeader headerOf(
+            long firstIndex, SegmentFormat format, SegmentPreallocator.Spare spare, SealedSegment former) {
         SealedSegment before = chain.newestBelow(firstIndex, former);
         Map.@Nullable Entry<Long, LogEntry> configuration = configurations.lowerEntry(firstIndex);
         return new SegmentHeader(
-                new SegmentKey(former.key().group(), options.random().nextLong()),
+                new SegmentKey(former.key().group(), options.random().nextLong(), format),
                 former.sequence() + 1,
                 spare.bytes(),
                 end,
@@ -466,16 +480,16 @@ public final class BatchWriter {
     }
 
     /** Creates the first segment of a new log. */
-    public static void createFirst(LogDirectory log) throws IOException {
+    public static void createFirst(LogDirectory log, SegmentFormat format) throws IOException {
         SegmentPreallocator.Spare spare = takeSpare(log, log.options().segmentBytes());
         SegmentHeader header = new SegmentHeader(
-                log.newKey(), 1, spare.bytes(), LogEnd.EMPTY, SegmentHeader.Predecessor.NONE, 0, null);
+                log.newKey(format), 1, spare.bytes(), LogEnd.EMPTY, SegmentHeader.Predecessor.NONE, 0, null);
         nameSegment(log.disk(), log.path(), header.encode(), spare, log.segment(1));
     }
 
     /** Creates the segment that resets the log to a durable snapshot. */
     public static void createAfter(LogDirectory log, long sequence, SnapshotPoint point) throws IOException {
-        SegmentHeader header = SegmentHeader.after(point, log.newKey(), sequence, 0);
+        SegmentHeader header = SegmentHeader.after(point, log.newKey(SegmentFormat.allowedBy(point)), sequence, 0);
         SegmentPreallocator.Spare spare = takeSpare(log, 2L * header.length());
         nameSegment(log.disk(), log.path(), header.withBytes(spare.bytes()).encode(), spare, log.segment(sequence));
     }

@@ -9,6 +9,7 @@ import dev.pando.storage.wal.format.FrameType;
 import dev.pando.storage.wal.format.LastBlock;
 import dev.pando.storage.wal.format.LogEnd;
 import dev.pando.storage.wal.format.SegmentFile;
+import dev.pando.storage.wal.format.SegmentKey;
 import dev.pando.storage.wal.format.SegmentScanner;
 import dev.pando.storage.wal.segment.ActiveSegment;
 import dev.pando.storage.wal.segment.SegmentChain;
@@ -109,22 +110,33 @@ final class FrameWriter {
     }
 
     void appendTruncation(Context context) throws IOException {
-        append(FrameType.TRUNCATE, List.of(), context, context.before());
+        append(FrameType.TRUNCATE, List.of(), FrameHeader.BYTES, context, context.before());
     }
 
-    /** Appends a frame with entries of one term, and returns the new end of the log. */
-    LogEnd append(List<LogEntry> entries, Context context) throws IOException {
+    /**
+     * Appends a frame with entries of one term, and returns the new end of the log.
+     *
+     * @param length the frame's size, for which space was reserved
+     */
+    LogEnd append(List<LogEntry> entries, int length, Context context) throws IOException {
         LogEnd after = LogEnd.of(entries.get(entries.size() - 1));
-        append(FrameType.ENTRIES, entries, context, after);
+        append(FrameType.ENTRIES, entries, length, context, after);
         return after;
     }
 
-    private void append(FrameType type, List<LogEntry> entries, Context context, LogEnd after) throws IOException {
-        int length = FrameHeader.headLength(entries.size()) + (int) Entries.bytesOf(entries);
+    private void append(FrameType type, List<LogEntry> entries, int length, Context context, LogEnd after)
+            throws IOException {
+        SegmentKey key = segment.header().key();
+        ensureCapacity(FrameHeader.BYTES
+                + entries.size() * FrameHeader.plainBytes(key.encoding().omittedBytes()));
+        long offset = position();
+        int at = buffer.position();
+        key.encoding().putDirectory(buffer.position(at + FrameHeader.BYTES), entries);
         FrameHeader header = new FrameHeader(
                 type,
                 length,
                 entries.size(),
+                buffer.position() - at - FrameHeader.BYTES,
                 lastCrc,
                 context.firstIndex(),
                 entries.isEmpty() ? 0 : entries.get(0).term(),
@@ -133,29 +145,34 @@ final class FrameWriter {
                 durableUpTo,
                 Math.min(context.commitIndex(), after.index()),
                 context.voteVersion());
-        long offset = position();
-        putHead(header, entries, offset);
+        lastCrc = header.encode(buffer, at, key, offset);
         for (EntryRun run : Entries.runsOf(entries)) {
-            put(run);
+            putBodies(run, key.encoding().omittedBytes());
+        }
+        if (position() != offset + length) {
+            throw new IllegalStateException(
+                    "A frame takes " + (position() - offset) + " bytes, but " + length + " were reserved for it.");
         }
         putPadding((int) (header.alignedLength() - length));
         unsynced.add(new Unsynced(header, offset, after, SegmentScanner.configurationsIn(entries)));
     }
 
-    private void putHead(FrameHeader header, List<LogEntry> entries, long offset) throws IOException {
-        ensureCapacity(header.headLength());
-        int at = buffer.position();
-        buffer.position(at + FrameHeader.BYTES);
-        FrameHeader.putDirectory(buffer, entries);
-        lastCrc = header.encode(buffer, at, segment.header().key(), offset);
+    private void putBodies(EntryRun run, int omittedBytes) throws IOException {
+        ensureCapacity(run.bytes() - run.size() * omittedBytes);
+        if (omittedBytes == 0) {
+            put(run, 0, run.bytes());
+            return;
+        }
+        for (int at = 0; at < run.bytes(); at += run.lengthAt(at)) {
+            put(run, at + omittedBytes, at + run.lengthAt(at));
+        }
     }
 
-    private void put(EntryRun run) throws IOException {
-        ensureCapacity(run.bytes());
-        int copied = run.writeTo(buffer, 0);
-        while (copied < run.bytes()) {
+    private void put(EntryRun run, int from, int to) throws IOException {
+        int next = from + run.writeTo(buffer, from, to);
+        while (next < to) {
             flush();
-            copied += run.writeTo(buffer, copied);
+            next += run.writeTo(buffer, next, to);
         }
     }
 

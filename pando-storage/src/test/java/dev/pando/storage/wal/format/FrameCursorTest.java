@@ -33,7 +33,8 @@ class FrameCursorTest {
                 return super.read(target, position);
             }
         };
-        FrameCursor cursor = new FrameCursor(failing, new SegmentKey(1, 1), 0, stored.size(), WINDOW_BYTES);
+        FrameCursor cursor =
+                new FrameCursor(failing, new SegmentKey(1, 1, SegmentFormat.PLAIN), 0, stored.size(), WINDOW_BYTES);
         cursor.peek();
         cursor.moveTo(WINDOW_BYTES - 4);
 

@@ -22,6 +22,7 @@ import dev.pando.storage.wal.Damage;
 import dev.pando.storage.wal.LogModel;
 import dev.pando.storage.wal.SegmentedLog;
 import dev.pando.storage.wal.format.FrameHeader;
+import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentNames;
 import java.io.IOException;
@@ -36,9 +37,17 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Segments whose header is damaged, or that are cut off or missing, are put together again like any other damage. */
+@ParameterizedClass
+@EnumSource(SegmentFormat.class)
 class ChainReconstructorTest {
+    @Parameter
+    private SegmentFormat format = SegmentFormat.PLAIN;
+
     private static final int SECTOR_BYTES = 512;
 
     private static MemoryDisk without(Damage.Stored stored, Path... segments) {
@@ -90,7 +99,7 @@ class ChainReconstructorTest {
     @Test
     void nothing_is_changed_before_others_have_helped() throws IOException {
         int helpless = 0;
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         for (MemoryDisk disk : damaged(stored)) {
             Map<Path, ByteBuffer> before = contents(disk);
             LogRepair repair = examine(disk);
@@ -111,7 +120,7 @@ class ChainReconstructorTest {
         for (int segments = 2; segments < 6; segments++) {
             MemoryDisk disk = new MemoryDisk();
             List<LogEntry> entries = new ArrayList<>();
-            LogStore store = SegmentedLog.open(disk, Damage.DIRECTORY, LogModel.GROUP, Damage.options(), false);
+            LogStore store = Damage.create(disk, Damage.options(), format);
             store.write(List.of(LogStoreContract.term(1, null)));
             while (SegmentNames.sequences(disk.list(Damage.LOG)).size() < segments) {
                 LogEntry entry = LogStoreContract.entry(entries.size() + 1L, 1, 500);
@@ -129,7 +138,7 @@ class ChainReconstructorTest {
 
     @Test
     void a_folder_that_was_away_is_as_good_as_before() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         MemoryDisk disk = without(stored, stored.segments().toArray(Path[]::new));
         assertThat(Objects.requireNonNull(examine(disk).next()).isForLeader()).isTrue();
         NavigableMap<Path, byte[]> files = disk.files();
@@ -141,8 +150,7 @@ class ChainReconstructorTest {
     @Test
     void a_flipped_bit_in_a_header_is_flipped_back() throws IOException {
         MemoryDisk written = new MemoryDisk();
-        SegmentedLog.open(written, Damage.DIRECTORY, LogModel.GROUP, Damage.options(), false)
-                .close();
+        Damage.create(written, Damage.options(), format).close();
         Damage.Stored stored = new Damage.Stored(written.files(), List.of());
         for (int bit = 0; bit < SegmentHeader.BLOCK_BYTES * 8; bit += 97) {
             MemoryDisk disk = stored.disk();
@@ -158,7 +166,7 @@ class ChainReconstructorTest {
     void a_single_frame_is_enough_for_a_header() throws IOException {
         List<LogEntry> entries = LogStoreContract.entries(1, 3, 1, 100);
         MemoryDisk written = new MemoryDisk();
-        try (LogStore store = SegmentedLog.open(written, Damage.DIRECTORY, LogModel.GROUP, Damage.options(), false)) {
+        try (LogStore store = Damage.create(written, Damage.options(), format)) {
             store.write(List.of(LogStoreContract.term(1, null), LogStoreContract.append(entries)));
         }
         Damage.Stored stored = new Damage.Stored(written.files(), entries);
@@ -176,7 +184,7 @@ class ChainReconstructorTest {
 
     @Test
     void larger_segments_from_now_on_make_no_difference() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         for (Path path : stored.segments()) {
             MemoryDisk disk = overwritten(stored, path, 0, 1);
             LogOptions larger = Damage.options().withSegmentBytes(4 * Damage.SEGMENT_BYTES);
@@ -191,7 +199,7 @@ class ChainReconstructorTest {
     @Test
     void what_has_lost_its_header_and_its_end_is_fetched() throws IOException {
         for (boolean closed : new boolean[] {true, false}) {
-            Damage.Stored stored = Damage.log(closed);
+            Damage.Stored stored = Damage.log(format, closed);
             for (Path path : stored.segments()) {
                 for (int bytes = SegmentHeader.BLOCK_BYTES; bytes < Damage.SEGMENT_BYTES; bytes += 300) {
                     NavigableMap<Path, byte[]> files = new TreeMap<>(stored.files());
@@ -210,7 +218,7 @@ class ChainReconstructorTest {
     /** Others may have more than fits where it was: the damaged end of the segment before it belongs to it now. */
     @Test
     void what_is_missing_behind_a_damaged_end_is_fetched() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         List<Path> segments = stored.segments();
         for (int i = 1; i < segments.size(); i++) {
             for (int at = SegmentHeader.BLOCK_BYTES; at < Damage.SEGMENT_BYTES; at += SECTOR_BYTES) {
@@ -229,7 +237,7 @@ class ChainReconstructorTest {
     /** All of it may be more than fits into memory. Until it is there the member does not start, however often it is tried. */
     @Test
     void what_a_leader_has_in_the_place_of_the_newest_may_come_in_parts() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         List<LogEntry> entries = stored.entries();
         MemoryDisk disk = without(stored, stored.active());
         int parts = 0;
@@ -249,21 +257,21 @@ class ChainReconstructorTest {
                     .isTrue();
             parts++;
         }
-        assertThat(parts).isGreaterThan(3);
+        assertThat(parts).isGreaterThan(format == SegmentFormat.PLAIN ? 3 : 2);
         isWhole(disk, entries, "in parts");
     }
 
     @Test
     void a_newer_format_is_left_alone_even_if_it_is_damaged() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         for (Path path : stored.segments()) {
             MemoryDisk disk = stored.disk();
-            disk.flip(path, 11, 3); // format 2
+            disk.flip(path, 11, format.number() ^ 3); // format 3
             disk.flip(path, 100, 1);
             Map<Path, ByteBuffer> before = contents(disk);
             assertThatThrownBy(() -> examine(disk))
                     .isInstanceOf(UnknownFormatException.class)
-                    .hasMessageContaining("has format version 2 (and a corrupt header)");
+                    .hasMessageContaining("has format version 3 (and a corrupt header)");
             assertThat(contents(disk)).isEqualTo(before);
         }
     }
@@ -271,7 +279,7 @@ class ChainReconstructorTest {
     /** A piece of something else was written over its header. What says the format is damaged too, and so is the length behind it. */
     @Test
     void a_format_that_nobody_has_written_is_damage() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         for (Path path : stored.segments()) {
             for (int from = 8; from < 12; from++) {
                 MemoryDisk disk = stored.disk();
@@ -288,7 +296,7 @@ class ChainReconstructorTest {
     @Test
     void a_damaged_header_is_made_anew_and_nobody_is_asked() throws IOException {
         for (boolean closed : new boolean[] {true, false}) {
-            Damage.Stored stored = Damage.log(closed);
+            Damage.Stored stored = Damage.log(format, closed);
             for (Path path : stored.segments()) {
                 for (int at = 0; at < SegmentHeader.BLOCK_BYTES; at += SECTOR_BYTES) {
                     MemoryDisk disk = overwritten(stored, path, at, at + SECTOR_BYTES);
@@ -307,7 +315,7 @@ class ChainReconstructorTest {
 
     @Test
     void the_headers_of_all_segments_are_made_anew() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         NavigableMap<Path, byte[]> files = new TreeMap<>(stored.files());
         for (Path path : stored.segments()) {
             byte[] bytes = stored.bytes(path).clone();
@@ -321,7 +329,7 @@ class ChainReconstructorTest {
 
     @Test
     void what_a_header_lost_together_with_frames_had_is_fetched() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         for (Path path : stored.segments()) {
             for (int end = SegmentHeader.BLOCK_BYTES + SECTOR_BYTES; end <= Damage.SEGMENT_BYTES; end += SECTOR_BYTES) {
                 MemoryDisk disk = overwritten(stored, path, 0, end);
@@ -338,7 +346,7 @@ class ChainReconstructorTest {
         LogOptions larger = Damage.options().withSegmentBytes(4 * Damage.SEGMENT_BYTES);
         MemoryDisk disk = new MemoryDisk();
         List<LogEntry> entries = LogStoreContract.entries(1, 140, 1, 250);
-        LogStore store = SegmentedLog.open(disk, Damage.DIRECTORY, LogModel.GROUP, larger, false);
+        LogStore store = Damage.create(disk, larger, format);
         store.write(List.of(LogStoreContract.term(1, null)));
         for (int from = 0; from < entries.size(); from += 70) {
             store.write(List.of(LogStoreContract.append(entries.subList(from, from + 70))));
@@ -361,7 +369,7 @@ class ChainReconstructorTest {
             List<LogEntry> entries = new ArrayList<>(List.of(LogStoreContract.entry(1, 1, length)));
             entries.addAll(LogStoreContract.entries(2, 5, 1, 100));
             MemoryDisk written = new MemoryDisk();
-            try (LogStore store = SegmentedLog.open(written, Damage.DIRECTORY, LogModel.GROUP, large, false)) {
+            try (LogStore store = Damage.create(written, large, format)) {
                 store.write(List.of(LogStoreContract.term(1, null)));
                 for (LogEntry entry : entries) {
                     store.write(List.of(LogStoreContract.append(List.of(entry))));
@@ -369,7 +377,7 @@ class ChainReconstructorTest {
             }
             Damage.Stored stored = new Damage.Stored(written.files(), entries);
             ByteBuffer block = ByteBuffer.wrap(stored.bytes(stored.active()), 2 * SegmentHeader.BLOCK_BYTES, 64);
-            beginsBlock |= FrameHeader.unverifiedHeadLength(block.slice(), 0, 64 << 10) > 0;
+            beginsBlock |= FrameHeader.unverifiedHeadLength(block.slice(), 0, format, 64 << 10) > 0;
             MemoryDisk disk = overwritten(stored, stored.active(), 0, SegmentHeader.BLOCK_BYTES + 100);
             repair(OfflineLogRepair.scan(disk, Damage.DIRECTORY, LogModel.GROUP, large), having(entries));
             isWhole(disk, entries, "a first frame with " + length + " bytes");
@@ -386,7 +394,7 @@ class ChainReconstructorTest {
             entries.addAll(LogStoreContract.entries(2, 30, 1, 1000));
             MemoryDisk written = new MemoryDisk();
             LogOptions options = Damage.options().withSegmentBytes(16 << 10);
-            try (LogStore store = SegmentedLog.open(written, Damage.DIRECTORY, LogModel.GROUP, options, false)) {
+            try (LogStore store = Damage.create(written, options, format)) {
                 store.write(List.of(LogStoreContract.term(1, null)));
                 for (LogEntry entry : entries) {
                     store.write(List.of(LogStoreContract.append(List.of(entry))));
@@ -409,7 +417,7 @@ class ChainReconstructorTest {
 
     @Test
     void any_segment_that_is_missing_is_fetched() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         for (Path path : stored.segments()) {
             MemoryDisk disk = without(stored, path);
             isRefused(disk);
@@ -423,7 +431,7 @@ class ChainReconstructorTest {
     @Test
     void several_segments_that_are_missing_are_fetched() throws IOException {
         for (boolean closed : new boolean[] {true, false}) {
-            severalAreFetched(Damage.log(closed));
+            severalAreFetched(Damage.log(format, closed));
         }
     }
 
@@ -445,7 +453,7 @@ class ChainReconstructorTest {
     @Test
     void what_was_cut_off_a_file_is_fetched() throws IOException {
         for (boolean closed : new boolean[] {true, false}) {
-            Damage.Stored stored = Damage.log(closed);
+            Damage.Stored stored = Damage.log(format, closed);
             for (Path path : stored.segments()) {
                 for (int bytes = 0; bytes < Damage.SEGMENT_BYTES; bytes += 300) {
                     MemoryDisk disk = cut(stored, path, bytes);
@@ -460,7 +468,7 @@ class ChainReconstructorTest {
     /** But for the newest of both, of which only a leader knows where it ended. */
     @Test
     void two_members_that_have_lost_different_segments_help_each_other() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         List<Path> sealed = stored.segments().subList(0, stored.segments().size() - 1);
         for (Path here : sealed) {
             for (Path there : sealed) {
@@ -481,7 +489,7 @@ class ChainReconstructorTest {
     @Test
     @Tag("slow")
     void a_crash_in_the_middle_leaves_what_can_be_repaired() throws IOException {
-        Damage.Stored stored = Damage.log(true);
+        Damage.Stored stored = Damage.log(format, true);
         int crashes = 0;
         for (int seed = 0; seed < 400; seed++) {
             Path path = stored.segments().get(seed % 4);
