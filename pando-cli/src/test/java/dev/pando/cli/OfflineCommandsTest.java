@@ -31,8 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class OfflineCommandsTest {
     private static final String LOG = "groups/0000000000000000/log/0000000000000001.log";
 
-    /** Where the payload of the second entry begins: behind the header, the first frame, and the second frame's head. */
-    private static final long SECOND_PAYLOAD = 4096 + 104 + 80 + 18;
+    /** A byte of the second entry's payload: behind the header, the first frame, and the second frame's head. */
+    private static final long SECOND_PAYLOAD = 4096 + 104 + 80 + 24;
 
     private final Cli cli = new Cli(new FakeCluster());
 

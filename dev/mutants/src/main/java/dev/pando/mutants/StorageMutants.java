@@ -236,14 +236,14 @@ final class StorageMutants {
             Mutant.of(
                     "l9-segment-is-named-before-it-is-durable",
                     "A new segment gets its name before its header is synced.",
-                    STORAGE.edit("wal/write/BatchWriter", """
+                    STORAGE.edit("wal/write/SegmentCreator", """
                             file.write(header.duplicate(), 0);
                             file.sync();
                             """, "file.write(header.duplicate(), 0);")),
             Mutant.of(
                     "l9-name-of-a-segment-is-not-durable",
                     "A new segment's name is not synced with its folder, and is gone after a power cut.",
-                    STORAGE.edit("wal/write/BatchWriter", """
+                    STORAGE.edit("wal/write/SegmentCreator", """
                             disk.rename(spare.path(), path);
                             disk.syncDirectory(directory);
                             """, "disk.rename(spare.path(), path);")),

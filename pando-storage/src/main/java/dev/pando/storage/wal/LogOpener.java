@@ -22,6 +22,7 @@ import dev.pando.storage.wal.segment.RefCountedFile;
 import dev.pando.storage.wal.segment.SealedSegmentCache;
 import dev.pando.storage.wal.segment.SegmentChain;
 import dev.pando.storage.wal.write.BatchWriter;
+import dev.pando.storage.wal.write.SegmentCreator;
 import dev.pando.storage.wal.write.WriteCounts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -149,7 +150,7 @@ final class LogOpener {
     /** Replaces all segments with an empty one that follows a snapshot, then opens the log again. */
     private SegmentedLog reopenAfter(VoteFile vote, LogRecovery.Found found, SnapshotPoint point) throws IOException {
         directory.deleteUnfinishedFiles();
-        BatchWriter.createAfter(directory, found.active().header().sequence() + 1, point);
+        SegmentCreator.createAfter(directory, found.active().header().sequence() + 1, point);
         isNewestPreallocated = true;
         return open(directory.sequences(), vote);
     }
@@ -162,7 +163,7 @@ final class LogOpener {
             throw missing(log, "the log's files were not found");
         }
         directory.prepareForNewSegment();
-        BatchWriter.createFirst(directory, firstFormat);
+        SegmentCreator.createFirst(directory, firstFormat);
         isNewestPreallocated = true;
     }
 

@@ -21,6 +21,8 @@ import dev.pando.storage.internal.Remedies;
 import dev.pando.storage.snapshot.Made;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
+import dev.pando.storage.wal.Damage;
+import dev.pando.storage.wal.format.SegmentFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -34,25 +36,38 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is told of a directory, sound or damaged, and what is done to it. */
+@ParameterizedClass
+@EnumSource(SegmentFormat.class)
 class OfflineDirectoryTest {
     private static final Path DIRECTORY = Path.of("/data");
     private static final Path LOG = DIRECTORY.resolve("groups/0000000000000007/log");
     private static final Path NEWEST = LOG.resolve("0000000000000004.log");
     private static final Path SEALED = LOG.resolve("0000000000000002.log");
     private static final int LAST = 50;
-    private static final List<LogEntry> ENTRIES = LogStoreContract.entries(1, LAST, 1, 100);
 
-    private static LogOptions options() {
-        return LogOptions.defaults().withSegmentBytes(8 << 10).withRandom(new SplittableRandom(3));
+    private final SegmentFormat format;
+    private final List<LogEntry> log;
+
+    OfflineDirectoryTest(SegmentFormat format) {
+        this.format = format;
+        this.log = LogStoreContract.entries(1, LAST, 1, format == SegmentFormat.PLAIN ? 100 : 140); // 240-byte frames
+    }
+
+    private LogOptions options() {
+        return LogOptions.defaults()
+                .withSegmentBytes(8 << 10)
+                .withRandom(new SplittableRandom(3))
+                .withHighestLevel(format.level());
     }
 
     /** Four segments of entries that were written one by one, and a snapshot of the first ten. */
-    private static MemoryDisk written(boolean isClosed) throws IOException {
+    private MemoryDisk written(boolean isClosed) throws IOException {
         MemoryDisk disk = new MemoryDisk();
         DataDirectory directory = DataDirectory.open(disk, DIRECTORY, options());
         Identity founder =
@@ -61,7 +76,7 @@ class OfflineDirectoryTest {
         LogStore store = directory.openGroup(LogStoreContract.GROUP);
         directory.save(founder.withState(Identity.State.ESTABLISHED));
         store.write(List.of(LogStoreContract.term(1, null)));
-        for (LogEntry entry : ENTRIES) {
+        for (LogEntry entry : log) {
             store.write(List.of(LogStoreContract.append(List.of(entry))));
         }
         Made.take(store.snapshots(), Made.point(10, 1), Made.content(1, 5_000));
@@ -112,6 +127,15 @@ class OfflineDirectoryTest {
     }
 
     @Test
+    void a_member_that_bootstraps_a_cluster_starts_with_the_format_of_its_level() throws IOException {
+        assertThat(Damage.header(written(true), LOG.resolve("0000000000000001.log"))
+                        .header()
+                        .key()
+                        .format())
+                .isEqualTo(format);
+    }
+
+    @Test
     void a_sound_directory_has_nothing_to_be_said_of_it() throws IOException {
         Verification verification = verify(written(true));
         assertThat(verification.findings()).isEmpty();
@@ -128,9 +152,9 @@ class OfflineDirectoryTest {
     @Test
     void all_entries_are_read_or_those_that_are_asked_for() throws IOException {
         MemoryDisk disk = written(true);
-        assertThat(Dump.of(disk, 1, Long.MAX_VALUE).entries).isEqualTo(ENTRIES);
+        assertThat(Dump.of(disk, 1, Long.MAX_VALUE).entries).isEqualTo(log);
         Dump some = Dump.of(disk, 20, 45);
-        assertThat(some.entries).isEqualTo(ENTRIES.subList(19, 45));
+        assertThat(some.entries).isEqualTo(log.subList(19, 45));
         assertThat(some.lost).isEmpty();
     }
 
@@ -150,7 +174,7 @@ class OfflineDirectoryTest {
                 String where = path + " at " + at;
                 Verification verification = verify(disk);
                 Dump dump = Dump.of(disk, 1, Long.MAX_VALUE);
-                assertThat(ENTRIES).as(where).containsAll(dump.entries);
+                assertThat(log).as(where).containsAll(dump.entries);
                 assertThat(dump.entries.size()).as(where).isGreaterThanOrEqualTo(LAST - 1);
                 if (dump.entries.size() < LAST) {
                     assertThat(dump.lost).as(where).hasSize(1);
@@ -188,11 +212,11 @@ class OfflineDirectoryTest {
         disk.flip(NEWEST, 60, 1);
         disk.flip(SEALED, 44, 1); // its salt, which its sidecar has too
         Dump dump = Dump.of(disk, 1, Long.MAX_VALUE);
-        assertThat(dump.entries).isEqualTo(ENTRIES);
+        assertThat(dump.entries).isEqualTo(log);
     }
 
     /** A write that a power loss tore: the last frame lacks its end. */
-    private static MemoryDisk torn() throws IOException {
+    private MemoryDisk torn() throws IOException {
         MemoryDisk disk = written(false);
         long end = lastByte(disk.bytes(NEWEST));
         disk.flip(NEWEST, end - 10, 0xff);
@@ -233,7 +257,7 @@ class OfflineDirectoryTest {
             }
         });
         assertThat(verify(disk).findings()).isEmpty();
-        assertThat(Dump.of(disk, 1, Long.MAX_VALUE).entries).isEqualTo(ENTRIES.subList(0, LAST - 1));
+        assertThat(Dump.of(disk, 1, Long.MAX_VALUE).entries).isEqualTo(log.subList(0, LAST - 1));
         assertThat(OfflineDirectory.repair(disk, DIRECTORY, false).isNeeded()).isFalse();
     }
 
@@ -352,7 +376,7 @@ class OfflineDirectoryTest {
         MemoryDisk disk = written(true);
         disk.delete(DIRECTORY.resolve("identity"));
         assertThat(verify(disk).isDamaged()).isTrue();
-        assertThat(Dump.of(disk, 1, Long.MAX_VALUE).entries).isEqualTo(ENTRIES);
+        assertThat(Dump.of(disk, 1, Long.MAX_VALUE).entries).isEqualTo(log);
     }
 
     @Test

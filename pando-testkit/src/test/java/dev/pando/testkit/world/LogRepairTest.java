@@ -9,6 +9,7 @@ import dev.pando.RaftException;
 import dev.pando.RemovedException;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.storage.Disk;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,6 +50,18 @@ final class LogRepairTest {
             }
         }
         throw new AssertionError(payload + " is nowhere");
+    }
+
+    /** Makes all frames of the newest segment unreadable, so that the end of the log is unknown. */
+    private static void loseEnd(MemoryDisk disk) throws IOException {
+        Path newest = disk.files().descendingKeySet().stream()
+                .filter(path -> path.toString().endsWith(".log"))
+                .findFirst()
+                .orElseThrow();
+        int end = new String(disk.bytes(newest), ISO_8859_1).lastIndexOf("xxx");
+        for (int at = Disk.BLOCK_BYTES; at <= end; at += Disk.BLOCK_BYTES) {
+            disk.loseBlock(newest, at);
+        }
     }
 
     /** Refused at first, then repaired, then started. */
@@ -106,7 +119,7 @@ final class LogRepairTest {
 
     /** A leader that was cut off has appended what was never committed, over several segments; it is damaged near its end. */
     @Test
-    void aLogThatPartsFromTheOthersLongBeforeItsDamageBecomesTheirs() {
+    void aLogThatPartsFromTheOthersLongBeforeItsDamageBecomesTheirs() throws IOException {
         append(leader, "first", 20);
         Machine former = leader;
         cluster.cutOff(former, cluster.othersThan(former));
@@ -115,7 +128,7 @@ final class LogRepairTest {
         }
         cluster.runFor(300);
         former.kill();
-        lose(former.disk(), "never ");
+        loseEnd(former.disk());
         cluster.network().healAll();
         append(away, "later", 5);
         former.setHeapBytes(40_000); // less than its log: what takes its place comes in parts

@@ -7,7 +7,7 @@ import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentNames;
 import dev.pando.storage.wal.recovery.LogRecovery;
 import dev.pando.storage.wal.segment.LogDirectory;
-import dev.pando.storage.wal.write.BatchWriter;
+import dev.pando.storage.wal.write.SegmentCreator;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +66,7 @@ record CorruptPrefixDropper(LogDirectory directory, CorruptionMap log) {
             throw LogRecovery.conflictsWithSnapshot(log.newest().path(), log.commitIndex(), point);
         }
         long sequence = log.newest().header().sequence() + 1;
-        BatchWriter.createAfter(directory, sequence, point);
+        SegmentCreator.createAfter(directory, sequence, point);
     }
 
     private void dropBefore(int at) throws IOException {

@@ -4,7 +4,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.wal.format.SegmentFile;
 import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.segment.LogDirectory;
-import dev.pando.storage.wal.write.BatchWriter;
+import dev.pando.storage.wal.write.SegmentCreator;
 import dev.pando.storage.wal.write.SegmentPreallocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -38,7 +38,7 @@ record RepairSegmentWriter(SegmentHeader header, List<LogEntry> entries) {
             return false;
         }
         long bytes = Math.max(header.segmentBytes(), SegmentFile.wholeBlocks(end));
-        SegmentPreallocator.Spare spare = BatchWriter.takeSpare(directory, bytes);
+        SegmentPreallocator.Spare spare = SegmentCreator.takeSpare(directory, bytes);
         ByteBuffer start = header.withBytes(spare.bytes()).encode();
         int crc = SegmentHeader.crcIn(start);
         CorruptRange.LostFrames range = new CorruptRange.LostFrames(
@@ -58,7 +58,8 @@ record RepairSegmentWriter(SegmentHeader header, List<LogEntry> entries) {
                 .put(start)
                 .put(frames)
                 .flip();
-        BatchWriter.nameSegment(directory.disk(), directory.path(), whole, spare, directory.segment(header.sequence()));
+        SegmentCreator.nameSegment(
+                directory.disk(), directory.path(), whole, spare, directory.segment(header.sequence()));
         return true;
     }
 }

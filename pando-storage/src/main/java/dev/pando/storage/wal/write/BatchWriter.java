@@ -321,7 +321,7 @@ public final class BatchWriter {
     private ActiveSegment create(SegmentHeader header, ByteBuffer encoded, SegmentPreallocator.Spare spare)
             throws IOException {
         Path path = SegmentNames.log(directory, header.sequence());
-        nameSegment(disk, directory, encoded, spare, path);
+        SegmentCreator.nameSegment(disk, directory, encoded, spare, path);
         counts.synced();
         int length = encoded.capacity();
         RefCountedFile file = new RefCountedFile(disk.openBlocks(path));
@@ -423,22 +423,6 @@ public final class BatchWriter {
                 configuration == null ? null : configuration.getValue());
     }
 
-    /**
-     * Writes and fsyncs a segment's header, then renames the file, so a named segment is never partially created.
-     *
-     * @param header the header, and any initial frames
-     */
-    public static void nameSegment(
-            Disk disk, Path directory, ByteBuffer header, SegmentPreallocator.Spare spare, Path path)
-            throws IOException {
-        try (Disk.File file = disk.open(spare.path())) {
-            file.write(header.duplicate(), 0);
-            file.sync();
-        }
-        disk.rename(spare.path(), path);
-        disk.syncDirectory(directory);
-    }
-
     /** Deletes segments. A failure is harmless, because the next start deletes them. */
     private void delete(List<SealedSegment> obsolete) throws IOException {
         for (SealedSegment segment : obsolete) {
@@ -477,25 +461,5 @@ public final class BatchWriter {
         spares.close();
         sealedSegments.close();
         chain.active().file().release();
-    }
-
-    /** Creates the first segment of a new log. */
-    public static void createFirst(LogDirectory log, SegmentFormat format) throws IOException {
-        SegmentPreallocator.Spare spare = takeSpare(log, log.options().segmentBytes());
-        SegmentHeader header = new SegmentHeader(
-                log.newKey(format), 1, spare.bytes(), LogEnd.EMPTY, SegmentHeader.Predecessor.NONE, 0, null);
-        nameSegment(log.disk(), log.path(), header.encode(), spare, log.segment(1));
-    }
-
-    /** Creates the segment that resets the log to a durable snapshot. */
-    public static void createAfter(LogDirectory log, long sequence, SnapshotPoint point) throws IOException {
-        SegmentHeader header = SegmentHeader.after(point, log.newKey(SegmentFormat.allowedBy(point)), sequence, 0);
-        SegmentPreallocator.Spare spare = takeSpare(log, 2L * header.length());
-        nameSegment(log.disk(), log.path(), header.withBytes(spare.bytes()).encode(), spare, log.segment(sequence));
-    }
-
-    /** Preallocates one segment file for a log that is not open. */
-    public static SegmentPreallocator.Spare takeSpare(LogDirectory log, long minBytes) throws IOException {
-        return new SegmentPreallocator(log.disk(), log.path(), log.options()).take(minBytes);
     }
 }
