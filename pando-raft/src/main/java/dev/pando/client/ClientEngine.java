@@ -20,6 +20,7 @@ import dev.pando.client.tail.ExportConnection;
 import dev.pando.client.tail.TailStream;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.internal.AppendBatcher;
 import dev.pando.internal.BufferedListener;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.PendingCalls;
@@ -33,10 +34,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -70,8 +69,7 @@ final class ClientEngine implements FailoverConnection.Owner {
     private FailoverConnection.@Nullable Peer leaving;
 
     // Accessed by any thread.
-    private final ConcurrentLinkedQueue<ClientAppend> inbox = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean isDrainScheduled = new AtomicBoolean();
+    private final AppendBatcher<ClientAppend> batcher;
     private final PendingCalls calls = new PendingCalls();
     private final Set<TailStream> tails = ConcurrentHashMap.newKeySet();
     private final Set<ExportConnection> exports = ConcurrentHashMap.newKeySet();
@@ -102,7 +100,8 @@ final class ClientEngine implements FailoverConnection.Owner {
         this.addresses = addresses;
         this.limiter = limiter;
         this.connection = new FailoverConnection(loop, transport, random, addresses, this);
-        this.completer = new AppendCompleter(limiter, callbacks);
+        this.batcher = new AppendBatcher<>(loop, this::send);
+        this.completer = new AppendCompleter(limiter, callbacks, batcher::completing);
         this.requests = new PendingRequests(loop, connection, this::nextRequestId, addresses);
         this.appender = new ClientAppender(
                 loop,
@@ -135,13 +134,8 @@ final class ClientEngine implements FailoverConnection.Owner {
 
     /** Queues an append. The caller must already have acquired capacity for it from the limiter. */
     void submit(ClientAppend append) {
-        inbox.add(append);
-        if (isDrainScheduled.compareAndSet(false, true)) {
-            loop.execute(this::drain);
-        }
-        ClosedException why = closed;
-        if (why != null) {
-            failInbox(why);
+        if (!batcher.add(append)) {
+            failUnsent(append, Objects.requireNonNull(closed));
         }
     }
 
@@ -168,7 +162,8 @@ final class ClientEngine implements FailoverConnection.Owner {
     }
 
     /** Returns the member that the client is, or was last, connected to. */
-    @Nullable MemberId member() {
+    @Nullable
+    MemberId member() {
         return member;
     }
 
@@ -310,16 +305,8 @@ final class ClientEngine implements FailoverConnection.Owner {
         completer.flush();
     }
 
-    private void drain() {
-        isDrainScheduled.set(false);
-        ClosedException why = closed;
-        if (why != null) {
-            failInbox(why);
-            return;
-        }
-        for (ClientAppend append = inbox.poll(); append != null; append = inbox.poll()) {
-            appender.add(append);
-        }
+    private void send(List<ClientAppend> batch) {
+        batch.forEach(appender::add);
         connection.ensureConnected();
         appender.proceed();
     }
@@ -336,13 +323,16 @@ final class ClientEngine implements FailoverConnection.Owner {
         if (closed != null) {
             return;
         }
+        if (cause == null) {
+            batcher.flush(); // these appends were made before the client was closed
+        }
         ClosedException why = cause == null
                 ? new ClosedException("The client is closed.")
                 : new ClosedException("The client has stopped: " + cause, cause);
         closed = why;
         boolean isGraceful = false;
         try {
-            failInbox(why);
+            batcher.close().forEach(append -> failUnsent(append, why));
             appender.close("The client was closed.");
             completer.flush();
             List.copyOf(leaveRequests).forEach(request -> request.fail("The client was closed."));
@@ -371,13 +361,10 @@ final class ClientEngine implements FailoverConnection.Owner {
         }
     }
 
-    /** Fails the queued appends, none of which has been sent. */
-    private void failInbox(ClosedException why) {
-        for (ClientAppend append = inbox.poll(); append != null; append = inbox.poll()) {
-            if (append.withdraw()) {
-                limiter.release(append.payload().length);
-                append.fail(why);
-            }
+    private void failUnsent(ClientAppend append, ClosedException why) {
+        if (append.withdraw()) {
+            limiter.release(append.payload().length);
+            append.fail(why);
         }
     }
 

@@ -21,6 +21,7 @@ import dev.pando.admin.AdminOperation;
 import dev.pando.client.append.ClientAppend;
 import dev.pando.client.append.ClientAppendLimiter;
 import dev.pando.client.append.ClientCommand;
+import dev.pando.client.append.ClientPayload;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.client.request.ClientQuery;
 import dev.pando.client.tail.BackupDownload;
@@ -150,7 +151,7 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public CompletableFuture<Appended> appendAsync(byte[] payload) {
-        ClientAppend append = ClientAppend.shared(payload, guards.futures);
+        ClientPayload append = ClientPayload.shared(payload, guards.futures);
         try {
             acquireCapacity(append, Long.MAX_VALUE);
         } catch (RaftException rejected) {
@@ -163,13 +164,13 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public Appended append(byte[] payload) {
-        ClientAppend append = ClientAppend.blocking(payload);
+        ClientPayload append = ClientPayload.blocking(payload);
         return submit(append, append.result(), REQUEST_TIMEOUT_NANOS);
     }
 
     @Override
     public Appended append(byte[] payload, Duration timeout) {
-        ClientAppend append = ClientAppend.blocking(payload);
+        ClientPayload append = ClientPayload.blocking(payload);
         return submit(append, append.result(), Timeouts.toNanos(timeout));
     }
 
@@ -203,16 +204,16 @@ public final class RemoteClient implements PandoClient {
     }
 
     /** Submits a command and waits for its encoded {@code CommandOutcome}. */
-    byte[] submit(ClientCommand pending, long timeoutNanos) {
+    byte[] submit(ClientCommand<byte[]> pending, long timeoutNanos) {
         guards.machineCalls.check();
-        return submit(pending, pending.outcome(), timeoutNanos);
+        return submit(pending, pending.result(), timeoutNanos);
     }
 
     /**
      * Submits a command asynchronously. The future completes on the callback thread; cancelling it withdraws the
      * command if it has not been sent.
      */
-    CompletableFuture<byte[]> submitAsync(ClientCommand pending) {
+    <R> CompletableFuture<R> submitAsync(ClientCommand<R> pending) {
         try {
             checkOpen();
             checkSize(pending);
@@ -227,9 +228,9 @@ public final class RemoteClient implements PandoClient {
                                     + " pending commands and payloads, or " + MAX_PENDING_BYTES
                                     + " bytes. Wait for some to complete, then retry."));
         }
-        CompletableFuture<?> unused = pending.outcome().whenComplete((outcome, failure) -> engine.withdraw(pending));
+        CompletableFuture<?> unused = pending.result().whenComplete((result, failure) -> engine.withdraw(pending));
         engine.submit(pending);
-        return pending.outcome();
+        return pending.result();
     }
 
     /** Queries a state machine and waits for the outcome. */
@@ -420,7 +421,7 @@ public final class RemoteClient implements PandoClient {
         }
         limiter.close();
         CompletableFuture<?> ended = engine.close(null);
-        if (Thread.currentThread() != loop.thread()) {
+        if (!loop.isRunningHere()) {
             Interrupts.runUninterruptibly(() -> awaitShutdown(ended));
         }
         callbacks.close();

@@ -6,7 +6,6 @@ import dev.pando.Queries;
 import dev.pando.QueryType;
 import dev.pando.client.append.ClientCommand;
 import dev.pando.internal.BlockingGuard;
-import dev.pando.internal.CommandOutcome;
 import dev.pando.internal.Timeouts;
 import java.time.Duration;
 import java.util.Objects;
@@ -17,6 +16,7 @@ import java.util.function.Function;
 /** A {@link Machine} handle that accesses a cluster's state machine through a client. Thread-safe. */
 final class RemoteMachine<C, R> extends RemoteQueries<C, R> implements Machine<C, R> {
     private final MachineType<C, R> type;
+    private final ClientCommand.Target<C, R> target;
     private final RemoteClient client;
 
     RemoteMachine(MachineType<C, R> type, RemoteClient client) {
@@ -25,6 +25,7 @@ final class RemoteMachine<C, R> extends RemoteQueries<C, R> implements Machine<C
                 false,
                 new Channel(client::read, client::readAsync, client.callbacks(), client.guards().machineFutures));
         this.type = type;
+        this.target = new ClientCommand.Target<>(type);
         this.client = client;
     }
 
@@ -44,23 +45,17 @@ final class RemoteMachine<C, R> extends RemoteQueries<C, R> implements Machine<C
     }
 
     private R submit(C command, long timeoutNanos) {
-        return result(type, client.submit(new ClientCommand(type, command, true), timeoutNanos));
+        return target.decode(client.submit(target.blocking(command), timeoutNanos));
     }
 
     @Override
     public CompletableFuture<R> submitAsync(C command) {
-        CompletableFuture<byte[]> outcome = client.submitAsync(new ClientCommand(type, command, false));
-        return decoded(outcome, bytes -> result(type, bytes), Runnable::run, client.guards().machineFutures);
+        return client.submitAsync(target.shared(command, client.guards().machineFutures));
     }
 
     @Override
     public <Q, A> Queries<Q, A> queries(QueryType<Q, A> queryType) {
         return typed(Objects.requireNonNull(queryType, "type"));
-    }
-
-    /** Decodes a command's result, or throws the command's rejection. */
-    static <R> R result(MachineType<?, R> type, byte[] outcome) {
-        return CommandOutcome.decode(outcome, type.results()).get();
     }
 
     static <E, R> CompletableFuture<R> decoded(

@@ -5,9 +5,9 @@ import dev.pando.Consistency;
 import dev.pando.MachineType;
 import dev.pando.Queries;
 import dev.pando.RaftException;
-import dev.pando.client.append.ClientAppend;
 import dev.pando.client.append.ClientAppendLimiter;
 import dev.pando.client.append.ClientCommand;
+import dev.pando.client.append.ClientPayload;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.EventLoop;
@@ -44,7 +44,7 @@ public final class ThreadlessClient {
      * {@link dev.pando.PandoClient#append}.
      */
     public CompletableFuture<Appended> append(byte[] payload) {
-        ClientAppend append = ClientAppend.shared(payload);
+        ClientPayload append = ClientPayload.shared(payload, BlockingGuard.NONE);
         limiter.forceAcquire(payload.length);
         engine.submit(append);
         return append.result();
@@ -55,10 +55,10 @@ public final class ThreadlessClient {
      * {@link dev.pando.Machine#submit}.
      */
     public <C, R> CompletableFuture<R> submit(MachineType<C, R> type, C command) {
-        ClientCommand pending = new ClientCommand(type, command, false);
+        ClientCommand<R> pending = new ClientCommand.Target<>(type).shared(command, BlockingGuard.NONE);
         limiter.forceAcquire(pending.payload().length);
         engine.submit(pending);
-        return RemoteMachine.decoded(pending.outcome(), outcome -> RemoteMachine.result(type, outcome), Runnable::run);
+        return pending.result();
     }
 
     /** Queries a state machine with no timeout. The future completes on the loop. */

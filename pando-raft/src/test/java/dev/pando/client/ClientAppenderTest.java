@@ -9,7 +9,7 @@ import dev.pando.ClosedException;
 import dev.pando.EntryTooLargeException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
-import dev.pando.client.append.ClientAppend;
+import dev.pando.client.append.ClientPayload;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
@@ -470,7 +470,7 @@ class ClientAppenderTest {
         ClientEngine client = world.connected(world.a);
         world.await(world.append(client, "0"));
         CompletableFuture<Appended> kept = world.append(client, "1");
-        ClientAppend withdrawn = world.submit(client, bytes("never"));
+        ClientPayload withdrawn = world.submit(client, bytes("never"));
         assertThat(client.withdraw(withdrawn)).isTrue();
 
         world.await(world.append(client, "2"));
@@ -483,7 +483,7 @@ class ClientAppenderTest {
     @Test
     void whatWasSentCannotBeWithdrawn() {
         ClientEngine client = world.connected(world.a);
-        ClientAppend append = world.submit(client, bytes("0"));
+        ClientPayload append = world.submit(client, bytes("0"));
         world.await(append.result());
 
         assertThat(client.withdraw(append)).isFalse();

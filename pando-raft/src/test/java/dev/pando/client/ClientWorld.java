@@ -6,13 +6,15 @@ import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.pando.Appended;
-import dev.pando.client.append.ClientAppend;
 import dev.pando.client.append.ClientAppendLimiter;
+import dev.pando.client.append.ClientPayload;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.internal.BlockingGuard;
 import dev.pando.transport.Transport;
 import dev.pando.transport.testing.ManualScheduler;
 import dev.pando.transport.testing.MemoryNetwork;
+import dev.pando.transport.testing.MemoryOptions;
 import dev.pando.transport.testing.MemoryTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -48,8 +50,12 @@ final class ClientWorld {
     }
 
     ClientWorld(long seed) {
+        this(seed, MemoryOptions.defaults());
+    }
+
+    ClientWorld(long seed, MemoryOptions options) {
         random = new SplittableRandom(seed);
-        network = new MemoryNetwork(scheduler, random);
+        network = new MemoryNetwork(scheduler, random, options);
         a = member(cluster, "a");
         b = member(cluster, "b");
         c = member(cluster, "c");
@@ -111,8 +117,8 @@ final class ClientWorld {
         return submit(engine, payload).result();
     }
 
-    ClientAppend submit(ClientEngine engine, byte[] payload) {
-        ClientAppend append = ClientAppend.shared(payload);
+    ClientPayload submit(ClientEngine engine, byte[] payload) {
+        ClientPayload append = ClientPayload.shared(payload, BlockingGuard.NONE);
         room.forceAcquire(payload.length);
         engine.submit(append);
         return append;

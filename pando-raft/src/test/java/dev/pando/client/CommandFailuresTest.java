@@ -12,6 +12,7 @@ import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.client.append.ClientCommand;
 import dev.pando.client.request.ClientQuery;
+import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.CommandOutcome;
 import dev.pando.internal.ResultChunks;
 import dev.pando.transport.Connection;
@@ -40,10 +41,10 @@ final class CommandFailuresTest {
     }
 
     private CompletableFuture<String> submit(ClientEngine client, MachineType<String, String> type, String command) {
-        ClientCommand pending = new ClientCommand(type, command, false);
+        ClientCommand<String> pending = new ClientCommand.Target<>(type).shared(command, BlockingGuard.NONE);
         world.room.forceAcquire(pending.payload().length);
         client.submit(pending);
-        return RemoteMachine.decoded(pending.outcome(), outcome -> RemoteMachine.result(type, outcome), Runnable::run);
+        return pending.result();
     }
 
     private static boolean reject(Connection connection, Packet.Append append, Code code, long expected) {

@@ -16,6 +16,7 @@ import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.client.append.ClientCommand;
 import dev.pando.client.request.ClientQuery;
+import dev.pando.internal.BlockingGuard;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal.Code;
@@ -34,10 +35,10 @@ final class CommandsTest {
     private final ClientWorld world = new ClientWorld();
 
     private CompletableFuture<String> submit(ClientEngine client, MachineType<String, String> type, String command) {
-        ClientCommand pending = new ClientCommand(type, command, false);
+        ClientCommand<String> pending = new ClientCommand.Target<>(type).shared(command, BlockingGuard.NONE);
         world.room.forceAcquire(pending.payload().length);
         client.submit(pending);
-        return RemoteMachine.decoded(pending.outcome(), outcome -> RemoteMachine.result(type, outcome), Runnable::run);
+        return pending.result();
     }
 
     private CompletableFuture<String> submit(ClientEngine client, String command) {

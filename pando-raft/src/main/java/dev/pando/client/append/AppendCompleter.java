@@ -5,6 +5,7 @@ import dev.pando.RaftException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.IntConsumer;
 
 /**
  * Completes the futures of a client's appends and releases their share of the {@link ClientAppendLimiter}. Called on
@@ -14,27 +15,64 @@ import java.util.concurrent.Executor;
 public final class AppendCompleter {
     private final ClientAppendLimiter limiter;
     private final Executor callbacks;
+    private final IntConsumer beforeSuccess;
+
+    /** The completions for the callback executor. */
     private List<Runnable> batch = new ArrayList<>();
 
-    public AppendCompleter(ClientAppendLimiter limiter, Executor callbacks) {
+    /** The successful completions of blocking calls, which run on the loop. */
+    private final List<Runnable> blocking = new ArrayList<>();
+
+    /** The appends that have succeeded since the last {@link #flush}. */
+    private int successes;
+
+    /** @param beforeSuccess receives the number of appends that are about to succeed, before any caller can return */
+    public AppendCompleter(ClientAppendLimiter limiter, Executor callbacks, IntConsumer beforeSuccess) {
         this.limiter = limiter;
         this.callbacks = callbacks;
+        this.beforeSuccess = beforeSuccess;
     }
 
-    void succeed(ClientAppend append, Appended where) {
-        finish(append, () -> append.result().complete(where));
+    void succeed(ClientPayload append, Appended where) {
+        succeed(append, () -> {
+            release(append);
+            append.result().complete(where);
+        });
     }
 
-    void succeed(ClientCommand command, byte[] outcome) {
-        finish(command, () -> command.outcome().complete(outcome));
+    void succeed(ClientCommand<?> command, byte[] outcome) {
+        succeed(command, () -> {
+            release(command);
+            command.complete(outcome);
+        });
+    }
+
+    private void succeed(ClientAppend append, Runnable completion) {
+        successes++;
+        (append.isPrivate() ? blocking : batch).add(completion);
     }
 
     void fail(ClientAppend append, RaftException why) {
-        finish(append, () -> append.fail(why));
+        Runnable completion = () -> {
+            release(append);
+            append.fail(why);
+        };
+        if (append.isPrivate()) {
+            completion.run();
+        } else {
+            batch.add(completion);
+        }
     }
 
-    /** Passes the batched completions to the executor. Called at the end of each loop task that completed appends. */
+    /** Runs or hands over the batched completions. Called at the end of each loop task that completed appends. */
     public void flush() {
+        if (successes > 0) {
+            int count = successes;
+            successes = 0;
+            beforeSuccess.accept(count);
+            blocking.forEach(Runnable::run);
+            blocking.clear();
+        }
         if (!batch.isEmpty()) {
             List<Runnable> full = batch;
             batch = new ArrayList<>();
@@ -42,17 +80,8 @@ public final class AppendCompleter {
         }
     }
 
-    private void finish(ClientAppend append, Runnable completion) {
-        if (append.isPrivate()) {
-            complete(append, completion);
-        } else {
-            batch.add(() -> complete(append, completion));
-        }
-    }
-
-    /** Releases capacity before completing the future, because a dependent action may append again. */
-    private void complete(ClientAppend append, Runnable completion) {
+    /** Must precede the completion of the future, because a dependent action may append again. */
+    private void release(ClientAppend append) {
         limiter.release(append.payload().length);
-        completion.run();
     }
 }

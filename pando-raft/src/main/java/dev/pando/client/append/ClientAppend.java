@@ -1,19 +1,15 @@
 package dev.pando.client.append;
 
-import dev.pando.Appended;
 import dev.pando.EntryTooLargeException;
 import dev.pando.RaftException;
-import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.InflightWindow;
-import dev.pando.transport.Packet;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** A payload that a client is appending, with the future of its result. Thread-safe. */
-public class ClientAppend implements InflightWindow.Item {
+/** A payload or command that a client is appending, with the future of its result. Thread-safe. */
+public abstract sealed class ClientAppend implements InflightWindow.Item permits ClientPayload, ClientCommand {
     private final byte[] payload;
-    private final CompletableFuture<Appended> result;
     private final boolean isPrivate;
     private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
 
@@ -31,28 +27,8 @@ public class ClientAppend implements InflightWindow.Item {
     }
 
     ClientAppend(byte[] payload, boolean isPrivate) {
-        this(payload, isPrivate, new CompletableFuture<>());
-    }
-
-    private ClientAppend(byte[] payload, boolean isPrivate, CompletableFuture<Appended> result) {
         this.payload = Objects.requireNonNull(payload, "payload");
-        this.result = result;
         this.isPrivate = isPrivate;
-    }
-
-    /** Creates an append whose future is exposed to the caller, who may attach actions to it or complete it. */
-    public static ClientAppend shared(byte[] payload) {
-        return new ClientAppend(payload, false);
-    }
-
-    /** Like {@link #shared(byte[])}, with a guard against waiting for the future on the wrong thread. */
-    public static ClientAppend shared(byte[] payload, BlockingGuard guard) {
-        return new ClientAppend(payload, false, guard.newFuture());
-    }
-
-    /** Creates an append for a blocking call, whose future is only waited for. */
-    public static ClientAppend blocking(byte[] payload) {
-        return new ClientAppend(payload, true);
     }
 
     public static EntryTooLargeException tooLarge(int size, int maxEntryBytes) {
@@ -65,22 +41,10 @@ public class ClientAppend implements InflightWindow.Item {
         return payload;
     }
 
-    @Override
-    public int machine() {
-        return 0;
-    }
+    public abstract CompletableFuture<?> result();
 
-    @Override
-    public Packet.MachineRef target() {
-        return Packet.MachineRef.RAW;
-    }
-
-    public void fail(RaftException why) {
-        result.completeExceptionally(why);
-    }
-
-    public final CompletableFuture<Appended> result() {
-        return result;
+    public final void fail(RaftException why) {
+        result().completeExceptionally(why);
     }
 
     /** Returns true if completing the future runs no application code. */
@@ -109,6 +73,10 @@ public class ClientAppend implements InflightWindow.Item {
     final void markUnsent() {
         openTransmissions = 0;
         state.set(State.WAITING);
+    }
+
+    final boolean isWithdrawn() {
+        return state.get() == State.WITHDRAWN;
     }
 
     /** Returns false if the append was already sent or withdrawn. */

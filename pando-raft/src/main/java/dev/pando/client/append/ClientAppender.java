@@ -125,6 +125,9 @@ public final class ClientAppender {
 
     /** Queues an append behind all earlier ones. {@link #proceed} sends it. */
     public void add(ClientAppend append) {
+        if (append.isWithdrawn()) {
+            return; // forget() may already have run
+        }
         if (isIdle()) {
             pacer.becameBusy();
             commands.becameBusy(loop.nanoTime());
@@ -163,12 +166,17 @@ public final class ClientAppender {
             }
             return;
         }
+        gatherPackets();
+        link.flush();
+    }
+
+    private void gatherPackets() {
         while (packetEnds.size() < (pacer.isProbing() ? 1 : MAX_PACKETS_IN_FLIGHT)) {
             Packet.Append packet = window.nextPacket(session.id(), session.openedIndex(), waiting);
             if (packet == null) {
                 return;
             }
-            if (!link.send(session.isLevelTwo() ? packet : withoutTarget(packet))) {
+            if (!link.gather(session.isLevelTwo() ? packet : withoutTarget(packet))) {
                 pacer.backOff(QUEUE_FULL_RETRY_NANOS, this::proceed);
                 return;
             }
@@ -214,8 +222,7 @@ public final class ClientAppender {
         long to = Math.min(run.firstSequence() + run.count(), window.first() + window.size());
         boolean hasProgress = false;
         for (long sequence = from; sequence < to; sequence++) {
-            ClientAppend append = window.get(sequence);
-            if (append != null && append.machine() == 0) {
+            if (window.get(sequence) instanceof ClientPayload append) {
                 window.remove(sequence);
                 completer.succeed(append, new Appended(run.firstIndex() + sequence - run.firstSequence(), run.term()));
                 hasProgress = true;
@@ -272,7 +279,7 @@ public final class ClientAppender {
         RaftException failure = halt != null ? halt : CommandOutcome.notDoneIn(outcome);
         if (failure != null) {
             completer.fail(append, failure);
-        } else if (outcome.length > 0 && append instanceof ClientCommand command) {
+        } else if (outcome.length > 0 && append instanceof ClientCommand<?> command) {
             halts.applied(command.machine());
             completer.succeed(command, outcome);
         } else {
@@ -373,7 +380,7 @@ public final class ClientAppender {
     /** Returns whether the next queued append may get a sequence number. */
     private boolean hasCapacity() {
         ClientAppend next = waiting.peek();
-        if (next instanceof ClientCommand command && command.requiredLevel() > knownLevel) {
+        if (next instanceof ClientCommand<?> command && command.requiredLevel() > knownLevel) {
             if (!isFetchingLevel) {
                 isFetchingLevel = true;
                 levelFetcher.accept(this::onLevel);
@@ -388,7 +395,7 @@ public final class ClientAppender {
         isFetchingLevel = false;
         knownLevel = Math.max(knownLevel, level);
         for (Iterator<ClientAppend> queued = waiting.iterator(); queued.hasNext(); ) {
-            if (queued.next() instanceof ClientCommand command && command.requiredLevel() > knownLevel) {
+            if (queued.next() instanceof ClientCommand<?> command && command.requiredLevel() > knownLevel) {
                 queued.remove();
                 if (command.withdraw()) {
                     completer.fail(

@@ -1,34 +1,73 @@
 package dev.pando.client.append;
 
 import dev.pando.MachineType;
-import dev.pando.RaftException;
+import dev.pando.internal.BlockingGuard;
+import dev.pando.internal.CommandOutcome;
 import dev.pando.internal.Commands;
 import dev.pando.transport.Packet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
-/** A state machine command that a client is submitting, with the future of its encoded result or rejection. */
-public final class ClientCommand extends ClientAppend {
-    private final int machine;
+/** A state machine command that a client is submitting, with the future of its result. */
+public final class ClientCommand<R> extends ClientAppend {
+    private final Target<?, ?> target;
     private final int requiredLevel;
-    private final Packet.MachineRef target;
-    private final CompletableFuture<byte[]> outcome = new CompletableFuture<>();
+    private final Function<byte[], R> decoder;
+    private final CompletableFuture<R> result;
 
-    /** @param isPrivate whether the future is only waited for, and never exposed to the caller */
-    public <C> ClientCommand(MachineType<C, ?> type, C command, boolean isPrivate) {
-        super(Commands.encode(type, command), isPrivate);
-        this.requiredLevel = type.commands().requiredProtocolLevel(command);
-        this.machine = type.id();
-        this.target = new Packet.MachineRef(type.name(), type.kind());
+    /** What all of a client's commands for one state machine share. */
+    public static final class Target<C, R> {
+        private final MachineType<C, R> type;
+        private final int id;
+        private final Packet.MachineRef ref;
+        private final Function<byte[], R> decoder = this::decode;
+
+        public Target(MachineType<C, R> type) {
+            this.type = type;
+            this.id = type.id();
+            this.ref = new Packet.MachineRef(type.name(), type.kind());
+        }
+
+        /** Creates a command whose future is exposed to the caller, and completes with the decoded result. */
+        public ClientCommand<R> shared(C command, BlockingGuard guard) {
+            return new ClientCommand<>(this, command, false, decoder, guard.newFuture());
+        }
+
+        /**
+         * Creates a command for a blocking call. Its future completes with the encoded outcome, which the caller must
+         * {@link #decode}, so that the application's codec does not run on the client's event loop.
+         */
+        public ClientCommand<byte[]> blocking(C command) {
+            return new ClientCommand<>(this, command, true, Function.identity(), new CompletableFuture<>());
+        }
+
+        /** Decodes a command's result, or throws the command's rejection. */
+        public R decode(byte[] outcome) {
+            return CommandOutcome.decode(outcome, type.results()).get();
+        }
+    }
+
+    private <C> ClientCommand(
+            Target<C, ?> target,
+            C command,
+            boolean isPrivate,
+            Function<byte[], R> decoder,
+            CompletableFuture<R> result) {
+        super(Commands.encode(target.type, command), isPrivate);
+        this.target = target;
+        this.requiredLevel = target.type.commands().requiredProtocolLevel(command);
+        this.decoder = decoder;
+        this.result = result;
     }
 
     @Override
     public Packet.MachineRef target() {
-        return target;
+        return target.ref;
     }
 
     @Override
     public int machine() {
-        return machine;
+        return target.id;
     }
 
     /** The protocol level from which all members can decode the command. */
@@ -36,12 +75,17 @@ public final class ClientCommand extends ClientAppend {
         return requiredLevel;
     }
 
-    public CompletableFuture<byte[]> outcome() {
-        return outcome;
+    @Override
+    public CompletableFuture<R> result() {
+        return result;
     }
 
-    @Override
-    public void fail(RaftException why) {
-        outcome.completeExceptionally(why);
+    /** Completes the future with an encoded {@link CommandOutcome}. */
+    void complete(byte[] outcome) {
+        try {
+            result.complete(decoder.apply(outcome));
+        } catch (Throwable e) { // the application's codec may throw anything
+            result.completeExceptionally(e);
+        }
     }
 }

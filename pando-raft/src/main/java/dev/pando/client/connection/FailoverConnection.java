@@ -184,6 +184,19 @@ public final class FailoverConnection {
                 && attempt.connection().send(0, packet);
     }
 
+    /** Like {@link #send}, but holds the packet until {@link #flush}. */
+    public boolean gather(Packet packet) {
+        Attempt attempt = current;
+        return attempt != null && isUp() && attempt.connection().gather(0, packet);
+    }
+
+    /** Writes the gathered packets, on the calling thread if that does not block. */
+    public void flush() {
+        if (current != null) {
+            current.connection().flush();
+        }
+    }
+
     /** Returns whether data has crossed a slow link this recently, including data in the network's own buffers. */
     public boolean hasTransferredWithin(long nanos) {
         MemberMonitor monitor = current == null ? null : current.monitor;
@@ -350,7 +363,7 @@ public final class FailoverConnection {
 
         @Override
         public void received(Connection from, long group, Packet packet) {
-            loop.execute(() -> {
+            loop.executeHere(() -> {
                 if (current == this) {
                     onPacket(packet);
                 }

@@ -9,6 +9,7 @@ import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.internal.AppendBatcher;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.internal.InflightWindow;
@@ -37,7 +38,7 @@ public final class MemberSession {
     private static final long MAX_IN_FLIGHT_BYTES = 32 << 20;
     private static final int MAX_BACKOFF_TICKS = 16;
 
-    private final AppendBatcher batcher;
+    private final AppendBatcher<PendingAppend<?>> batcher;
     private final Executor callbacks;
     private final LongSupplier random;
     private final int retryTicks;
@@ -74,7 +75,8 @@ public final class MemberSession {
     /** Checks an append before it gets a sequence number. */
     public interface Precheck {
         /** Returns why the payload must not be sent, or null if it may. */
-        @Nullable String problemWith(int machine, byte[] payload);
+        @Nullable
+        String problemWith(int machine, byte[] payload);
     }
 
     /**
@@ -93,7 +95,7 @@ public final class MemberSession {
             LongConsumer opener,
             Consumer<Packet.Append> sender,
             Consumer<List<CommittedCommands>> resultWaiters) {
-        this.batcher = new AppendBatcher(loop, this::add);
+        this.batcher = new AppendBatcher<>(loop, this::add);
         this.callbacks = callbacks;
         this.random = random;
         this.retryTicks = retryTicks;
@@ -108,7 +110,7 @@ public final class MemberSession {
         return session;
     }
 
-    public AppendBatcher batcher() {
+    public AppendBatcher<PendingAppend<?>> batcher() {
         return batcher;
     }
 

@@ -20,7 +20,7 @@ final class RejectedSessionTest {
     private void sendAll(int added) {
         ArrayDeque<ClientAppend> queue = new ArrayDeque<>();
         for (int i = 0; i < added; i++) {
-            queue.add(ClientAppend.shared(new byte[1]));
+            queue.add(ClientPayload.blocking(new byte[1]));
         }
         window.rewind();
         session.sent(Objects.requireNonNull(window.nextPacket(1, 1, queue)));

@@ -2,6 +2,7 @@ package dev.pando.runtime.append;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.internal.AppendBatcher;
 import dev.pando.runtime.ManualLoop;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,8 +18,8 @@ class AppendBatcherTest {
     /** How many at which microsecond. */
     private final List<String> taken = new ArrayList<>();
 
-    private final AppendBatcher batcher =
-            new AppendBatcher(loop, appends -> taken.add(appends.size() + " at " + loop.nanoTime() / US));
+    private final AppendBatcher<PendingAppend<?>> batcher =
+            new AppendBatcher<>(loop, appends -> taken.add(appends.size() + " at " + loop.nanoTime() / US));
 
     private static PendingPayload pending() {
         return new PendingPayload(new PendingBytesLimiter(1), new byte[1]);

@@ -1,54 +1,53 @@
-package dev.pando.runtime.append;
+package dev.pando.internal;
 
-import dev.pando.internal.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches the appends that the application makes through this member. Any thread adds appends; the node's loop takes
- * the batches and proposes them.
+ * Batches the appends that the application makes through a member or a client. Any thread adds appends; the event loop
+ * of that member or client takes the batches and sends them to the leader.
  *
  * <p>A lone append is proposed immediately. Appends that arrive while a batch is in flight are proposed together once
  * it completes, so they share one message per follower and one fsync.
  *
  * <p>A caller whose append has just completed often appends again at once. If the first such caller were proposed
  * alone, the others would wait for its fsync before their own, and the two groups would stay out of step. So after
- * completing a batch, the node waits briefly for its callers to return, about as long as an fsync takes. If they do not
- * return, as with asynchronous callers, the node tries this less and less often.
+ * completing a batch, the loop waits briefly for its callers to return, about as long as an fsync takes. If they do not
+ * return, as with asynchronous callers, the loop tries this less and less often.
  *
  * <p>No append waits here longer than 1 ms: half of it for the batch in flight, and half for returning callers.
  */
-public final class AppendBatcher {
+public final class AppendBatcher<T> {
     /** A batch of this size is proposed without waiting for more. */
     private static final int FULL_BATCH = 256;
 
     /** The longest wait for a batch in flight, and again for its callers to return. */
     private static final long MAX_WAIT_NANOS = 500_000;
 
-    /** Bounds the back-off after unsuccessful waits: the node still tries once in 2^6 batches. */
+    /** Bounds the back-off after unsuccessful waits: the loop still tries once in 2^6 batches. */
     private static final int MAX_MISSES = 6;
 
     private final EventLoop loop;
-    private final Consumer<List<PendingAppend<?>>> consumer;
+    private final Consumer<List<T>> consumer;
 
     // Guarded by this.
-    private List<PendingAppend<?>> appends = new ArrayList<>();
+    private List<T> appends = new ArrayList<>();
     private boolean closed;
 
-    /** The batch size at which the node takes the appends. */
+    /** The batch size at which the loop takes the appends. */
     private int targetSize = 1;
 
-    // The fields below belong to the node's loop.
+    // The fields below belong to the loop.
 
     /** An empty list that alternates with {@link #appends}. Null while the consumer holds it. */
-    private @Nullable List<PendingAppend<?>> spare;
+    private @Nullable List<T> spare;
 
-    /** Ends the current wait; null while the node is not waiting. */
+    /** Ends the current wait; null while the loop is not waiting. */
     private EventLoop.@Nullable Timer timeout;
 
-    /** Whether the node is waiting for returning callers rather than for a batch in flight. */
+    /** Whether the loop is waiting for returning callers rather than for a batch in flight. */
     private boolean isAwaitingCallers;
 
     /** How many consecutive waits for returning callers were unsuccessful, up to a bound. */
@@ -57,14 +56,14 @@ public final class AppendBatcher {
     /** How many waits were skipped since the last one. */
     private int skipped;
 
-    /** @param consumer receives each batch on the node's loop, in a list that it must not keep */
-    AppendBatcher(EventLoop loop, Consumer<List<PendingAppend<?>>> consumer) {
+    /** @param consumer receives each batch on the loop, in a list that it must not keep */
+    public AppendBatcher(EventLoop loop, Consumer<List<T>> consumer) {
         this.loop = loop;
         this.consumer = consumer;
     }
 
     /** Queues an append. Returns false if the batcher is closed. Called by any thread. */
-    public boolean add(PendingAppend<?> append) {
+    public boolean add(T append) {
         boolean isDue;
         synchronized (this) {
             if (closed) {
@@ -79,8 +78,8 @@ public final class AppendBatcher {
         return true;
     }
 
-    /** Reports that this many callers' appends are about to complete. Called on the node's loop. */
-    void completing(int callers) {
+    /** Reports that this many callers' appends are about to complete. Called on the loop. */
+    public void completing(int callers) {
         if (callers == 0) {
             return;
         }
@@ -140,11 +139,11 @@ public final class AppendBatcher {
         }
     }
 
-    /** Passes on the queued appends now, ahead of whatever the node does next. Called on the node's loop. */
-    void flush() {
+    /** Passes on the queued appends now, ahead of whatever the loop does next. Called on the loop. */
+    public void flush() {
         stopWaiting();
         isAwaitingCallers = false;
-        List<PendingAppend<?>> batch;
+        List<T> batch;
         synchronized (this) {
             if (appends.isEmpty()) {
                 targetSize = 1;
@@ -170,9 +169,9 @@ public final class AppendBatcher {
     }
 
     /** Closes the batcher and returns the appends that were still queued. */
-    public synchronized List<PendingAppend<?>> close() {
+    public synchronized List<T> close() {
         closed = true;
-        List<PendingAppend<?>> queued = appends;
+        List<T> queued = appends;
         appends = new ArrayList<>();
         return queued;
     }
