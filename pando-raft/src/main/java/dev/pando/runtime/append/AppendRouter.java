@@ -11,7 +11,9 @@ import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,9 @@ public final class AppendRouter {
     private final SessionOpener opener;
     private final ClientAcknowledger clients;
     private final ForwardedAppends inTransit;
+
+    /** On the leader: for each other member, where the log ended after that member's latest append. */
+    private final Map<MemberId, Long> awaitedIndexes = new HashMap<>();
 
     public AppendRouter(
             NodeContext node,
@@ -68,7 +73,7 @@ public final class AppendRouter {
         boolean hasOutcome = append.machine() != 0 || validator.canReplace(append.machine(), append.target());
         CommandResultSource machines = hasOutcome ? results : null;
         if (machines != null) {
-            machines.watch(append.session());
+            clients.watch(append.session());
         }
         if (AppendAdmission.isRenewal(append)) {
             routeForClient(append, client);
@@ -99,6 +104,13 @@ public final class AppendRouter {
     /** Handles an append that another member sent to this one as leader, for itself or for a client. */
     public void fromMember(Connection connection, MemberId sender, Packet.Append append) {
         admission.propose(append, append.forwarded() ? null : sender, rejection -> node.respond(connection, rejection));
+        awaitedIndexes.put(sender, node.core().lastIndex());
+    }
+
+    /** Returns whether a member has sent this leader appends that may be at or after the index. */
+    public boolean isAwaitedBy(MemberId member, long index) {
+        Long last = awaitedIndexes.get(member);
+        return last != null && last >= index;
     }
 
     private void routeForClient(Packet.Append append, Connection client) {
@@ -203,6 +215,7 @@ public final class AppendRouter {
     /** Asks clients to retry, because forwarded requests may be lost. */
     public void leaderChanged() {
         admission.leaderChanged();
+        awaitedIndexes.clear();
         inTransit.clear();
         Packet.Refusal reason = AppendAdmission.busy("The leader has changed; retry all unacknowledged appends.");
         clients.rejectAll(reason);

@@ -10,8 +10,10 @@ import dev.pando.runtime.session.SessionTable;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,9 @@ final class ClientAcknowledger {
     /** The connection of each client session that is used through this member. */
     private final Map<Long, Connection> attached = new TreeMap<>();
 
+    /** The attached sessions whose results the state machines report. */
+    private final Set<Long> watched = new HashSet<>();
+
     ClientAcknowledger(NodeContext node, SessionOpener opener, @Nullable CommandResultSource results) {
         this.node = node;
         this.outbox = new ResultOutbox(node, Runtime.getRuntime().maxMemory() / 2);
@@ -42,8 +47,15 @@ final class ClientAcknowledger {
         attached.put(session, client);
     }
 
+    /** Asks the state machines for an attached session's results. Only the first call wakes their loop. */
+    void watch(long session) {
+        if (results != null && watched.add(session)) {
+            results.watch(session);
+        }
+    }
+
     void detach(long session, Connection client) {
-        if (attached.remove(session, client) && results != null) {
+        if (attached.remove(session, client) && watched.remove(session) && results != null) {
             results.unwatch(List.of(session));
         }
     }
@@ -69,6 +81,7 @@ final class ClientAcknowledger {
             }
         });
         sessions.forEach(attached::remove);
+        sessions.forEach(watched::remove);
         if (results != null && !sessions.isEmpty()) {
             results.unwatch(sessions);
         }

@@ -71,12 +71,6 @@ public final class RaftNode implements NodeContext {
     /** The failure that stopped the node; null while it runs and after a normal close. */
     private @Nullable Throwable stopCause;
 
-    /**
-     * Whether other members may be waiting for the commits in the current {@link Ready}; see {@link
-     * #isAwaitedElsewhere}.
-     */
-    private boolean isCommitAwaited = true;
-
     /** Cleans up after a node has stopped. Called on the node's event loop. */
     public interface StopListener {
         /**
@@ -222,9 +216,9 @@ public final class RaftNode implements NodeContext {
     }
 
     private void processReady(Ready ready) {
-        isCommitAwaited = isAwaitedElsewhere(ready.committed());
-        ready.messages().forEach(this::send);
-        isCommitAwaited = true;
+        for (Message message : ready.messages()) {
+            send(message, message instanceof Message.AppendRequest && isAwaitedBy(message.to(), ready.committed()));
+        }
         components.peers.flush(); // send before the local write, so that followers sync in parallel
         Ready.Persist persist = ready.persist();
         if (persist != null && persist.restart() != null) {
@@ -252,6 +246,10 @@ public final class RaftNode implements NodeContext {
     }
 
     void send(Message message) {
+        send(message, true);
+    }
+
+    private void send(Message message, boolean isCommitAwaited) {
         if (!stopped
                 && !(message instanceof Message.AppendResponse && components.lifecycle.withholdsAcknowledgements())) {
             observer.sends(core, message);
@@ -260,13 +258,15 @@ public final class RaftNode implements NodeContext {
     }
 
     /**
-     * Whether other members may be waiting to learn that these entries are committed. They are not waiting for entries
-     * that this member's own callers appended.
+     * Whether a member may be waiting to learn that these entries are committed. It waits for the entries that it has
+     * forwarded. A lone entry from a client or another member is announced to all, since no further request may follow.
      */
-    private boolean isAwaitedElsewhere(List<LogEntry> committed) {
+    private boolean isAwaitedBy(MemberId member, List<LogEntry> committed) {
         for (EntryRun run : Entries.runsOf(committed)) {
-            if (run.first().session() != components.memberSession.id()
-                    || run.first().kind() != EntryKind.DATA) {
+            LogEntry first = run.first();
+            if (first.kind() != EntryKind.DATA
+                    || (committed.size() == 1 && first.session() != components.memberSession.id())
+                    || components.appends.isAwaitedBy(member, first.index())) {
                 return true;
             }
         }
@@ -409,7 +409,8 @@ public final class RaftNode implements NodeContext {
         return stopped;
     }
 
-    @Nullable Throwable stopCause() {
+    @Nullable
+    Throwable stopCause() {
         return stopCause;
     }
 

@@ -1,5 +1,6 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.internal.EventLoop;
 import dev.pando.runtime.session.Session;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
@@ -23,7 +24,11 @@ final class ClientResultSender {
 
     private final HostedMachines machines;
     private final AppliedIndexWaiters waiters;
+    private final EventLoop node;
     private final BiConsumer<Long, Packet> send;
+
+    /** Whether the node's loop holds packets that it may not start on before {@link EventLoop#flush}. */
+    private boolean hasGathered;
 
     /** The sessions of clients connected to this member, each with its unsent results. */
     private final Map<Long, Batch> watched = new TreeMap<>();
@@ -41,12 +46,17 @@ final class ClientResultSender {
         }
     }
 
-    /** @param send sends a packet to the client that owns the session */
+    /** @param send sends a packet to the client that owns the session; called on the node's loop */
     ClientResultSender(
-            HostedMachines machines, AppliedIndexWaiters waiters, int maxEntryBytes, BiConsumer<Long, Packet> send) {
+            HostedMachines machines,
+            AppliedIndexWaiters waiters,
+            int maxEntryBytes,
+            EventLoop node,
+            BiConsumer<Long, Packet> send) {
         this.maxOutcomeBytes = 1L + maxEntryBytes + Packet.QueryReply.MAX_BYTES;
         this.machines = machines;
         this.waiters = waiters;
+        this.node = node;
         this.send = send;
     }
 
@@ -86,13 +96,15 @@ final class ClientResultSender {
             byte[] outcome = machines.results().find(session, sequence);
             addToBatch(session, batch, sequence, outcome == null ? UNAVAILABLE : outcome);
         }
-        flush(session, batch);
+        gather(session, batch);
+        sendGathered();
     }
 
     private void addToBatch(long session, Batch batch, long sequence, byte[] outcome) {
         byte[] sendable = outcome.length > maxOutcomeBytes ? UNAVAILABLE : outcome;
         if (!batch.isFollowedBy(sequence, sendable.length)) {
-            flush(session, batch);
+            gather(session, batch);
+            sendGathered();
         }
         if (batch.outcomes.isEmpty()) {
             batch.firstSequence = sequence;
@@ -102,12 +114,23 @@ final class ClientResultSender {
     }
 
     void flush() {
-        watched.forEach(this::flush);
+        watched.forEach(this::gather);
+        sendGathered();
     }
 
-    private void flush(long session, Batch batch) {
+    /** Runs the node's loop on this thread if the loop is idle, which saves waking the loop's own thread. */
+    private void sendGathered() {
+        if (hasGathered) {
+            hasGathered = false;
+            node.flush();
+        }
+    }
+
+    private void gather(long session, Batch batch) {
         if (!batch.outcomes.isEmpty()) {
-            send.accept(session, new Packet.CommandResults(session, batch.firstSequence, batch.outcomes));
+            Packet results = new Packet.CommandResults(session, batch.firstSequence, batch.outcomes);
+            node.gather(0, () -> send.accept(session, results));
+            hasGathered = true;
             batch.outcomes = new ArrayList<>();
             batch.bytes = 0;
         }

@@ -73,8 +73,7 @@ public final class StateMachineRunner implements CommandResultSource, MachinePro
         this.indexWaiters = new AppliedIndexWaiters(machines);
         this.resultWaiters = new ResultWaiters(machines, resources.loops().callbacks::executeHere);
         this.clients = new ClientResultSender(
-                machines, indexWaiters, resources.config().maxEntryBytes(), (session, packet) -> node.loop()
-                        .execute(() -> toClient.accept(session, packet)));
+                machines, indexWaiters, resources.config().maxEntryBytes(), node.loop(), toClient);
         this.reader = new MachineReader(resources, machines, halts, indexWaiters);
         this.snapshots = new SnapshotScheduler(node, resources, compactor, machines, halts, indexWaiters);
         this.applier = new EntryApplier(resources, machines, halts, resultWaiters, clients, snapshots);
