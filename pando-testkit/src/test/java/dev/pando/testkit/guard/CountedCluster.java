@@ -1,9 +1,9 @@
 package dev.pando.testkit.guard;
 
 import dev.pando.CompactionPolicy;
-import dev.pando.Machine;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.client.ThreadlessClient;
 import dev.pando.internal.EventLoop;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.env.Environment;
@@ -16,8 +16,10 @@ import dev.pando.transport.testing.MemoryNetwork;
 import dev.pando.transport.testing.MemoryOptions;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Three production members in one thread, on virtual time. Nothing goes wrong, and everything takes as long as always, so that
@@ -43,11 +45,35 @@ final class CountedCluster {
             time, new SeededRandom(0), MemoryOptions.defaults().withDelays(NETWORK_NANOS, NETWORK_NANOS));
     private final Tally tally = new Tally();
     private final LocalMember leader;
+    private final Function<byte[], CompletableFuture<byte[]>> submitter;
 
-    CountedCluster() {
+    /** Where the application submits its commands. */
+    enum Route {
+        LEADER,
+        FOLLOWER,
+        CLIENT_OF_LEADER,
+        CLIENT_OF_FOLLOWER
+    }
+
+    CountedCluster(Route route) {
         leader = up(1, MemberBootstrap.Intent.START, List.of());
-        up(2, MemberBootstrap.Intent.JOIN, List.of(address(1)));
+        LocalMember follower = up(2, MemberBootstrap.Intent.JOIN, List.of(address(1)));
         up(3, MemberBootstrap.Intent.JOIN, List.of(address(1)));
+        submitter = switch (route) {
+            case LEADER -> leader.machine(Counter.TYPE)::submitAsync;
+            case FOLLOWER -> follower.machine(Counter.TYPE)::submitAsync;
+            case CLIENT_OF_LEADER -> clientOf(1);
+            case CLIENT_OF_FOLLOWER -> clientOf(2);
+        };
+    }
+
+    private Function<byte[], CompletableFuture<byte[]>> clientOf(int member) {
+        ThreadlessClient client = new ThreadlessClient(
+                new CountedLoop(time, tally, 0),
+                new CountedTransport(network.transport(host(4)), tally),
+                new SeededRandom(4),
+                List.of(address(member)));
+        return command -> client.submit(Counter.TYPE, command);
     }
 
     private LocalMember up(int number, MemberBootstrap.Intent intent, List<String> via) {
@@ -83,9 +109,9 @@ final class CountedCluster {
         return tally;
     }
 
-    /** Submits commands of 256 bytes at the leader, so many at a time, and lets all that comes of them happen. */
+    /** Submits commands of 256 bytes, so many at a time, and lets all that comes of them happen. */
     void carry(int commands, int inFlight) {
-        Program program = new Program(leader.machine(Counter.TYPE), commands, inFlight);
+        Program program = new Program(commands, inFlight);
         program.goOn();
         runUntil(() -> program.completed == commands);
         time.runFor(20_000_000);
@@ -94,15 +120,13 @@ final class CountedCluster {
     /** Submits the next command as soon as there may be another one; it has one thread. */
     private final class Program {
         private final byte[] command = new byte[256];
-        private final Machine<byte[], byte[]> machine;
         private final int commands;
         private final int inFlight;
         private int submitted;
         private int completed;
         private boolean busy;
 
-        Program(Machine<byte[], byte[]> machine, int commands, int inFlight) {
-            this.machine = machine;
+        Program(int commands, int inFlight) {
             this.commands = commands;
             this.inFlight = inFlight;
         }
@@ -117,7 +141,7 @@ final class CountedCluster {
         private void submit() {
             busy = false;
             submitted++;
-            machine.submitAsync(command).thenRun(() -> {
+            submitter.apply(command).thenRun(() -> {
                 completed++;
                 goOn();
             });

@@ -75,8 +75,15 @@ final class CountedTransport implements Transport {
             };
         }
 
+        /** Over TCP, this method wakes the connection's writer thread, and {@link #gather} does not. */
         @Override
         public boolean send(long group, Packet packet) {
+            tally.wakeUps++;
+            return gather(group, packet);
+        }
+
+        @Override
+        public boolean gather(long group, Packet packet) {
             long mark = tally.mark();
             boolean isSent = connection.send(group, packet);
             tally.wasSimulatedSince(mark);

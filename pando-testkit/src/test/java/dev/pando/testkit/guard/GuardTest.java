@@ -2,6 +2,7 @@ package dev.pando.testkit.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testkit.guard.CountedCluster.Route;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -35,11 +36,16 @@ final class GuardTest {
 
     @Test
     void entriesCostWhatIsStated() {
-        List<String> stated = STATED.lines().toList();
+        assertCosts(Route.LEADER, STATED);
+    }
+
+    /** Measures each row of a table like {@link #STATED}. */
+    static void assertCosts(Route route, String table) {
+        List<String> stated = table.lines().toList();
         List<String> measured = new ArrayList<>(stated.subList(0, 1));
         List<String> differences = new ArrayList<>();
         for (String row : stated.subList(1, stated.size())) {
-            String now = measure(Integer.parseInt(cells(row)[0]));
+            String now = measure(route, Integer.parseInt(cells(row)[0]));
             measured.add(now);
             differences.addAll(differences(row, now));
         }
@@ -67,15 +73,16 @@ final class GuardTest {
     }
 
     /** A row of the table. */
-    private static String measure(int inFlight) {
-        CountedCluster cluster = new CountedCluster();
+    private static String measure(Route route, int inFlight) {
+        CountedCluster cluster = new CountedCluster(route);
         cluster.carry(1, 1); // opens the session
+        int entries = route == Route.LEADER ? ENTRIES : Math.min(ENTRIES, 2_000 * inFlight);
         double[] before = cluster.tally().soFar();
-        cluster.carry(ENTRIES, inFlight);
+        cluster.carry(entries, inFlight);
         double[] after = cluster.tally().soFar();
         StringBuilder row = new StringBuilder(String.format(Locale.ROOT, "%9d", inFlight));
         for (int i = 0; i < after.length; i++) {
-            row.append(String.format(Locale.ROOT, "%10.1f", (after[i] - before[i]) * 1_000 / ENTRIES));
+            row.append(String.format(Locale.ROOT, "%10.1f", (after[i] - before[i]) * 1_000 / entries));
         }
         return row.toString();
     }
