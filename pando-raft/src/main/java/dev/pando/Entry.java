@@ -44,9 +44,18 @@ public record Entry(LogEntry encoded) {
 
     /**
      * Returns a copy of the appended payload or, for kinds other than {@link Kind#DATA}, of the entry's internal data.
+     * {@link #payloadBuffer} avoids the copy.
      */
     public byte[] payload() {
         return encoded.payload();
+    }
+
+    /**
+     * Returns the bytes of {@link #payload} without copying them, as a new read-only buffer at position 0. The buffer
+     * stays valid, but keeping it, like keeping the entry, retains the memory of all entries that arrived with it.
+     */
+    public ByteBuffer payloadBuffer() {
+        return encoded.payloadBuffer();
     }
 
     /**
@@ -85,7 +94,7 @@ public record Entry(LogEntry encoded) {
         if (kind() != Kind.DATA || machine() != OperatorEntries.MACHINE) {
             return Optional.empty();
         }
-        ByteBuffer payload = ByteBuffer.wrap(payload());
+        ByteBuffer payload = payloadBuffer();
         long skipped = OperatorEntries.skippedIndex(payload);
         return Optional.of(
                 skipped != 0

@@ -123,7 +123,7 @@ public final class Entries extends AbstractList<LogEntry> {
                 if (!hasNext()) {
                     throw new NoSuchElementException();
                 }
-                LogEntry entry = runs[run].entryAt(position);
+                LogEntry entry = runs[run].newEntryAt(position);
                 position += entry.length();
                 if (position == runs[run].bytes()) {
                     run++;

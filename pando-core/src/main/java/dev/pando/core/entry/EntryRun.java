@@ -61,7 +61,12 @@ public final class EntryRun {
         if (position == 0) {
             return first;
         }
-        return offset == last.offset() ? last : new LogEntry(first.bytes(), offset, lengthAt(position));
+        return offset == last.offset() ? last : newEntryAt(position);
+    }
+
+    /** Like {@link #entryAt}, but always creates the entry. Escape analysis can elide only such an unconditional one. */
+    LogEntry newEntryAt(int position) {
+        return new LogEntry(first.bytes(), first.offset() + position, lengthAt(position));
     }
 
     /** Returns the size of the first {@code count} entries (0 to all), which is the position of the next one. */

@@ -257,6 +257,13 @@ public final class LogEntry {
         return Arrays.copyOfRange(bytes, offset + HEADER_BYTES, offset + length());
     }
 
+    /** Returns a read-only view of the payload, from position 0 to its limit. */
+    public ByteBuffer payloadBuffer() {
+        return ByteBuffer.wrap(bytes)
+                .slice(offset + HEADER_BYTES, payloadLength())
+                .asReadOnlyBuffer();
+    }
+
     /** Returns the backing array, which may hold other records and must not be modified. */
     byte[] bytes() {
         return bytes;

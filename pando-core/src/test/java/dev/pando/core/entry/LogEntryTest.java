@@ -206,6 +206,21 @@ class LogEntryTest {
     }
 
     @Test
+    void aPayloadBufferIsAnIndependentReadOnlyViewOfOnlyThePayload() {
+        byte[][] payloads = {{1, 2}, {}, {3, 4, 5}};
+        List<LogEntry> entries = LogEntry.encodeAll(GROUP, 1, 1, 0, Proposal.data(payloads));
+
+        for (int i = 0; i < payloads.length; i++) {
+            ByteBuffer buffer = entries.get(i).payloadBuffer();
+            assertThat(buffer.position()).isZero();
+            assertThat(buffer.isReadOnly()).isTrue();
+            assertThat(buffer.clear()).isEqualTo(ByteBuffer.wrap(payloads[i]));
+            buffer.position(buffer.limit());
+            assertThat(entries.get(i).payloadBuffer()).isEqualTo(ByteBuffer.wrap(payloads[i]));
+        }
+    }
+
+    @Test
     void oneBufferShowsAllPayloads() {
         List<byte[]> payloads = List.of(new byte[] {1, 2}, new byte[0], new byte[] {3});
         EntryRun run =

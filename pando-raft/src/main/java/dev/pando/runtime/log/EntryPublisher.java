@@ -3,6 +3,7 @@ package dev.pando.runtime.log;
 import dev.pando.Entry;
 import dev.pando.core.entry.LogEntry;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -42,7 +43,9 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
         private final EntryDispatcher.Feed feed;
 
         // Guarded by this.
-        private final ArrayDeque<Entry> buffer = new ArrayDeque<>();
+        /** The undelivered batches. Only the running task uses the iterators, so it may do so without the lock. */
+        private final ArrayDeque<Iterator<LogEntry>> buffer = new ArrayDeque<>();
+
         private long demand;
 
         /** Null once the subscription is over, so that the subscriber can be garbage collected (rule 3.13). */
@@ -139,9 +142,7 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
                 if (ending || subscriber == null) {
                     return;
                 }
-                for (LogEntry entry : entries) {
-                    buffer.add(new Entry(entry));
-                }
+                buffer.add(entries.iterator());
             }
             wake();
         }
@@ -199,9 +200,11 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
                 return;
             }
             try {
-                for (Entry next = take(target); next != null; next = take(target)) {
-                    target.onNext(next);
-                    owedCredit += next.encoded().length();
+                for (Iterator<LogEntry> batch = take(target); batch != null; batch = take(target)) {
+                    // Created next to the call, so that the JIT compiler can elide an entry that is not kept.
+                    LogEntry next = batch.next();
+                    target.onNext(new Entry(next));
+                    owedCredit += next.length();
                     if (owedCredit >= BUFFER_BYTES / 2) {
                         feed.credit(owedCredit);
                         owedCredit = 0;
@@ -213,13 +216,19 @@ public final class EntryPublisher implements Flow.Publisher<Entry> {
             }
         }
 
-        /** Returns the next entry to deliver, or null if there is nothing to do now. Signals the end of the stream. */
-        private @Nullable Entry take(Flow.Subscriber<? super Entry> target) {
+        /**
+         * Takes one unit of demand and returns the batch whose next entry meets it, or returns null if there is nothing
+         * to do now. Signals the end of the stream.
+         */
+        private @Nullable Iterator<LogEntry> take(Flow.Subscriber<? super Entry> target) {
             Throwable cause;
             synchronized (this) {
+                while (!buffer.isEmpty() && !buffer.element().hasNext()) {
+                    buffer.remove();
+                }
                 if (demand > 0 && !buffer.isEmpty()) {
                     demand--;
-                    return buffer.poll();
+                    return buffer.element();
                 }
                 if (subscriber == null || !ending || !buffer.isEmpty()) {
                     running = false;

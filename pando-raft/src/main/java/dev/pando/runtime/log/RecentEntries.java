@@ -1,16 +1,23 @@
 package dev.pando.runtime.log;
 
+import dev.pando.core.entry.Entries;
+import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
-/** A size-bounded cache of the most recently applied entries, without gaps. Not thread-safe. */
+/**
+ * A size-bounded cache of the most recently applied entries, without gaps. It holds and evicts whole runs, so it
+ * allocates nothing per entry. Not thread-safe.
+ */
 final class RecentEntries {
     private final long maxBytes;
 
-    private LogEntry[] ring = new LogEntry[256];
-    private long firstIndex;
-    private int size;
+    /** The runs by the index of their last entry. */
+    private final NavigableMap<Long, EntryRun> runs = new TreeMap<>();
+
     private long bytes;
 
     RecentEntries(long maxBytes) {
@@ -18,76 +25,52 @@ final class RecentEntries {
     }
 
     boolean has(long index) {
-        return size > 0 && index >= firstIndex && index < firstIndex + size;
+        return !runs.isEmpty() && index >= runs.firstEntry().getValue().first().index() && index <= runs.lastKey();
     }
 
     /** Adds entries. Clears the cache first if they do not directly follow it. */
     void add(List<LogEntry> entries) {
-        if (size > 0 && entries.get(0).index() != firstIndex + size) {
+        if (!runs.isEmpty() && entries.get(0).index() != runs.lastKey() + 1) {
             clear();
         }
-        for (LogEntry entry : entries) {
-            addOne(entry);
+        for (EntryRun run : Entries.runsOf(entries)) {
+            runs.put(run.last().index(), run);
+            bytes += run.bytes();
+        }
+        while (bytes > maxBytes && runs.size() > 1) {
+            removeFirst();
         }
     }
 
-    /** Returns entries from a {@linkplain #has cached} index on: at least one, then as many as fit the limit. */
+    /** Returns entries from a {@linkplain #has cached} index on, up to the first that reaches the positive limit. */
     List<LogEntry> from(long index, long limitBytes) {
-        List<LogEntry> taken = new ArrayList<>();
-        long takenBytes = 0;
-        for (long i = index; has(i) && (taken.isEmpty() || takenBytes < limitBytes); i++) {
-            LogEntry entry = ring[slot(i)];
-            taken.add(entry);
-            takenBytes += entry.length();
+        List<EntryRun> taken = new ArrayList<>();
+        long leftBytes = limitBytes;
+        for (EntryRun run : runs.tailMap(index).values()) {
+            EntryRun rest = run.part((int) Math.max(0, index - run.first().index()), run.size());
+            if (rest.bytes() >= leftBytes) {
+                taken.add(rest.part(0, rest.sizeWithin(leftBytes - 1) + 1));
+                break;
+            }
+            taken.add(rest);
+            leftBytes -= rest.bytes();
         }
-        return taken;
+        return Entries.wrap(taken.toArray(EntryRun[]::new));
     }
 
+    /** Evicts the runs that end before the index. */
     void dropBefore(long index) {
-        while (size > 0 && firstIndex < index) {
+        while (!runs.isEmpty() && runs.firstKey() < index) {
             removeFirst();
         }
     }
 
     void clear() {
-        while (size > 0) {
-            removeFirst();
-        }
+        runs.clear();
+        bytes = 0;
     }
 
-    @SuppressWarnings("NullAway") // a slot outside of first..first+size holds nothing
     private void removeFirst() {
-        int slot = slot(firstIndex);
-        bytes -= ring[slot].length();
-        ring[slot] = null;
-        firstIndex++;
-        size--;
-    }
-
-    private void addOne(LogEntry entry) {
-        if (size == ring.length) {
-            grow();
-        }
-        if (size == 0) {
-            firstIndex = entry.index();
-        }
-        ring[slot(entry.index())] = entry;
-        size++;
-        bytes += entry.length();
-        while (bytes > maxBytes && size > 1) {
-            removeFirst();
-        }
-    }
-
-    private void grow() {
-        LogEntry[] larger = new LogEntry[2 * ring.length];
-        for (long i = firstIndex; i < firstIndex + size; i++) {
-            larger[(int) (i & (larger.length - 1))] = ring[slot(i)];
-        }
-        ring = larger;
-    }
-
-    private int slot(long index) {
-        return (int) (index & (ring.length - 1));
+        bytes -= runs.pollFirstEntry().getValue().bytes();
     }
 }

@@ -42,8 +42,7 @@ public final class PandoLogPeer extends AbstractPandoPeer {
         @Override
         public void onNext(Entry entry) {
             if (entry.kind() == Entry.Kind.DATA) {
-                byte[] payload = entry.payload();
-                counter.apply(payload, 0, payload.length);
+                counter.apply(entry.payloadBuffer());
             }
         }
 
