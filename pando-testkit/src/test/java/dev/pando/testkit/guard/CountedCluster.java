@@ -1,7 +1,7 @@
 package dev.pando.testkit.guard;
 
 import dev.pando.CompactionPolicy;
-import dev.pando.Machine;
+import dev.pando.Entry;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.internal.EventLoop;
@@ -16,22 +16,18 @@ import dev.pando.transport.testing.MemoryNetwork;
 import dev.pando.transport.testing.MemoryOptions;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
 
 /**
  * Three production members in one thread, on virtual time. Nothing goes wrong, and everything takes as long as always, so that
  * they do the same whenever and wherever they run.
  */
 final class CountedCluster {
-    /** A write to the log, with its sync. */
-    private static final long DISK_NANOS = 1_000_000;
-
-    private static final long NETWORK_NANOS = 100_000;
-
-    /** What the program takes for each command. With many in flight that, and no round trip, is what it waits for. */
-    private static final long PROGRAM_NANOS = 5_000;
-
     /** Less than an eighth of it is used, so that no further file of the log is made, which would be most of what is written. */
     private static final int SEGMENT_BYTES = 64 << 20;
 
@@ -39,12 +35,44 @@ final class CountedCluster {
     private static final long LIMIT_NANOS = 600_000_000_000L;
 
     private final ManualScheduler time = new ManualScheduler();
-    private final MemoryNetwork network = new MemoryNetwork(
-            time, new SeededRandom(0), MemoryOptions.defaults().withDelays(NETWORK_NANOS, NETWORK_NANOS));
+    private final Timing timing;
+    private final Api api;
+    private final MemoryNetwork network;
     private final Tally tally = new Tally();
     private final LocalMember leader;
 
+    /** The entries that the subscribers of a raw log have read, together. */
+    private long entriesRead;
+
+    /** How the application uses the cluster. */
+    enum Api {
+        STATE_MACHINE,
+        /** A raw log with a subscriber on each member, which reads every payload. */
+        RAW_LOG
+    }
+
+    /**
+     * How long things take.
+     *
+     * @param diskNanos a write to the log, with its fsync
+     * @param networkNanos a packet, one way
+     * @param programNanos the application's work for each command
+     */
+    record Timing(long diskNanos, long networkNanos, long programNanos) {
+        /** A local network. With many commands in flight, the application is the limit, not the round trip. */
+        static final Timing LOCAL = new Timing(1_000_000, 100_000, 5_000);
+    }
+
     CountedCluster() {
+        this(Timing.LOCAL, Api.STATE_MACHINE);
+    }
+
+    CountedCluster(Timing timing, Api api) {
+        this.timing = timing;
+        this.api = api;
+        long delayNanos = timing.networkNanos();
+        network = new MemoryNetwork(
+                time, new SeededRandom(0), MemoryOptions.defaults().withDelays(delayNanos, delayNanos));
         leader = up(1, MemberBootstrap.Intent.START, List.of());
         up(2, MemberBootstrap.Intent.JOIN, List.of(address(1)));
         up(3, MemberBootstrap.Intent.JOIN, List.of(address(1)));
@@ -54,12 +82,17 @@ final class CountedCluster {
         RaftOptions options = Raft.options()
                 .dataDir(Path.of("/data"))
                 .segmentBytes(SEGMENT_BYTES)
-                .compaction(CompactionPolicy.never())
-                .machine(Counter.TYPE, Counter::new);
+                .compaction(CompactionPolicy.never());
+        if (api == Api.STATE_MACHINE) {
+            options = options.machine(Counter.TYPE, Counter::new);
+        }
         MemberBootstrap.Started started =
                 new MemberBootstrap(new Host(number), options).start(intent, address(number), via);
         runUntil(() -> started.ready().isDone());
         started.ready().join();
+        if (api == Api.RAW_LOG) {
+            started.member().log().publisher(1, Runnable::run).subscribe(new Reader());
+        }
         return started.member();
     }
 
@@ -83,26 +116,66 @@ final class CountedCluster {
         return tally;
     }
 
+    long entriesRead() {
+        return entriesRead;
+    }
+
     /** Submits commands of 256 bytes at the leader, so many at a time, and lets all that comes of them happen. */
     void carry(int commands, int inFlight) {
-        Program program = new Program(leader.machine(Counter.TYPE), commands, inFlight);
+        carry(commands, inFlight, 256, completed -> {});
+    }
+
+    /** @param onCompleted receives the number of completed commands whenever it grows */
+    void carry(int commands, int inFlight, int bytes, IntConsumer onCompleted) {
+        Program program = new Program(new byte[bytes], commands, inFlight, onCompleted);
         program.goOn();
         runUntil(() -> program.completed == commands);
         time.runFor(20_000_000);
     }
 
+    long nowNanos() {
+        return time.nowNanos();
+    }
+
+    private final class Reader implements Flow.Subscriber<Entry> {
+        @Override
+        public void onSubscribe(Flow.Subscription subscription) {
+            subscription.request(Long.MAX_VALUE);
+        }
+
+        @Override
+        public void onNext(Entry entry) {
+            if (entry.kind() == Entry.Kind.DATA && entry.payloadBuffer().hasRemaining()) {
+                entriesRead++;
+            }
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            throw new AssertionError(failure);
+        }
+
+        @Override
+        public void onComplete() {
+            throw new AssertionError("The log has ended.");
+        }
+    }
+
     /** Submits the next command as soon as there may be another one; it has one thread. */
     private final class Program {
-        private final byte[] command = new byte[256];
-        private final Machine<byte[], byte[]> machine;
+        private final byte[] command;
+        private final Function<byte[], CompletableFuture<?>> target =
+                api == Api.RAW_LOG ? leader.log()::appendAsync : leader.machine(Counter.TYPE)::submitAsync;
+        private final IntConsumer onCompleted;
         private final int commands;
         private final int inFlight;
         private int submitted;
         private int completed;
         private boolean busy;
 
-        Program(Machine<byte[], byte[]> machine, int commands, int inFlight) {
-            this.machine = machine;
+        Program(byte[] command, int commands, int inFlight, IntConsumer onCompleted) {
+            this.command = command;
+            this.onCompleted = onCompleted;
             this.commands = commands;
             this.inFlight = inFlight;
         }
@@ -110,15 +183,15 @@ final class CountedCluster {
         void goOn() {
             if (!busy && submitted < commands && submitted - completed < inFlight) {
                 busy = true;
-                time.schedule(PROGRAM_NANOS, this::submit);
+                time.schedule(timing.programNanos(), this::submit);
             }
         }
 
         private void submit() {
             busy = false;
             submitted++;
-            machine.submitAsync(command).thenRun(() -> {
-                completed++;
+            target.apply(command).thenRun(() -> {
+                onCompleted.accept(++completed);
                 goOn();
             });
             goOn();
@@ -138,7 +211,7 @@ final class CountedCluster {
 
         @Override
         public EventLoop loop(String name, Consumer<Throwable> onFailure) {
-            return new CountedLoop(time, tally, name.endsWith("-writer") ? DISK_NANOS : 0);
+            return new CountedLoop(time, tally, name.endsWith("-writer") ? timing.diskNanos() : 0);
         }
 
         @Override
