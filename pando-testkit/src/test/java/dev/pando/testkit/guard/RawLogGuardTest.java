@@ -12,7 +12,7 @@ final class RawLogGuardTest {
     private static final int ENTRIES = 8_000;
     private static final int MEMBERS = 3;
 
-    /** The two runs differ slightly in where heartbeats and batch boundaries fall. */
+    /** The two runs differ slightly in where heartbeats and batch boundaries fall, and in the classes that they load. */
     private static final double NOISE = 1.05;
 
     /**
@@ -28,15 +28,14 @@ final class RawLogGuardTest {
     @ValueSource(ints = {16, 4_096})
     void aRawLogCostsNoMoreThanAStateMachine(int inFlight) {
         double[] limits = costPerEntry(Api.STATE_MACHINE, inFlight);
-        int heap = limits.length - 1;
-        limits[heap] += MEMBERS * (VIEW_BYTES - COPY_BYTES) / 1e3;
+        limits[limits.length - 1] += MEMBERS * (VIEW_BYTES - COPY_BYTES) / 1e3;
 
         double[] costs = costPerEntry(Api.RAW_LOG, inFlight);
 
         for (int i = 0; i < costs.length; i++) {
             assertThat(costs[i])
                     .as("column %d of %s, with limits %s", i, Arrays.toString(costs), Arrays.toString(limits))
-                    .isLessThanOrEqualTo((i == heap ? 1 : NOISE) * limits[i]);
+                    .isLessThanOrEqualTo(NOISE * limits[i]);
         }
     }
 
