@@ -3,11 +3,11 @@ package dev.pando.compare;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** Waiting for what can only be looked at now and then. */
+/** Waits for conditions that can only be polled. */
 final class Await {
     private Await() {}
 
-    /** Whether the condition came to hold within this time. */
+    /** Returns whether the condition became true in time. */
     static boolean holds(Duration within, BooleanSupplier condition) throws InterruptedException {
         long end = System.nanoTime() + within.toNanos();
         while (!condition.getAsBoolean()) {
@@ -19,10 +19,10 @@ final class Await {
         return true;
     }
 
-    /** @throws IllegalStateException if it did not */
+    /** @throws IllegalStateException if the condition does not become true in time */
     static void until(String what, Duration within, BooleanSupplier condition) throws InterruptedException {
         if (!holds(within, condition)) {
-            throw new IllegalStateException("not within " + within.toSeconds() + " s: " + what);
+            throw new IllegalStateException("Timed out after " + within.toSeconds() + " s waiting for " + what + ".");
         }
     }
 }

@@ -1,11 +1,14 @@
 package dev.pando.compare;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.IntStream;
 
-/** All members of a peer's group, in this process. */
+/** All members of one library's group, in this process. Closing the group deletes its data. */
 final class Group implements AutoCloseable {
     private static final Duration ELECTION = Duration.ofSeconds(90);
     private static final Duration SETTLING = Duration.ofSeconds(60);
@@ -13,13 +16,14 @@ final class Group implements AutoCloseable {
 
     private final Peer peer;
     private final Peer.Config config;
+    private final List<LoadGenerator> loads = new ArrayList<>();
 
     private Group(Peer peer, Peer.Config config) {
         this.peer = peer;
         this.config = config;
     }
 
-    /** Starts all of them, and waits for a leader. */
+    /** Starts all members and waits for a leader. */
     static Group start(Peer peer, Peer.Config config) throws Exception {
         Group group = new Group(peer, config);
         peer.init(config);
@@ -31,17 +35,52 @@ final class Group implements AutoCloseable {
         return group;
     }
 
+    /** Returns a load generator that appends at the leader. */
     LoadGenerator load() {
-        return new LoadGenerator(peer, config.payload(), config.dir());
+        return load(peer::append);
+    }
+
+    LoadGenerator load(Peer.Appender appender) {
+        LoadGenerator load = new LoadGenerator(appender, config.payload(), config.dir());
+        loads.add(load);
+        return load;
+    }
+
+    int leader() {
+        return peer.leader();
     }
 
     int aFollower() {
         return (peer.leader() + 1) % config.members();
     }
 
-    /** Waits until all have applied so many entries, or more, and equally many. */
+    Peer.Appender forwarder() {
+        return peer.forwarder(aFollower()).orElseThrow(() -> unsupported("appends on a follower"));
+    }
+
+    Peer.Client connectToLeader() {
+        return peer.connect(peer.leader()).orElseThrow(() -> unsupported("a remote client"));
+    }
+
+    private UnsupportedOperationException unsupported(String feature) {
+        return new UnsupportedOperationException("The adapter for " + peer.title() + " does not support " + feature + ".");
+    }
+
+    /** Starts the interval over which {@link #addChecks} reports the round-trip time, if one is configured. */
+    void restartRoundTrip() {
+        if (config.roundTripMs() > 0) {
+            peer.takeRoundTripMs();
+        }
+    }
+
+    /** Returns the disk space that the first member's data uses. */
+    long usedDiskBytes() throws IOException {
+        return Probe.usedDiskBytes(config.dir(0));
+    }
+
+    /** Waits until all members have applied the same number of entries, and at least the given number. */
     void settle(long entries) throws InterruptedException {
-        Await.until("all members have the same entries", SETTLING, () -> isSettled(entries));
+        Await.until("all members to apply the same entries", SETTLING, () -> isSettled(entries));
     }
 
     private boolean isSettled(long entries) {
@@ -51,26 +90,31 @@ final class Group implements AutoCloseable {
                         .allMatch(i -> peer.counter(i).count() == first);
     }
 
-    /** What is to be said of the group once so many entries were acknowledged. */
-    void afterwards(long entries, ObjectNode figures) throws InterruptedException {
+    /** Waits for the members to catch up, and adds the figures that show whether a measurement is valid. */
+    void addChecks(ObjectNode figures) throws InterruptedException {
+        if (config.roundTripMs() > 0) {
+            figures.put("measured_round_trip_ms", Json.round(peer.takeRoundTripMs(), 2));
+        }
+        long entries = loads.stream().mapToLong(LoadGenerator::acked).sum();
         boolean settled = Await.holds(SETTLING, () -> isSettled(entries));
         long sum = peer.counter(0).sum();
         boolean same = settled
                 && IntStream.range(1, config.members())
                         .allMatch(i -> peer.counter(i).sum() == sum);
-        double payload = (double) config.members() * config.payload() * Math.max(1, entries);
         figures.put("total_acked", entries)
                 .put("consistent", same)
-                .put("extra_applied", peer.counter(0).count() - entries)
-                .put("disk_bytes_per_payload_byte", Json.round(Probe.diskBytes(config.dir()) / payload, 2));
+                .put("extra_applied", peer.counter(0).count() - entries);
+        for (LoadGenerator load : loads) {
+            load.lastFailure().ifPresent(failure -> figures.put("last_failure", failure.toString()));
+        }
     }
 
     void stop(int member) throws Exception {
         peer.stopMember(member);
     }
 
-    /** Starts a member again, and waits until it has applied so many entries. */
-    void startAgain(int member, long entries, ObjectNode figures) throws Exception {
+    /** Restarts a member and waits until it has applied the given number of entries. */
+    void restart(int member, long entries, ObjectNode figures) throws Exception {
         long began = System.nanoTime();
         peer.startMember(member);
         long started = System.nanoTime();
@@ -97,7 +141,9 @@ final class Group implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (Exception e) {
-            throw new IllegalStateException("the members can't be stopped", e);
+            throw new IllegalStateException("Stopping the members failed.", e);
+        } finally {
+            new Scratch(config.dir(), config.ramDir()).delete();
         }
     }
 }

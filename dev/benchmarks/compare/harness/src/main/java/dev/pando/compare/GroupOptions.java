@@ -2,17 +2,13 @@ package dev.pando.compare;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which group is measured, and where results go: the options of every mode. */
+/** The options that all measuring commands share: which group to measure, and where the results go. */
 final class GroupOptions {
     private static final int LOWEST_PORT = 21_000;
     private static final int PORT_RANGES = 100;
@@ -26,7 +22,7 @@ final class GroupOptions {
     @Option(names = "--members", defaultValue = "3", description = "Number of voting members. Default: 3.")
     private int members;
 
-    @Option(names = "--payload", defaultValue = "256", description = "Bytes of an entry, 16 or more. Default: 256.")
+    @Option(names = "--payload", defaultValue = "256", description = "Entry size in bytes, 16 or more. Default: 256.")
     private int payload;
 
     @Option(
@@ -40,35 +36,56 @@ final class GroupOptions {
             names = "--election-ms",
             defaultValue = "0",
             description =
-                    "Election timeout in milliseconds; 0 for the library's default, which is the default here too.")
+                    "Election timeout in milliseconds. Default: 0, which keeps the library's default.")
     private long electionMs;
+
+    @Option(
+            names = "--round-trip-ms",
+            defaultValue = "0",
+            description = "Round-trip time to add between members (Pando only). Default: 0.")
+    private long roundTripMs;
 
     @Option(
             names = "--base-port",
             description =
-                    "First of 20 ports for each member. Default: below the range that the system gives to outgoing"
-                            + " connections, by this process's id.")
+                    "First port; each member gets 20. Default: derived from the process id, below the ephemeral range.")
     private @Nullable Integer basePort;
 
-    @Option(names = "--label", description = "Goes into the result as it is.")
+    @Option(names = "--label", description = "Text to include in each result.")
     private @Nullable String label;
 
-    @Option(names = "--out", description = "A file that the result is appended to, beside standard output.")
+    @Option(names = "--out", description = "A file to append the results to, in addition to standard output.")
     private @Nullable Path out;
 
     Peer create() throws ReflectiveOperationException {
         return Peers.create(peer);
     }
 
-    Group start(Scratch scratch) throws Exception {
-        return Group.start(create(), config(scratch));
+    /** Returns a copy with another payload size and group size. */
+    GroupOptions with(int otherPayload, int otherMembers) {
+        GroupOptions copy = new GroupOptions();
+        copy.peer = peer;
+        copy.members = otherMembers;
+        copy.payload = otherPayload;
+        copy.durable = durable;
+        copy.electionMs = electionMs;
+        copy.roundTripMs = roundTripMs;
+        copy.basePort = basePort;
+        copy.label = label;
+        copy.out = out;
+        return copy;
+    }
+
+    /** Starts a group in new scratch directories. */
+    Group start() throws Exception {
+        return Group.start(create(), config(Scratch.create()));
     }
 
     Peer.Config config(Scratch scratch) {
         if (payload < 2 * Long.BYTES) {
-            throw new IllegalArgumentException("--payload is 16 or more, not " + payload);
+            throw new IllegalArgumentException("The payload size must be at least 16 bytes, but is " + payload + ".");
         }
-        return new Peer.Config(members, scratch.dir(), scratch.ram(), durable, payload, electionMs, basePort());
+        return new Peer.Config(members, scratch.dir(), scratch.ram(), durable, payload, electionMs, roundTripMs, basePort());
     }
 
     int basePort() {
@@ -81,22 +98,25 @@ final class GroupOptions {
         return members;
     }
 
-    /** The same options once more, for a process that this one starts, which has ports of its own. */
+    int payload() {
+        return payload;
+    }
+
+    /** Returns the group's options as arguments for a child process, without the ports. */
     List<String> asArguments() {
         return new ArrayList<>(List.of(
                 "--peer", peer,
                 "--members", String.valueOf(members),
                 "--payload", String.valueOf(payload),
                 "--durable", String.valueOf(durable),
-                "--election-ms", String.valueOf(electionMs)));
+                "--election-ms", String.valueOf(electionMs),
+ "--round-trip-ms", String.valueOf(roundTripMs)));
     }
 
-    /** What a result begins with. */
+    /** Starts a result that describes this group. */
     ObjectNode header(String mode) throws ReflectiveOperationException {
         Peer library = create();
-        ObjectNode header = Json.object()
-                .put("mode", mode)
-                .put("date", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString())
+        ObjectNode header = Json.result(mode)
                 .put("peer", peer)
                 .put("title", library.title())
                 .put("durability", library.durability(durable))
@@ -104,6 +124,9 @@ final class GroupOptions {
                 .put("payload", payload)
                 .put("durable", durable)
                 .put("election_ms", electionMs);
+        if (roundTripMs > 0) {
+            header.put("round_trip_ms", roundTripMs);
+        }
         if (label != null) {
             header.put("label", label);
         }
@@ -111,9 +134,6 @@ final class GroupOptions {
     }
 
     void emit(ObjectNode result) throws IOException {
-        System.out.println(result);
-        if (out != null) {
-            Files.writeString(out, result + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-        }
+        Json.emit(result, out);
     }
 }

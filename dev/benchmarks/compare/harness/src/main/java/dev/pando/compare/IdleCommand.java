@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "idle", description = "What members that have little to do hold of the heap.")
+@Command(name = "idle", description = "Measures the heap that an idle member retains.")
 final class IdleCommand implements Callable<Integer> {
     private static final int ENTRIES = 10_000;
     private static final int IN_FLIGHT = 16;
@@ -15,9 +15,8 @@ final class IdleCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Scratch scratch = Scratch.create();
         long before = Probe.heldBytes();
-        try (Group group = options.start(scratch)) {
+        try (Group group = options.start()) {
             LoadGenerator load = group.load();
             load.append(ENTRIES, IN_FLIGHT);
             group.settle(ENTRIES);

@@ -6,10 +6,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** A result is a flat object on a line of its own. */
+/** Reads and writes results, each of which is a flat JSON object on its own line. */
 final class Json {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -17,6 +21,20 @@ final class Json {
 
     static ObjectNode object() {
         return MAPPER.createObjectNode();
+    }
+
+    /** Starts a result of the given kind. */
+    static ObjectNode result(String mode) {
+        return object().put("mode", mode)
+                .put("date", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
+    }
+
+    /** Prints a result, and appends it to the file if there is one. */
+    static void emit(ObjectNode result, @Nullable Path file) throws IOException {
+        System.out.println(result);
+        if (file != null) {
+            Files.writeString(file, result + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        }
     }
 
     static ObjectNode parse(String line) throws JsonProcessingException {

@@ -2,7 +2,7 @@ package dev.pando.compare;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -15,24 +15,22 @@ import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends from one thread. Closed loop: at most so many are outstanding, and latency is from just before the call to the
- * completion of its future. Open loop: they are due at a fixed rate, and latency is from when one was due, so that a stall
- * counts for all that it held up.
+ * Appends from one thread. A closed loop limits the appends in flight, and measures latency from just before the call.
+ * An open loop appends at a fixed rate, and measures latency from when an append was due, so that a stall counts
+ * against every append that it delays.
  */
 final class LoadGenerator {
-    /** In the open loop too, so that what can't keep up does not run out of memory first. */
-    private static final int MOST_OUTSTANDING = 1 << 13;
+    /** Bounds the memory of an open loop whose library cannot keep up. */
+    private static final int MAX_IN_FLIGHT = 1 << 13;
 
-    private static final List<Integer> WARM_UP_IN_FLIGHT = List.of(16, 256);
     private static final int PAYLOADS = 1024;
     private static final int STALLED_SECONDS = 30;
-    private static final long SETTLING_SECONDS = 1;
     private static final long SECOND = 1_000_000_000;
     private static final long SAMPLE_NANOS = 250_000_000;
     private static final long AFTER_FAILURE_NANOS = 100_000;
     private static final long SEED = 42;
 
-    private final Peer peer;
+    private final Peer.Appender appender;
     private final Path data;
     private final byte[][] payloads = new byte[PAYLOADS][];
     private final Probe probe = new Probe();
@@ -45,8 +43,8 @@ final class LoadGenerator {
     private long next;
     private long nextSample;
 
-    LoadGenerator(Peer peer, int payload, Path data) {
-        this.peer = peer;
+    LoadGenerator(Peer.Appender appender, int payload, Path data) {
+        this.appender = appender;
         this.data = data;
         Random random = new Random(SEED);
         for (int i = 0; i < PAYLOADS; i++) {
@@ -59,11 +57,11 @@ final class LoadGenerator {
         return acked.sum();
     }
 
-    @Nullable Throwable lastFailure() {
-        return lastFailure;
+    Optional<Throwable> lastFailure() {
+        return Optional.ofNullable(lastFailure);
     }
 
-    /** Appends exactly so many. */
+    /** Appends exactly {@code count} entries. */
     void append(long count, int inFlight) throws InterruptedException {
         Semaphore permits = new Semaphore(inFlight);
         for (long i = 0; i < count; i++) {
@@ -73,54 +71,61 @@ final class LoadGenerator {
         drain(permits, inFlight);
     }
 
-    /**
-     * Appends for some time, and measures nothing. First with few in flight: what a library does once for each batch is compiled only after some
-     * ten thousand of them, which take half a minute where they are large.
-     */
-    void warmUp(double seconds) throws InterruptedException {
-        for (int inFlight : WARM_UP_IN_FLIGHT) {
+    /** Returns a closed loop that measures nothing. */
+    WarmUp.Load unmeasured(int inFlight) {
+        return seconds -> {
             Semaphore permits = new Semaphore(inFlight);
-            closedLoop(permits, seconds / WARM_UP_IN_FLIGHT.size());
+            closedLoop(permits, seconds);
             drain(permits, inFlight);
-        }
+        };
     }
 
-    /** Closed loop; the first second is not measured. */
+    /** Returns how long a loop runs before it is measured for the given time. */
+    private static double settling(double seconds) {
+        return Math.min(1, seconds / 2);
+    }
+
+    /**
+     * Measures a closed loop. By Little's law, {@code inflight_reached} is throughput times mean latency. It falls
+     * short of {@code inFlight} if the submitting thread is the bottleneck.
+     */
     ObjectNode closed(int inFlight, double seconds) throws InterruptedException {
         Semaphore permits = new Semaphore(inFlight);
-        closedLoop(permits, SETTLING_SECONDS);
+        closedLoop(permits, settling(seconds));
         ObjectNode figures = Json.object().put("inflight", inFlight);
         measure(figures, () -> closedLoop(permits, seconds));
         drain(permits, inFlight);
-        return percentiles(figures);
+        percentiles(figures);
+        double reached = figures.path("throughput").asDouble() * figures.path("mean_us").asDouble() / 1e6;
+        return figures.put("inflight_reached", Json.round(reached, 1));
     }
 
-    /** Open loop; the first second is not measured. */
+    /** Measures an open loop. */
     ObjectNode open(int perSecond, double seconds) throws InterruptedException {
-        Semaphore permits = new Semaphore(MOST_OUTSTANDING);
-        openLoop(permits, perSecond, begun -> begun < SETTLING_SECONDS * perSecond);
+        Semaphore permits = new Semaphore(MAX_IN_FLIGHT);
+        openLoop(permits, perSecond, begun -> begun < settling(seconds) * perSecond);
         return open(permits, perSecond, begun -> begun < seconds * perSecond);
     }
 
-    /** How many {@link #open} appends in all. */
+    /** Returns the number of entries that {@link #open} appends. */
     static long dueIn(int perSecond, double seconds) {
-        return (long) Math.ceil((SETTLING_SECONDS + seconds) * perSecond);
+        return (long) Math.ceil((settling(seconds) + seconds) * perSecond);
     }
 
-    /** Open loop, measured from now until something else is done. */
+    /** Measures an open loop from now until {@code end} completes. */
     ObjectNode openUntil(int perSecond, Future<?> end) throws InterruptedException {
-        return open(new Semaphore(MOST_OUTSTANDING), perSecond, begun -> !end.isDone());
+        return open(new Semaphore(MAX_IN_FLIGHT), perSecond, begun -> !end.isDone());
     }
 
-    private ObjectNode open(Semaphore permits, int perSecond, LongPredicate goesOn) throws InterruptedException {
+    private ObjectNode open(Semaphore permits, int perSecond, LongPredicate continues) throws InterruptedException {
         ObjectNode figures = Json.object().put("rate", perSecond);
-        measure(figures, () -> openLoop(permits, perSecond, goesOn));
-        // What was due in time counts, whenever it ends.
-        drain(permits, MOST_OUTSTANDING);
+        measure(figures, () -> openLoop(permits, perSecond, continues));
+        // Appends that were due within the window count, however late they complete.
+        drain(permits, MAX_IN_FLIGHT);
         return percentiles(figures);
     }
 
-    /** A part of a run. */
+    /** The measured part of a run. */
     private interface Load {
         void run() throws InterruptedException;
     }
@@ -154,9 +159,9 @@ final class LoadGenerator {
         }
     }
 
-    private void openLoop(Semaphore permits, int perSecond, LongPredicate goesOn) throws InterruptedException {
+    private void openLoop(Semaphore permits, int perSecond, LongPredicate continues) throws InterruptedException {
         long begin = System.nanoTime();
-        for (long i = 0; goesOn.test(i); i++) {
+        for (long i = 0; continues.test(i); i++) {
             long due = begin + i * SECOND / perSecond;
             for (long now; (now = System.nanoTime()) < due; ) {
                 LockSupport.parkNanos(due - now);
@@ -169,11 +174,11 @@ final class LoadGenerator {
 
     private static void acquire(Semaphore permits) throws InterruptedException {
         if (!permits.tryAcquire(STALLED_SECONDS, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("no append was answered for " + STALLED_SECONDS + " s");
+            throw new IllegalStateException("No append completed for " + STALLED_SECONDS + " s.");
         }
     }
 
-    /** Now and then what was allocated is looked at, so that a thread that ends is not left out. */
+    /** Samples allocation periodically, so that threads that end are still counted. */
     private void sample(long now) {
         if (now - nextSample > 0) {
             probe.allocatedBytes();
@@ -182,7 +187,7 @@ final class LoadGenerator {
     }
 
     private void submit(Semaphore permits, long since) {
-        CompletableFuture<?> future = send(payloads[(int) (next++ % PAYLOADS)]);
+        CompletableFuture<?> future = send(appender, payloads[(int) (next++ % PAYLOADS)]);
         future.whenComplete((value, failure) -> {
             if (failure == null) {
                 acked.increment();
@@ -198,10 +203,10 @@ final class LoadGenerator {
         }
     }
 
-    @SuppressWarnings("IllegalCatch")
-    private CompletableFuture<?> send(byte[] payload) {
+    /** Appends, and turns an exception into a failed future. */
+    static CompletableFuture<?> send(Peer.Appender appender, byte[] payload) {
         try {
-            return peer.append(payload);
+            return appender.append(payload);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -216,7 +221,7 @@ final class LoadGenerator {
     private static void drain(Semaphore permits, int all) throws InterruptedException {
         if (!permits.tryAcquire(all, STALLED_SECONDS, TimeUnit.SECONDS)) {
             throw new IllegalStateException(
-                    (all - permits.availablePermits()) + " appends were not answered within " + STALLED_SECONDS + " s");
+                    (all - permits.availablePermits()) + " appends did not complete within " + STALLED_SECONDS + " s.");
         }
     }
 }

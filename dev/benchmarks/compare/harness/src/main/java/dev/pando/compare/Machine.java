@@ -10,47 +10,72 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Random;
-import java.util.concurrent.Phaser;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.IntStream;
-import java.util.zip.CRC32C;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.HdrHistogram.Histogram;
 
-/** What the machine itself can do, to put the other figures in proportion. */
-final class Machine {
-    private static final int MEMBERS = 3;
-    private static final int BLOCK = 4096;
-    private static final int LARGE_BLOCK = 256 << 10;
-    private static final int SYNCS = 10_000;
-    private static final int LARGE_SYNCS = 1024;
+/** Measures what the host can do without any Raft library. */
+final class Machine implements AutoCloseable {
+    private static final long FILE_BYTES = 64 << 20;
     private static final int MESSAGE = 256;
-    private static final int MESSAGES = 60_000;
-    private static final int MESSAGES_BEFORE = 20_000;
 
-    private final Path dir;
-    private final ObjectNode figures = Json.object();
+    /** The ways to split the entries in flight into batches. The fastest one is the limit. */
+    private static final List<Integer> BATCHES = List.of(1, 2, 4);
 
-    private Machine(Path dir) {
-        this.dir = dir;
+    /** The write sizes with which bandwidth is measured. The fastest one counts. */
+    private static final List<Integer> LARGE_WRITES = List.of(256 << 10, 1 << 20, SyncedFile.MAX_WRITE);
+
+    private final List<SyncedFile> files = new ArrayList<>();
+    private final double seconds;
+
+    /** @param seconds the duration of each trial */
+    Machine(Path dir, double seconds) throws IOException {
+        this.seconds = seconds;
+        for (int i = 0; i < Setting.MEMBERS; i++) {
+            files.add(new SyncedFile(dir.resolve("log-" + i), FILE_BYTES));
+        }
     }
 
-    /** Takes some twenty seconds. */
-    static ObjectNode measure(Path dir) throws IOException, InterruptedException {
-        Machine machine = new Machine(dir);
-        machine.describe();
-        machine.syncs();
-        machine.syncsAtOnce("sync_majority_of_3");
-        machine.syncsBesideWork();
-        new Rounds(dir).measure(machine.figures);
-        machine.bandwidth();
-        machine.roundTrip();
-        machine.checksum();
-        return machine.figures;
+    /** Describes the host, and measures an fsync, a loopback round trip and the disk's synced bandwidth. */
+    ObjectNode basics() throws IOException, InterruptedException, ExecutionException {
+        ObjectNode figures = Json.object();
+        describe(figures);
+        roundTrip(figures);
+        Histogram syncs = sync(files.get(0), SyncedFile.BLOCK);
+        double bandwidth = 0;
+        for (int bytes : LARGE_WRITES) {
+            bandwidth = Math.max(bandwidth, bandwidth(bytes));
+        }
+        return figures.put("direct_io", files.get(0).isDirect())
+                .put("sync_p50_us", Latencies.p50(syncs))
+                .put("sync_p99_us", Latencies.p99(syncs))
+                .put("synced_mb_per_s", Json.round(bandwidth / 1e6, 1));
     }
 
-    private void describe() throws IOException {
+    /** Measures the fastest {@link BareReplication} of a setting. */
+    ObjectNode limit(Setting setting) throws IOException, InterruptedException, ExecutionException {
+        List<ObjectNode> trials = new ArrayList<>();
+        for (int batches : BATCHES) {
+            if (setting.inFlight() % batches == 0) {
+                trials.add(new BareReplication(files, setting, batches).measure(seconds));
+            }
+        }
+        return Json.object()
+                .put("members", files.size())
+                .put("payload", setting.payload())
+                .put("inflight", setting.inFlight())
+                .setAll(trials.stream()
+                        .max(Comparator.comparingDouble(trial -> trial.path("throughput").asDouble()))
+                        .orElseThrow());
+    }
+
+    private static void describe(ObjectNode figures) throws IOException {
         String model = Files.readAllLines(Path.of("/proc/cpuinfo")).stream()
                 .filter(line -> line.startsWith("model name"))
                 .map(line -> line.substring(line.indexOf(':') + 1).trim())
@@ -62,86 +87,37 @@ final class Machine {
                 .put("os", System.getProperty("os.name") + ' ' + System.getProperty("os.version"));
     }
 
-    /** 4 KiB and fdatasync, one after the other. */
-    private void syncs() throws IOException {
-        Histogram growing = new Histogram(3);
-        try (SyncedFile file = SyncedFile.empty(dir.resolve("grow"))) {
-            file.write(SYNCS, BLOCK, growing);
-        }
-        Histogram within = new Histogram(3);
-        try (SyncedFile file = SyncedFile.filled(dir.resolve("filled"), (long) SYNCS * BLOCK)) {
-            file.write(SYNCS, BLOCK, within);
-        }
-        figures.put("sync_growing_p50_us", Latencies.p50(growing))
-                .put("sync_p50_us", Latencies.p50(within))
-                .put("sync_p99_us", Latencies.p99(within));
-    }
-
-    /** The same in three files, each of which begins when all have ended: until the second, which makes a majority. */
-    private void syncsAtOnce(String name) throws IOException, InterruptedException {
-        List<SyncedFile> files = IntStream.range(0, MEMBERS)
-                .mapToObj(i -> SyncedFile.filled(dir.resolve("at-once-" + i), (long) SYNCS * BLOCK))
-                .toList();
-        long[][] took = new long[MEMBERS][SYNCS];
-        Phaser together = new Phaser(MEMBERS);
-        List<Thread> threads = IntStream.range(0, MEMBERS)
-                .mapToObj(i -> new Thread(() -> {
-                    for (int round = 0; round < SYNCS; round++) {
-                        together.arriveAndAwaitAdvance();
-                        took[i][round] = files.get(i).writeOne(round, BLOCK);
-                    }
-                }))
-                .toList();
-        threads.forEach(Thread::start);
-        for (Thread thread : threads) {
-            thread.join();
-        }
-        for (SyncedFile file : files) {
-            file.close();
-        }
-        Histogram second = new Histogram(3);
-        for (int round = 0; round < SYNCS; round++) {
-            int at = round;
-            second.recordValue(IntStream.range(0, MEMBERS)
-                    .mapToLong(i -> took[i][at])
-                    .sorted()
-                    .skip(MEMBERS / 2)
-                    .findFirst()
-                    .orElseThrow());
-        }
-        figures.put(name + "_p50_us", Latencies.p50(second))
-                .put(name + "_p99_us", Latencies.p99(second))
-                .put(name + "_p999_us", Latencies.p999(second));
-    }
-
-    /** The same while one processor has something else to do: where that makes a difference it is the machine that stands still. */
-    private void syncsBesideWork() throws IOException, InterruptedException {
-        AtomicBoolean isOver = new AtomicBoolean();
-        Thread work = new Thread(() -> {
-            while (!isOver.get()) {
-                Thread.onSpinWait();
-            }
-        });
-        work.start();
-        try {
-            syncsAtOnce("sync_majority_of_3_beside_work");
-        } finally {
-            isOver.set(true);
-            work.join();
-        }
-    }
-
-    private void bandwidth() throws IOException {
-        try (SyncedFile file = SyncedFile.filled(dir.resolve("large"), (long) LARGE_SYNCS * LARGE_BLOCK)) {
+    /** Writes and syncs repeatedly for one trial, and returns the latencies. */
+    private Histogram sync(SyncedFile file, int bytes) throws IOException {
+        Histogram nanos = new Histogram(3);
+        long end = System.nanoTime() + (long) (seconds * 1e9);
+        do {
             long began = System.nanoTime();
-            file.write(LARGE_SYNCS, LARGE_BLOCK, new Histogram(3));
-            double seconds = (System.nanoTime() - began) / 1e9;
-            figures.put("synced_256k_mb_per_s", Json.round((double) LARGE_SYNCS * LARGE_BLOCK / 1e6 / seconds, 1));
+            file.append(bytes);
+            nanos.recordValue(System.nanoTime() - began);
+        } while (System.nanoTime() - end < 0);
+        return nanos;
+    }
+
+    /** Returns the total bytes per second of one writer for each member, all running at once. */
+    private double bandwidth(int bytes) throws InterruptedException, ExecutionException {
+        List<Callable<Histogram>> writers = new ArrayList<>();
+        files.forEach(file -> writers.add(() -> sync(file, bytes)));
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            long began = System.nanoTime();
+            long writes = 0;
+            for (Future<Histogram> writer : threads.invokeAll(writers)) {
+                writes += writer.get().getTotalCount();
+            }
+            return (double) writes * bytes * 1e9 / (System.nanoTime() - began);
+        } finally {
+            threads.shutdownNow();
         }
     }
 
-    /** 256 bytes there and back between two threads with blocking sockets on loopback. */
-    private void roundTrip() throws IOException {
+    /** Echoes 256 bytes between two threads with blocking loopback sockets. */
+    private void roundTrip(ObjectNode figures) throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Thread echo = new Thread(() -> echo(server));
             echo.setDaemon(true);
@@ -152,14 +128,13 @@ final class Machine {
                 DataInputStream in = new DataInputStream(socket.getInputStream());
                 OutputStream out = socket.getOutputStream();
                 Histogram nanos = new Histogram(3);
-                for (int i = 0; i < MESSAGES; i++) {
+                long end = System.nanoTime() + (long) (seconds * 1e9);
+                do {
                     long began = System.nanoTime();
                     out.write(message);
                     in.readFully(message);
-                    if (i >= MESSAGES_BEFORE) {
-                        nanos.recordValue(System.nanoTime() - began);
-                    }
-                }
+                    nanos.recordValue(System.nanoTime() - began);
+                } while (System.nanoTime() - end < 0);
                 figures.put("round_trip_p50_us", Latencies.p50(nanos)).put("round_trip_p99_us", Latencies.p99(nanos));
             }
         }
@@ -169,31 +144,18 @@ final class Machine {
         try (Socket socket = server.accept()) {
             socket.setTcpNoDelay(true);
             byte[] message = new byte[MESSAGE];
-            DataInputStream in = new DataInputStream(socket.getInputStream());
-            OutputStream out = socket.getOutputStream();
-            for (int i = 0; i < MESSAGES; i++) {
-                in.readFully(message);
-                out.write(message);
+            while (socket.getInputStream().readNBytes(message, 0, MESSAGE) == MESSAGE) {
+                socket.getOutputStream().write(message);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private void checksum() {
-        int length = 1 << 16;
-        int times = 4000;
-        byte[] bytes = new byte[length << 1];
-        new Random(1).nextBytes(bytes);
-        CRC32C crc = new CRC32C();
-        double best = 0;
-        for (int round = 0; round < 10; round++) {
-            long began = System.nanoTime();
-            for (int i = 0; i < times; i++) {
-                crc.update(bytes, i % length, length);
-            }
-            best = Math.max(best, (double) times * length / (System.nanoTime() - began));
+    @Override
+    public void close() throws IOException {
+        for (SyncedFile file : files) {
+            file.close();
         }
-        figures.put("crc32c_gb_per_s", Json.round(best, 2)).put("crc32c", crc.getValue());
     }
 }

@@ -1,12 +1,7 @@
 package dev.pando.compare;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -14,22 +9,25 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "machine",
-        description = "What the machine can do: a sync, three at once, synced bandwidth, a round trip, checksums.")
+        description = "Measures the host without any library: fsync, round trip, synced bandwidth, and bare replication"
+ + " for each setting of the comparison.")
 final class MachineCommand implements Callable<Integer> {
-    static final String MODE = "machine";
+    @Option(names = "--seconds", defaultValue = "1.5", description = "Duration of each of 30 trials. Default: 1.5.")
+    private double seconds;
 
-    @Option(names = "--out", description = "A file that the result is appended to, beside standard output.")
+    @Option(names = "--out", description = "A file to append the results to, in addition to standard output.")
     private @Nullable Path out;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        ObjectNode result = Json.object()
-                .put("mode", MODE)
-                .put("date", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString())
-                .setAll(Machine.measure(Scratch.create().dir()));
-        System.out.println(result);
-        if (out != null) {
-            Files.writeString(out, result + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    public Integer call() throws Exception {
+        try (Machine machine = new Machine(Scratch.create().dir(), seconds)) {
+            machine.limit(Setting.of(16)); // warms up the JIT compiler
+            for (List<Setting> settings : List.of(Setting.RATES, Setting.PAYLOADS)) {
+                for (Setting setting : settings) {
+                    Json.emit(Json.result("limit").setAll(machine.limit(setting)), out);
+                }
+            }
+            Json.emit(Json.result("machine").setAll(machine.basics()), out);
         }
         return 0;
     }

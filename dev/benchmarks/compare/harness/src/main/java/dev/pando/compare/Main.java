@@ -8,36 +8,39 @@ import picocli.CommandLine.IExecutionExceptionHandler;
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,
+scope = CommandLine.ScopeType.INHERIT,
         description =
                 "Runs a group of one Raft library on this machine and measures it. Each result is a JSON object on a line"
                         + " of its own.",
         subcommands = {
             AllCommand.class,
             RunCommand.class,
+PathsCommand.class,
             FailoverCommand.class,
             MemberCommand.class,
             RestartCommand.class,
             IdleCommand.class,
             VerifyCommand.class,
             MachineCommand.class,
-            TableCommand.class
+            TableCommand.class,
+ChartCommand.class
         })
 public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
         if (!Boolean.getBoolean("compare.verbose")) {
-            LogManager.getLogManager().reset(); // What goes through java.util.logging is not shown.
+            LogManager.getLogManager().reset(); // silences java.util.logging
         }
         int rc = new CommandLine(new Main())
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionExceptionHandler(failed())
                 .execute(args);
-        // Some libraries leave threads behind that are no daemons.
+        // Some libraries leave non-daemon threads behind.
         System.exit(rc);
     }
 
-    /** Says it in a result too. */
+    /** Reports an exception as a result, so that it appears in the tables. */
     private static IExecutionExceptionHandler failed() {
         return (failure, command, parsed) -> {
             failure.printStackTrace();

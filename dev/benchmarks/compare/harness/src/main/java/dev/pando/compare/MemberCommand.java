@@ -1,13 +1,13 @@
 package dev.pando.compare;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
+import java.time.temporal.ChronoField;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -15,15 +15,19 @@ import picocli.CommandLine.Option;
 @Command(
         name = "member",
         hidden = true,
-        description =
-                "One member that appends every 5 ms whenever it leads, and says what was acknowledged, and applied. Ends"
-                        + " with its standard input.")
+        description = "Runs one member, which appends while it leads and prints its progress. Exits when its standard"
+                + " input closes.")
 final class MemberCommand implements Callable<Integer> {
     static final String ACK = "ACK ";
     static final String APPLIED = "APPLIED ";
 
-    private static final int EVERY_MS = 5;
-    private static final int APPLIED_EVERY = 20;
+    /** The resolution of a failover: a new leader appends within one tick, and retries a failure after another. */
+    private static final int TICK_MS = 1;
+
+    /** The interval between appends otherwise, which keeps the load light and the log short. */
+    private static final int APPEND_TICKS = 10;
+
+    private static final int APPLIED_TICKS = 100;
 
     @Mixin
     private GroupOptions options = new GroupOptions();
@@ -37,73 +41,52 @@ final class MemberCommand implements Callable<Integer> {
     @Option(names = "--ram-dir", required = true)
     private Path ramDir = Path.of("");
 
-    private final AtomicLong printed = new AtomicLong();
-
-    /** Microseconds since 1970, so that processes can compare. */
+    /** Returns microseconds since 1970, which are comparable between processes. */
     static long micros() {
-        return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+        Instant now = Instant.now();
+        return now.getEpochSecond() * 1_000_000 + now.getLong(ChronoField.MICRO_OF_SECOND);
     }
 
     @Override
     public Integer call() throws Exception {
-        endWithInput();
+        exitWithInput();
         Peer.Config config = options.config(new Scratch(dir, ramDir));
         Peer peer = options.create();
         peer.init(config);
         Files.createDirectories(config.dir(member));
         peer.startMember(member);
         byte[] payload = new byte[config.payload()];
-        for (int tick = 0; true; tick++) {
-            if (tick % APPLIED_EVERY == 0) {
-                print(APPLIED + peer.counter(member).count());
+        CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+        long nextAppend = 0;
+        for (long tick = 0; true; tick++) {
+            if (tick % APPLIED_TICKS == 0) {
+                print(APPLIED, peer.counter(member).count());
             }
-            if (peer.leader() == member) {
-                append(peer, payload);
+            if ((tick >= nextAppend || last.isCompletedExceptionally()) && peer.leader() == member) {
+                last = LoadGenerator.send(peer::append, payload).thenRun(() -> print(ACK, micros()));
+                nextAppend = tick + APPEND_TICKS;
             }
-            Thread.sleep(EVERY_MS);
+            Thread.sleep(TICK_MS);
         }
     }
 
-    private static void endWithInput() {
+    private static void exitWithInput() {
         Thread watch = new Thread(
                 () -> {
                     try {
-                        while (System.in.read() >= 0) {
-                            // Nothing is said there.
-                        }
+                        System.in.transferTo(OutputStream.nullOutputStream());
                     } catch (IOException e) {
-                        // Then nobody can say anything any more.
+                        // A broken pipe also means that the parent is gone.
                     }
                     Runtime.getRuntime().halt(0);
                 },
-                "end-with-input");
+                "exit-with-input");
         watch.setDaemon(true);
         watch.start();
     }
 
-    private void append(Peer peer, byte[] payload) {
-        CompletableFuture<?> future;
-        try {
-            future = peer.append(payload);
-        } catch (RuntimeException e) {
-            future = CompletableFuture.failedFuture(e);
-        }
-        future.whenComplete((value, failure) -> {
-            if (failure == null) {
-                acknowledged(micros());
-            }
-        });
-    }
-
-    private void acknowledged(long now) {
-        long last = printed.get();
-        if (now > last && printed.compareAndSet(last, now)) {
-            print(ACK + now);
-        }
-    }
-
-    private static synchronized void print(String line) {
-        System.out.println(line);
+    private static synchronized void print(String prefix, long value) {
+        System.out.println(prefix + value);
         System.out.flush();
     }
 }

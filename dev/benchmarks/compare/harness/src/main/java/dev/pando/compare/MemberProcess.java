@@ -5,17 +5,17 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * One member in a process of its own, which appends whenever it leads and tells of what was acknowledged
- * ({@link MemberCommand}).
- */
+/** A child process that runs {@link MemberCommand}. Times are those of {@link MemberCommand#micros}. */
 final class MemberProcess implements AutoCloseable {
-    /** Ends with the process that started it, whose standard output it is. */
-    private final Process process;
+    private static final long NEVER = 0;
 
-    private volatile long lastAck = Long.MIN_VALUE;
+    private final Process process;
+    private final AtomicLong firstAck = new AtomicLong(NEVER);
+    private volatile long lastAck = NEVER;
     private volatile long applied = -1;
 
     private MemberProcess(Process process) {
@@ -25,15 +25,15 @@ final class MemberProcess implements AutoCloseable {
         reader.start();
     }
 
-    static MemberProcess start(GroupOptions options, int member, int basePort, Scratch scratch) throws IOException {
+    static MemberProcess start(GroupOptions options, int member, Scratch scratch) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("member"));
         arguments.addAll(options.asArguments());
         arguments.addAll(List.of(
                 "--member", String.valueOf(member),
-                "--base-port", String.valueOf(basePort),
+                "--base-port", String.valueOf(options.basePort()),
                 "--dir", scratch.dir().toString(),
                 "--ram-dir", scratch.ram().toString()));
-        // A process that is killed cannot remove the native libraries that it has unpacked.
+        // A killed process cannot remove the native libraries that it has unpacked.
         List<String> flags = List.of("-Djava.io.tmpdir=" + scratch.dir());
         return new MemberProcess(new ProcessBuilder(ChildJvm.command(flags, arguments))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -45,6 +45,7 @@ final class MemberProcess implements AutoCloseable {
             for (String line; (line = lines.readLine()) != null; ) {
                 if (line.startsWith(MemberCommand.ACK)) {
                     lastAck = Long.parseLong(line.substring(MemberCommand.ACK.length()));
+                    firstAck.compareAndSet(NEVER, lastAck);
                 } else if (line.startsWith(MemberCommand.APPLIED)) {
                     applied = Long.parseLong(line.substring(MemberCommand.APPLIED.length()));
                 }
@@ -56,32 +57,32 @@ final class MemberProcess implements AutoCloseable {
         }
     }
 
+    long pid() {
+        return process.pid();
+    }
+
     boolean isUp() {
         return applied >= 0;
     }
 
-    boolean applies() {
-        return applied > 0;
+    /** Returns the number of entries that the member last reported as applied. */
+    long applied() {
+        return applied;
     }
 
-    /** When the last append of this one was acknowledged, as {@link MemberCommand#micros} tells time; very early if never. */
+    /** Returns the time of the member's latest acknowledgement, or 0. */
     long lastAck() {
         return lastAck;
     }
 
-    /** SIGKILL or SIGSTOP. */
-    void signal(String name) throws IOException, InterruptedException {
-        if (name.equals("KILL")) {
-            process.destroyForcibly();
-            return;
-        }
-        int rc = new ProcessBuilder("kill", "-" + name, String.valueOf(process.pid()))
-                .inheritIO()
-                .start()
-                .waitFor();
-        if (rc != 0) {
-            throw new IllegalStateException("no process was sent SIG" + name);
-        }
+    /** Returns the time of the member's first acknowledgement since {@link #forgetAcks}. */
+    OptionalLong firstAck() {
+        long first = firstAck.get();
+        return first == NEVER ? OptionalLong.empty() : OptionalLong.of(first);
+    }
+
+    void forgetAcks() {
+        firstAck.set(NEVER);
     }
 
     @Override

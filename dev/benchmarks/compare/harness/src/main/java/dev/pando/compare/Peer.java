@@ -1,67 +1,109 @@
 package dev.pando.compare;
 
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One Raft library under test. An instance hosts some or all members of one group in this process. All members talk over
- * loopback sockets and keep their data under {@link Config#dir(int)}.
+ * An adapter for one Raft library. An instance hosts some or all members of one group in this process. Members
+ * communicate over loopback sockets and keep their data under {@link Config#dir(int)}. The default methods enable
+ * optional measurements.
  */
 public interface Peer {
 
     /**
-     * What a group is like.
+     * The configuration of a group.
      *
      * @param members number of voting members; ids are 0 to members - 1
      * @param dir scratch directory on disk
-     * @param ramDir scratch directory in memory where there is one, for files that are shared memory
+     * @param ramDir scratch directory in memory if available, for shared-memory files
      * @param durable whether an entry must be on disk on a majority before it is acknowledged
-     * @param payload size of the entries to come, 16 bytes or more
+     * @param payload entry size in bytes, 16 or more
      * @param electionMs election timeout to configure, or 0 for the library's default
+     * @param roundTripMs round-trip time to add between members, or 0; see {@link #takeRoundTripMs}
      * @param basePort member i may use ports basePort + 20 * i to basePort + 20 * i + 19
      */
-    record Config(int members, Path dir, Path ramDir, boolean durable, int payload, long electionMs, int basePort) {
+    record Config(
+            int members,
+            Path dir,
+            Path ramDir,
+            boolean durable,
+            int payload,
+            long electionMs,
+            long roundTripMs,
+            int basePort) {
         private static final int PORTS_EACH = 20;
 
-        /** The first port of a member. */
+        /** Returns a member's first port. */
         public int port(int member) {
             return basePort + PORTS_EACH * member;
         }
 
-        /** Where a member keeps its data; exists before it is started. */
+        /** Returns a member's data directory, which exists before the member starts. */
         public Path dir(int member) {
             return dir.resolve("m" + member);
         }
     }
 
-    /** Library and version, and what it runs on, such as "Apache Ratis 3.2.0 (gRPC)". */
+    /** Submits entries, from one thread at a time. Payloads are never modified, so they need not be copied. */
+    interface Appender {
+        CompletableFuture<?> append(byte[] payload);
+    }
+
+    /** The library's remote client. It follows leader changes and retries by itself. */
+    interface Client extends Appender, AutoCloseable {
+        @Override
+        void close();
+    }
+
+    /** Returns the library's name, version and transport, such as "Apache Ratis 3.3.0 (gRPC)". */
     String title();
 
-    /** What this configuration promises about data on disk when an append is acknowledged. */
+    /** Describes what this configuration guarantees about data on disk when an append is acknowledged. */
     String durability(boolean durable);
 
     /** Called once, before any member is started. */
     void init(Config config) throws Exception;
 
-    /** Starts a member, or starts it again on the same data; need not wait for an election. */
+    /** Starts or restarts a member. Need not wait for an election. */
     void startMember(int member) throws Exception;
 
-    /** Stops one member as the library means it to be stopped. */
+    /** Stops one member gracefully. */
     void stopMember(int member) throws Exception;
 
-    /** The member hosted in this process that is leader and ready for appends, or -1. Called for every append. */
+    /** Returns the member in this process that is the leader and accepts appends, or -1. Called frequently. */
     int leader();
 
     /**
-     * Submits one entry at the leader, in process. Completes when the entry is committed and applied to the leader's state
-     * machine; exceptionally if there is no leader here or it failed. Called from one thread at a time. The array is never
-     * modified, so it need not be copied.
+     * Submits one entry at the leader, in process, under the contract of {@link Appender}. The future completes when
+     * the leader has applied the entry, and fails if the leader is not in this process.
      */
     CompletableFuture<?> append(byte[] payload);
 
-    /** The state machine of a member hosted here. */
+    /** Returns the state machine of a member in this process. */
     Counter counter(int member);
 
-    /** Stops everything that still runs. */
+    /** Stops all members that still run. */
     void stopAll() throws Exception;
+
+    /** Returns an appender at a member in this process, which forwards to the leader. Empty if unsupported. */
+    default Optional<Appender> forwarder(int member) {
+        return Optional.empty();
+    }
+
+    /** Connects a remote client to a member, which may be in another process. Empty if unsupported. */
+    default Optional<Client> connect(int member) {
+        return Optional.empty();
+    }
+
+    /** Returns the election timeout in effect. Empty if the library has no single such value. */
+    default OptionalLong electionTimeoutMs() {
+        return OptionalLong.empty();
+    }
+
+    /** Returns the mean round-trip time that was added between members since the previous call. */
+    default double takeRoundTripMs() {
+        throw new UnsupportedOperationException("The adapter for " + title() + " does not support --round-trip-ms.");
+    }
 }

@@ -4,10 +4,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The libraries there are adapters for, by the name of their folder. */
+/** The libraries that have adapters, by their {@code --peer} name. */
 final class Peers {
-    /** What all others are held against. */
     static final String PANDO = "pando";
+    static final String PANDO_LOG = "pando-log";
+    static final String JGROUPS = "jgroups";
 
     private static final Map<String, String> CLASSES = classes();
 
@@ -16,12 +17,12 @@ final class Peers {
     private static Map<String, String> classes() {
         Map<String, String> classes = new LinkedHashMap<>();
         classes.put(PANDO, "dev.pando.compare.pando.PandoPeer");
-        classes.put("pando-log", "dev.pando.compare.pando.PandoLogPeer");
+        classes.put(PANDO_LOG, "dev.pando.compare.pando.PandoLogPeer");
         classes.put("ratis", "dev.pando.compare.ratis.RatisPeer");
         classes.put("jraft", "dev.pando.compare.jraft.JRaftPeer");
         classes.put("aeron", "dev.pando.compare.aeron.AeronPeer");
         classes.put("microraft", "dev.pando.compare.microraft.MicroRaftPeer");
-        classes.put("jgroups", "dev.pando.compare.jgroups.JGroupsPeer");
+        classes.put(JGROUPS, "dev.pando.compare.jgroups.JGroupsPeer");
         return classes;
     }
 
@@ -29,17 +30,31 @@ final class Peers {
         return List.copyOf(CLASSES.keySet());
     }
 
-    /** Whether it is Pando, in whichever way it is used. */
+    /** Returns a library's name as the documentation spells it. */
+    static String displayName(String name) {
+        return switch (name) {
+            case PANDO -> "Pando";
+            case PANDO_LOG -> "Pando, raw log";
+            case "ratis" -> "Ratis";
+            case "jraft" -> "SOFAJRaft";
+            case "aeron" -> "Aeron Cluster";
+            case "microraft" -> "MicroRaft";
+            case JGROUPS -> "jgroups-raft";
+            default -> name;
+        };
+    }
+
+    /** Returns whether the name is one of Pando's adapters. */
     static boolean isPando(String name) {
         return folder(name).equals(PANDO);
     }
 
-    /** Where it was built; what is not known by name was brought along on the class path. */
+    /** Returns an adapter's module. An unknown name is a class on the user's class path. */
     static String folder(String name) {
         return name.startsWith(PANDO) ? PANDO : CLASSES.containsKey(name) ? name : "harness";
     }
 
-    /** @param name of one of these, or of a class that is on the class path */
+    /** @param name one of {@link #names}, or a class on the class path */
     static Peer create(String name) throws ReflectiveOperationException {
         return Class.forName(CLASSES.getOrDefault(name, name))
                 .asSubclass(Peer.class)

@@ -1,14 +1,17 @@
 package dev.pando.compare;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Counters of this process and its disk, read from the JVM and from /proc. */
 final class Probe {
@@ -25,6 +28,10 @@ final class Probe {
         return SYSTEM.getProcessCpuTime();
     }
 
+    static long compileMillis() {
+        return ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
+    }
+
     static long gcMillis() {
         return ManagementFactory.getGarbageCollectorMXBeans().stream()
                 .mapToLong(GarbageCollectorMXBean::getCollectionTime)
@@ -32,15 +39,15 @@ final class Probe {
                 .sum();
     }
 
-    /** Bytes of the heap that are held after a collection. */
+    /** Returns the heap bytes that are retained after a garbage collection. */
     static long heldBytes() {
         System.gc();
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 
     /**
-     * Bytes allocated on the heap so far, as the sum over threads. A thread that has ended keeps the last value that was seen, so
-     * this is called now and then during a run too.
+     * Returns the heap bytes that all threads have allocated so far. A thread that has ended keeps its last sampled
+     * value, so call this periodically during a run.
      */
     synchronized long allocatedBytes() {
         long[] ids = THREADS.getAllThreadIds();
@@ -53,7 +60,7 @@ final class Probe {
         return allocated.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** The most that was resident since {@link #resetPeakRss}, in MiB; -1 where that is not told. */
+    /** Returns the peak resident memory since {@link #resetPeakRss} in MiB, or -1 if unavailable. */
     static long peakRssMb() {
         try {
             for (String line : Files.readAllLines(Path.of("/proc/self/status"))) {
@@ -67,18 +74,18 @@ final class Probe {
         return -1;
     }
 
-    /** Where that can't be done the peak is that of the whole process. */
+    /** If the reset fails, the peak covers the lifetime of the process. */
     static void resetPeakRss() {
         try {
             Files.writeString(Path.of("/proc/self/clear_refs"), "5");
         } catch (IOException e) {
-            System.err.println("the peak of memory is not reset: " + e);
+            System.err.println("Resetting the peak resident memory failed: " + e);
         }
     }
 
     /**
-     * Bytes written to the block device that holds the directory, by anyone on this machine; -1 where that is not told. (What the
-     * kernel says of one process is no use: it counts a whole large folio, up to 2 MiB, for the first byte changed in it.)
+     * Returns the bytes that any process has written to the directory's block device, or -1 if unavailable. The
+     * per-process counter is unsuitable: it counts a whole folio, up to 2 MiB, for the first byte changed in it.
      */
     static long deviceBytes(Path dir) {
         try {
@@ -97,16 +104,25 @@ final class Probe {
         return -1;
     }
 
-    /** Blocks that a directory's files have on disk, not their lengths; -1 where that is not told. */
-    static long diskBytes(Path dir) {
-        try {
-            Process du = new ProcessBuilder("du", "-s", "-B1", dir.toString())
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            String out = new String(du.getInputStream().readAllBytes(), UTF_8);
-            return Long.parseLong(out.split("\\s+", 2)[0]);
-        } catch (IOException | NumberFormatException e) {
-            return -1;
+    /**
+     * Returns the size of the 4 KiB blocks in a directory's files that are not all zeros. This leaves out preallocated
+     * space, which is constant and would dominate a short run.
+     */
+    static long usedDiskBytes(Path dir) throws IOException {
+        byte[] zeros = new byte[SyncedFile.BLOCK];
+        byte[] block = new byte[SyncedFile.BLOCK];
+        long used = 0;
+        try (Stream<Path> files = Files.walk(dir)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 20)) {
+                    for (int read; (read = in.readNBytes(block, 0, block.length)) > 0; ) {
+                        used += Arrays.equals(block, 0, read, zeros, 0, read) ? 0 : block.length;
+                    }
+                } catch (NoSuchFileException e) {
+                    // The member has just deleted or renamed a temporary file.
+                }
+            }
         }
+        return used;
     }
 }

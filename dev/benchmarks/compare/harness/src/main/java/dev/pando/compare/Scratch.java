@@ -8,10 +8,10 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /**
- * Folders for one run, which go when the process ends, however it does but for SIGKILL.
+ * Directories for one run. They are deleted when the process exits, unless it gets SIGKILL.
  *
- * @param dir in the folder for temporary files: on the disk that is measured
- * @param ram in memory, where that can be had
+ * @param dir in the temporary directory, whose disk is the one measured
+ * @param ram in memory if available
  */
 record Scratch(Path dir, Path ram) {
     private static final Path MEMORY = Path.of("/dev/shm");
@@ -26,13 +26,13 @@ record Scratch(Path dir, Path ram) {
         return scratch;
     }
 
-    /** Sooner than that. */
+    /** Deletes the directories now. */
     void delete() {
         delete(dir);
         delete(ram);
     }
 
-    private static void delete(Path dir) {
+    static void delete(Path dir) {
         if (!Files.exists(dir)) {
             return;
         }
@@ -41,7 +41,7 @@ record Scratch(Path dir, Path ram) {
                 Files.deleteIfExists(file);
             }
         } catch (IOException | UncheckedIOException e) {
-            System.err.println("could not remove " + dir + ": " + e);
+            System.err.println("Deleting " + dir + " failed: " + e);
         }
     }
 }

@@ -1,57 +1,70 @@
 package dev.pando.compare;
 
+import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import org.HdrHistogram.Histogram;
+import java.util.Random;
 
-/** A file that is written block by block, each of them synced; deleted when it is closed. */
-record SyncedFile(Path path, FileChannel channel) implements AutoCloseable {
-    private static final int FILL = 1 << 20;
+/**
+ * The cheapest durable log that a library could have: a preallocated file that is overwritten in a ring, with direct
+ * I/O where available, so that fdatasync has no metadata to write. Used by one thread at a time.
+ */
+final class SyncedFile implements AutoCloseable {
+    static final int BLOCK = 4096;
+    static final int MAX_WRITE = 4 << 20;
 
-    static SyncedFile empty(Path path) {
+    private final Path path;
+    private final FileChannel channel;
+    private final boolean isDirect;
+    private final long size;
+    private final ByteBuffer buffer = ByteBuffer.allocateDirect(MAX_WRITE + BLOCK).alignedSlice(BLOCK);
+    private long position;
+
+    /** @param size a multiple of {@link #MAX_WRITE} */
+    SyncedFile(Path path, long size) throws IOException {
+        this.path = Files.createFile(path);
+        this.size = size;
+        FileChannel opened;
+        boolean direct = true;
         try {
-            return new SyncedFile(path, FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            opened = FileChannel.open(path, StandardOpenOption.WRITE, ExtendedOpenOption.DIRECT);
+        } catch (IOException | UnsupportedOperationException e) {
+            opened = FileChannel.open(path, StandardOpenOption.WRITE);
+            direct = false;
+        }
+        channel = opened;
+        isDirect = direct;
+        byte[] noise = new byte[MAX_WRITE];
+        new Random(1).nextBytes(noise);
+        buffer.put(noise);
+        for (long filled = 0; filled < size; filled += MAX_WRITE) {
+            append(MAX_WRITE);
         }
     }
 
-    static SyncedFile filled(Path path, long size) {
-        SyncedFile file = empty(path);
-        try {
-            ByteBuffer zeros = ByteBuffer.allocateDirect(FILL);
-            for (long at = 0; at < size; at += FILL) {
-                file.channel.write(zeros.duplicate(), at);
-            }
-            file.channel.force(true);
-            return file;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    boolean isDirect() {
+        return isDirect;
     }
 
-    void write(int count, int size, Histogram nanos) {
-        for (int i = 0; i < count; i++) {
-            nanos.recordValue(writeOne(i, size));
-        }
+    /** Returns the buffer that {@link #append} writes from, with room for the given number of bytes. */
+    ByteBuffer buffer(int bytes) {
+        return buffer.clear().limit(bytes);
     }
 
-    /** How long it took, in nanoseconds. */
-    long writeOne(int number, int size) {
-        try {
-            ByteBuffer block = ByteBuffer.allocateDirect(size).putInt(0, number);
-            long began = System.nanoTime();
-            channel.write(block, (long) number * size);
-            channel.force(false);
-            return System.nanoTime() - began;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    /** Writes up to {@link #MAX_WRITE} bytes, rounded up to whole blocks, and syncs them. */
+    void append(int bytes) throws IOException {
+        ByteBuffer blocks = buffer((bytes + BLOCK - 1) & -BLOCK);
+        if (position + blocks.remaining() > size) {
+            position = 0;
         }
+        while (blocks.hasRemaining()) {
+            position += channel.write(blocks, position);
+        }
+        channel.force(false);
     }
 
     @Override

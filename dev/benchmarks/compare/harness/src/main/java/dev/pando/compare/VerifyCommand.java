@@ -16,8 +16,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "verify",
         description =
-                "Durability, seen with strace: how many syncs an entry takes, with 1 and with 256 in flight; and whether an"
-                        + " acknowledgement takes longer when each sync is made to take 20 ms longer.")
+"Checks durability with strace: counts fsyncs per entry, and delays each fsync by 20 ms to show"
+ + " that acknowledgements wait for it.")
 final class VerifyCommand implements Callable<Integer> {
     private static final Set<String> SYNCS = Set.of("fsync", "fdatasync", "msync", "sync_file_range", "sync", "syncfs");
     private static final int COLUMNS = 5;
@@ -26,7 +26,7 @@ final class VerifyCommand implements Callable<Integer> {
     @Mixin
     private GroupOptions options = new GroupOptions();
 
-    @Option(names = "--seconds", defaultValue = "4", description = "Of each run. Default: 4.")
+    @Option(names = "--seconds", defaultValue = "4", description = "Duration of each run. Default: 4.")
     private double seconds;
 
     @Override
@@ -61,7 +61,7 @@ final class VerifyCommand implements Callable<Integer> {
         return String.join(",", SYNCS);
     }
 
-    /** From the table that strace -c prints. */
+    /** Sums the sync calls in the table that strace -c prints. */
     private static long calls(Path counts) throws IOException {
         long calls = 0;
         for (String line : Files.readAllLines(counts)) {
@@ -94,7 +94,7 @@ final class VerifyCommand implements Callable<Integer> {
         }
         int rc = process.waitFor();
         if (!result.has("total_acked")) {
-            throw new IllegalStateException("the traced run ended with " + rc + ": " + result);
+            throw new IllegalStateException("The traced run exited with " + rc + ": " + result);
         }
         return result;
     }

@@ -3,17 +3,18 @@ package dev.pando.compare;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 
-/** What this process uses from one moment to another. */
+/** The resources that this process uses during one measurement. */
 final class Window {
     private final Probe probe;
     private final Path data;
     private final long allocated;
     private final long device;
     private final long gc = Probe.gcMillis();
+    private final long compile = Probe.compileMillis();
     private final long cpu;
     private final long began;
 
-    /** Begins now. */
+    /** Starts the window. */
     Window(Probe probe, Path data) {
         this.probe = probe;
         this.data = data;
@@ -24,7 +25,7 @@ final class Window {
         this.began = System.nanoTime();
     }
 
-    /** Ends now, in which time so many entries were acknowledged. */
+    /** Ends the window, in which the given number of entries was acknowledged. */
     void end(long entries, ObjectNode figures) {
         double seconds = (System.nanoTime() - began) / 1e9;
         double cpuSeconds = (Probe.cpuNanos() - cpu) / 1e9;
@@ -37,6 +38,7 @@ final class Window {
                 .put("cpu_us_per_entry", Json.round(cpuSeconds * 1e6 / each, 3))
                 .put("alloc_bytes_per_entry", Json.round(allocatedBytes / each, 1))
                 .put("gc_ms", Probe.gcMillis() - gc)
+                .put("jit_ms", Probe.compileMillis() - compile)
                 .put("peak_rss_mb", Probe.peakRssMb());
         if (device >= 0) {
             figures.put("device_bytes_per_entry", Json.round(deviceBytes / each, 1));

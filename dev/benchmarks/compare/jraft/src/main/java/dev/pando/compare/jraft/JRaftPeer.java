@@ -2,6 +2,7 @@ package dev.pando.compare.jraft;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Iterator;
+import com.alipay.sofa.jraft.JRaftUtils;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftGroupService;
 import com.alipay.sofa.jraft.Status;
@@ -11,6 +12,9 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
+import com.alipay.sofa.jraft.rpc.RpcServer;
+import com.alipay.sofa.jraft.rpc.impl.BoltRpcServer;
 import dev.pando.compare.Counter;
 import dev.pando.compare.Peer;
 import java.nio.ByteBuffer;
@@ -69,8 +73,18 @@ public final class JRaftPeer implements Peer {
         if (config.electionMs() > 0) {
             o.setElectionTimeoutMs((int) config.electionMs());
         }
-        services[i] = new RaftGroupService("bench", new PeerId("127.0.0.1", config.port(i)), o);
+        services[i] = new RaftGroupService("bench", new PeerId("127.0.0.1", config.port(i)), o, server(i, o));
         nodes[i] = services[i].start();
+    }
+
+    /** Creates the server that SOFAJRaft would create, but bound to loopback instead of all interfaces. */
+    private RpcServer server(int i, NodeOptions o) {
+        RpcServer server = new BoltRpcServer(new com.alipay.remoting.rpc.RpcServer("127.0.0.1", config.port(i), true));
+        RaftRpcServerFactory.addRaftRequestProcessors(
+                server,
+                JRaftUtils.createExecutor("RAFT-RPC-executor-", o.getRaftRpcThreadPoolSize()),
+                JRaftUtils.createExecutor("CLI-RPC-executor-", o.getCliRpcThreadPoolSize()));
+        return server;
     }
 
     @Override

@@ -2,19 +2,23 @@ package dev.pando.compare.pando;
 
 import dev.pando.CompactionPolicy;
 import dev.pando.Member;
+import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.compare.Counter;
 import dev.pando.compare.Peer;
+import dev.pando.transport.tcp.TcpOptions;
+import dev.pando.transport.tcp.TcpTransport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Members of one cluster: the first founds it, the others join it through the first. The log is kept whole, as it is by others. */
+/** A Pando cluster: member 0 bootstraps it, and the others join. Compaction is off, as for the other libraries. */
 abstract class AbstractPandoPeer implements Peer {
     private static final String HOST = "127.0.0.1:";
 
@@ -24,18 +28,10 @@ abstract class AbstractPandoPeer implements Peer {
     private AtomicReferenceArray<@Nullable Running> members = new AtomicReferenceArray<>(0);
     private List<Counter> counters = List.of();
     private volatile int leader = -1;
+    private LinkDelay delay = new LinkDelay(0);
 
-    /**
-     * A member that runs here.
-     *
-     * @param appender appends to it
-     */
+    /** A member in this process, with its appender. */
     record Running(Member member, Appender appender) {}
-
-    /** A way to append at one member. */
-    interface Appender {
-        CompletableFuture<?> append(byte[] payload);
-    }
 
     @Override
     public final String durability(boolean durable) {
@@ -45,6 +41,7 @@ abstract class AbstractPandoPeer implements Peer {
     @Override
     public final void init(Config wanted) {
         config = wanted;
+        delay = new LinkDelay(wanted.roundTripMs());
         members = new AtomicReferenceArray<>(wanted.members());
         counters = IntStream.range(0, wanted.members())
                 .mapToObj(i -> new Counter())
@@ -66,7 +63,7 @@ abstract class AbstractPandoPeer implements Peer {
         });
     }
 
-    /** Founds the cluster, joins it, or goes on with what is there: the library knows which, from the data. */
+    /** Bootstraps or joins the cluster. Both calls resume from existing data. */
     private Member up(int number, RaftOptions options) {
         String listen = HOST + config.port(number);
         return number == 0 ? options.start(listen) : options.join(listen, List.of(HOST + config.port(0)));
@@ -74,14 +71,54 @@ abstract class AbstractPandoPeer implements Peer {
 
     private RaftOptions options(int number) {
         RaftOptions options = Raft.options().compaction(CompactionPolicy.never());
+        if (config.roundTripMs() > 0) {
+            options = options.transport(() -> delay.wrap(new TcpTransport(TcpOptions.builder().build())));
+        }
         RaftOptions stored = config.durable() ? options.dataDir(config.dir(number)) : options.ephemeral();
         return config.electionMs() > 0 ? stored.electionTimeout(Duration.ofMillis(config.electionMs())) : stored;
     }
 
-    /** The options of a member whose entries are counted here. */
+    /** Adds the options that make a member's entries reach the counter. */
     abstract RaftOptions with(RaftOptions options, Counter counter);
 
     abstract Appender appender(Member member, Counter counter);
+
+    /** Returns a client's appender. The default appends to the raw log. */
+    Appender appender(PandoClient client) {
+        return client::appendAsync;
+    }
+
+    @Override
+    public final Optional<Appender> forwarder(int member) {
+        return Optional.ofNullable(members.get(member)).map(Running::appender);
+    }
+
+    @Override
+    public final Optional<Client> connect(int member) {
+        PandoClient client = PandoClient.connect(HOST + config.port(member));
+        Appender appender = appender(client);
+        return Optional.of(new Client() {
+            @Override
+            public CompletableFuture<?> append(byte[] payload) {
+                return appender.append(payload);
+            }
+
+            @Override
+            public void close() {
+                client.close();
+            }
+        });
+    }
+
+    @Override
+    public final OptionalLong electionTimeoutMs() {
+        return OptionalLong.of(options(0).electionTimeoutMs());
+    }
+
+    @Override
+    public final double takeRoundTripMs() {
+        return delay.takeRoundTripMs();
+    }
 
     @Override
     public final void stopMember(int number) {

@@ -5,6 +5,7 @@ import dev.pando.CommandContext;
 import dev.pando.Machine;
 import dev.pando.MachineType;
 import dev.pando.Member;
+import dev.pando.PandoClient;
 import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
 import dev.pando.compare.Counter;
@@ -15,13 +16,13 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
-/** As the others are measured: entries are commands of a state machine, acknowledged when the leader's has carried them out. */
+/** Entries are state machine commands, acknowledged once they are applied, as with the other libraries. */
 public final class PandoPeer extends AbstractPandoPeer {
     private static final byte[] NOTHING = {};
     private static final MachineType<ByteBuffer, byte[]> COUNTER =
             new MachineType<>("counter", new InPlace(), Codec.bytes());
 
-    /** The machine reads a command where it stands, and keeps nothing of it. */
+    /** Avoids a copy, which is safe because the state machine does not retain commands. */
     private static final class InPlace implements Codec<ByteBuffer> {
         @Override
         @SuppressWarnings("ByteBufferBackingArray") // the appender has wrapped a whole array
@@ -52,7 +53,15 @@ public final class PandoPeer extends AbstractPandoPeer {
 
     @Override
     Appender appender(Member member, Counter counter) {
-        Machine<ByteBuffer, byte[]> machine = member.machine(COUNTER);
+        return appender(member.machine(COUNTER));
+    }
+
+    @Override
+    Appender appender(PandoClient client) {
+        return appender(client.machine(COUNTER));
+    }
+
+    private static Appender appender(Machine<ByteBuffer, byte[]> machine) {
         return payload -> machine.submitAsync(ByteBuffer.wrap(payload));
     }
 

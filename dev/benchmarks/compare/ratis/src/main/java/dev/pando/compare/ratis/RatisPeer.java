@@ -2,6 +2,7 @@ package dev.pando.compare.ratis;
 
 import dev.pando.compare.Counter;
 import dev.pando.compare.Peer;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,10 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
@@ -28,16 +33,28 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.TimeDuration;
 
-/** Apache Ratis with its gRPC transport and segmented log. */
+/**
+ * Apache Ratis with its gRPC transport and segmented log.
+ *
+ * <p>{@code RaftServer.submitClientRequestAsync} blocks until a pool thread has appended the request, so a caller that
+ * uses it directly keeps few requests in flight. Ratis's asynchronous client avoids that by queueing requests on a gRPC
+ * stream, from which a server thread submits them in order. This adapter does the same with an in-memory queue, because
+ * the other libraries are also measured without a client connection.
+ */
 public final class RatisPeer implements Peer {
     private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(1, 1));
 
+    /** Above the load generator's maximum in flight, so that Ratis rejects no request. */
+    private static final int MAX_PENDING = 1 << 14;
+
     private final ClientId client = ClientId.randomId();
+    private final ExecutorService stream = Executors.newSingleThreadExecutor();
     private Config config;
     private RaftGroup group;
     private RaftServer[] servers;
     private Counter[] counters;
     private long callId;
+    private volatile int current = -1;
 
     @Override
     public String title() {
@@ -72,13 +89,12 @@ public final class RatisPeer implements Peer {
         boolean restart = Files.exists(dir);
         RaftServerConfigKeys.setStorageDir(p, List.of(dir.toFile()));
         GrpcConfigKeys.Server.setPort(p, config.port(i));
+        GrpcConfigKeys.Server.setHost(p, "127.0.0.1");
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(p, !config.durable());
+        tune(p);
         if (config.electionMs() > 0) {
-            RaftServerConfigKeys.Rpc.setTimeoutMin(
-                    p, TimeDuration.valueOf(config.electionMs() + "ms", java.util.concurrent.TimeUnit.MILLISECONDS));
-            RaftServerConfigKeys.Rpc.setTimeoutMax(
-                    p,
-                    TimeDuration.valueOf(config.electionMs() * 2 + "ms", java.util.concurrent.TimeUnit.MILLISECONDS));
+            RaftServerConfigKeys.Rpc.setTimeoutMin(p, TimeDuration.valueOf(config.electionMs(), TimeUnit.MILLISECONDS));
+            RaftServerConfigKeys.Rpc.setTimeoutMax(p, TimeDuration.valueOf(config.electionMs() * 2, TimeUnit.MILLISECONDS));
         }
         counters[i].reset();
         servers[i] = RaftServer.newBuilder()
@@ -89,6 +105,17 @@ public final class RatisPeer implements Peer {
                 .setOption(restart ? RaftStorage.StartupOption.RECOVER : RaftStorage.StartupOption.FORMAT)
                 .build();
         servers[i].start();
+    }
+
+    /** Favors large batches. None of these settings affects the durability of entries or the election timeouts. */
+    private static void tune(RaftProperties p) {
+        // Sends whatever has accumulated as soon as the follower responds, instead of many small requests.
+        GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(p, 1);
+        RaftServerConfigKeys.Log.Appender.setWaitTimeMin(p, TimeDuration.ZERO);
+        // By default, Ratis syncs at least every 128 entries and logs an extra entry when the commit index advances.
+        RaftServerConfigKeys.Log.setForceSyncNum(p, RaftServerConfigKeys.Log.QUEUE_ELEMENT_LIMIT_DEFAULT);
+        RaftServerConfigKeys.Log.setLogMetadataEnabled(p, false);
+        RaftServerConfigKeys.Write.setElementLimit(p, MAX_PENDING);
     }
 
     @Override
@@ -112,8 +139,6 @@ public final class RatisPeer implements Peer {
         return -1;
     }
 
-    private int current = -1;
-
     @Override
     public CompletableFuture<?> append(byte[] payload) {
         int l = current;
@@ -132,9 +157,17 @@ public final class RatisPeer implements Peer {
                 .setMessage(Message.valueOf(bytes))
                 .setType(RaftClientRequest.writeRequestType())
                 .build();
+        RaftServer server = servers[l];
+        return CompletableFuture.completedFuture(request)
+                .thenComposeAsync(queued -> submit(server, queued), stream)
+                .thenAccept(this::check);
+    }
+
+    /** Submits to the group's division directly, which saves the server's blocking hand-off to its thread pool. */
+    private static CompletableFuture<RaftClientReply> submit(RaftServer server, RaftClientRequest request) {
         try {
-            return servers[l].submitClientRequestAsync(request).thenAccept(this::check);
-        } catch (Exception e) {
+            return ((RaftClientAsynchronousProtocol) server.getDivision(GROUP)).submitClientRequestAsync(request);
+        } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
@@ -153,6 +186,7 @@ public final class RatisPeer implements Peer {
 
     @Override
     public void stopAll() throws Exception {
+        stream.shutdownNow();
         for (int i = 0; i < servers.length; i++) {
             if (servers[i] != null) {
                 stopMember(i);

@@ -1,0 +1,182 @@
+package dev.pando.compare;
+
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Option;
+
+/** The options of the {@code all} command, and the steps that follow from them. */
+final class Plan {
+    enum Part {
+        MACHINE,
+        RATES,
+        PAYLOADS,
+        SIZES,
+        OPEN,
+        DISK,
+        PATHS,
+        DELAY,
+        FAILOVER,
+        RESTART,
+        CATCHUP,
+        MEMORY,
+        VERIFY
+    }
+
+    private static final List<String> SMALL_HEAP = List.of("-Xmx256m");
+    private static final String SMALL_HEAP_LABEL = "--label small-heap";
+    private static final int FAILOVERS_PER_GROUP = 10;
+
+    /** Ratis keeps the JIT compiler busy much longer than the others, so it gets this multiple of the warm-up. */
+    private static final int RATIS_WARM_UP = 3;
+
+    @Option(names = "--peers", split = ",", description = "Libraries to measure. Default: all.")
+    private List<String> peers = Peers.names();
+
+    @Option(names = "--parts", split = ",", description = "Any of ${COMPLETION-CANDIDATES}. Default: all.")
+    private Set<Part> parts = EnumSet.allOf(Part.class);
+
+    @Option(names = "--repetitions", defaultValue = "3", description = "Runs of each measurement. Default: 3.")
+    private int repetitions;
+
+    @Option(names = "--warmup", defaultValue = WarmUp.DEFAULT_SECONDS, description = WarmUp.DESCRIPTION)
+    private double warmUp;
+
+    @Option(names = "--seconds", defaultValue = "2", description = "Duration of each measurement. Default: 2.")
+    private double seconds;
+
+    @Option(names = "--rate", defaultValue = "50000", description = "Open-loop appends per second. Default: 50000.")
+    private int rate;
+
+    @Option(
+            names = "--failovers",
+            defaultValue = "50",
+            description = "SIGKILL failovers of Pando. It gets two fifths as many with SIGSTOP, and each other library"
+                    + " a tenth as many with SIGKILL. Default: 50.")
+    private int failovers;
+
+    @Option(
+            names = "--entries",
+            defaultValue = "1000000",
+            description = "Entries that a restart replays. A catch-up fetches four times as many. Default: 1000000.")
+    private long entries;
+
+    /** Returns the steps in order, the main comparison first. */
+    List<Step> steps() {
+        List<Step> steps = new ArrayList<>();
+        for (int repetition = 1; repetition <= repetitions; repetition++) {
+            addThroughput(steps, repetition);
+        }
+        if (parts.contains(Part.FAILOVER)) {
+            peers.forEach(peer -> addFailovers(steps, peer));
+        }
+        if (peers.contains(Peers.PANDO)) {
+            addPandoOnly(steps);
+        }
+        if (parts.contains(Part.VERIFY)) {
+            peers.forEach(peer -> steps.add(step(peer, 1, "verify --seconds " + text(seconds))));
+        }
+        return steps;
+    }
+
+    private void addThroughput(List<Step> steps, int repetition) {
+        List<String> order = new ArrayList<>(peers);
+        Collections.rotate(order, 2 * (repetition - 1));
+        // The disk's speed drifts, so the limits are measured directly before Pando.
+        int machineAt = Math.max(0, order.indexOf(Peers.PANDO));
+        for (int i = 0; i < order.size(); i++) {
+            if (i == machineAt && parts.contains(Part.MACHINE)) {
+                steps.add(step(Step.NO_PEER, repetition, "machine --seconds " + text(seconds * 0.75)));
+            }
+            String peer = order.get(i);
+            String loops = loops(peer);
+            if (!loops.isEmpty()) {
+                double cap = peer.equals("ratis") ? warmUp * RATIS_WARM_UP : warmUp;
+                steps.add(step(peer, repetition, "run" + loops + durations(cap, seconds)));
+            }
+        }
+    }
+
+    /** Returns the options for everything that shares a library's warmed-up JVM. */
+    private String loops(String peer) {
+        List<Setting> settings = new ArrayList<>();
+        if (parts.contains(Part.RATES)) {
+            settings.addAll(Setting.RATES);
+        }
+        if (parts.contains(Part.PAYLOADS) && !peer.equals(Peers.PANDO_LOG)) {
+            settings.addAll(Setting.PAYLOADS);
+        }
+        if (parts.contains(Part.SIZES) && peer.equals(Peers.PANDO)) {
+            settings.addAll(Setting.SIZES);
+        }
+        String inFlight = settings.stream().map(Setting::argument).collect(Collectors.joining(","));
+        // jgroups-raft is the fastest other library, and has the most compact log.
+        boolean isDetailed = peer.equals(Peers.PANDO) || peer.equals(Peers.JGROUPS);
+        return (settings.isEmpty() ? "" : " --in-flight " + inFlight)
+                + (isDetailed && parts.contains(Part.OPEN) ? " --rate " + rate : "")
+                + (isDetailed && parts.contains(Part.DISK) ? " --disk 256,64" : "");
+    }
+
+    private void addFailovers(List<Step> steps, String peer) {
+        if (peer.equals(Peers.PANDO)) {
+            addFailovers(steps, peer, "KILL", failovers, FAILOVERS_PER_GROUP);
+            addFailovers(steps, peer, "STOP", Math.max(1, failovers * 2 / 5), FAILOVERS_PER_GROUP);
+        } else if (!Peers.isPando(peer)) {
+            // A new group each time, because not every library can restart a killed member immediately.
+            addFailovers(steps, peer, "KILL", Math.max(1, failovers / 10), 1);
+        }
+    }
+
+    private static void addFailovers(List<Step> steps, String peer, String signal, int count, int perGroup) {
+        for (int done = 0; done < count; done += perGroup) {
+            String command = "failover --signal " + signal + " --count " + Math.min(perGroup, count - done);
+            steps.add(step(peer, done / perGroup + 1, command));
+        }
+    }
+
+    private void addPandoOnly(List<Step> steps) {
+        for (int repetition = 1; repetition <= repetitions; repetition++) {
+            if (parts.contains(Part.PATHS)) {
+                steps.add(step(Peers.PANDO, repetition, "paths" + durations(warmUp, seconds / 2)));
+            }
+            if (parts.contains(Part.DELAY)) {
+                String command = "run --round-trip-ms 10 --in-flight 4096,1";
+                steps.add(step(Peers.PANDO, repetition, command + durations(warmUp, seconds * 2)));
+            }
+            if (parts.contains(Part.RESTART)) {
+                steps.add(withSmallHeap(repetition, "restart --entries " + entries));
+            }
+        }
+        if (parts.contains(Part.CATCHUP)) {
+            String command = "restart --while-down --load 0.5 --in-flight 4096 --entries " + 4 * entries + " --rounds "
+                    + (repetitions + 1);
+            steps.add(step(Peers.PANDO, 1, command + durations(warmUp, seconds * 2)));
+        }
+        if (parts.contains(Part.MEMORY)) {
+            steps.add(step(Peers.PANDO, 1, "idle"));
+            steps.add(withSmallHeap(1, "run --in-flight 256,4096" + durations(warmUp / 4, seconds)));
+        }
+    }
+
+    private static Step withSmallHeap(int repetition, String command) {
+        Step step = step(Peers.PANDO, repetition, command + " " + SMALL_HEAP_LABEL);
+        return new Step(step.peer(), SMALL_HEAP, step.arguments(), repetition);
+    }
+
+    private static Step step(String peer, int repetition, String command) {
+        String line = peer.equals(Step.NO_PEER) ? command : command + " --peer " + peer;
+        return new Step(peer, List.of(), List.of(line.split(" ", -1)), repetition);
+    }
+
+    private static String durations(double warmUp, double seconds) {
+        return " --warmup " + text(warmUp) + " --seconds " + text(seconds);
+    }
+
+    private static String text(double value) {
+        return BigDecimal.valueOf(Json.round(value, 3)).stripTrailingZeros().toPlainString();
+    }
+}
