@@ -13,8 +13,9 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "all",
-        description = "Runs the whole comparison, which takes about 75 minutes on two cores, and prints the tables. Repeat"
-                + " the command to resume it or to retry failed steps. Exits with 1 if a step failed.")
+        description =
+                "Runs the whole comparison, which takes about 75 minutes on two cores, and prints the tables. Repeat"
+                        + " the command to resume it or to retry failed steps. Exits with 1 if a step failed.")
 final class AllCommand implements Callable<Integer> {
     @Mixin
     private Plan plan = new Plan();
@@ -31,7 +32,8 @@ final class AllCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         ResultsFile file = new ResultsFile(out);
-        List<Step> steps = plan.steps().stream().filter(step -> !file.isDone(step)).toList();
+        List<Step> steps =
+                plan.steps().stream().filter(step -> !file.isDone(step)).toList();
         if (isDryRun) {
             steps.forEach(step -> System.out.println(step.id()));
             return 0;
@@ -39,7 +41,8 @@ final class AllCommand implements Callable<Integer> {
         StepRunner runner = new StepRunner(Path.of(out + ".err"));
         for (int i = 0; i < steps.size(); i++) {
             Step step = steps.get(i);
-            System.err.printf("%tT [%d/%d] %s%n", LocalTime.now(ZoneId.systemDefault()), i + 1, steps.size(), step.id());
+            System.err.printf(
+                    "%tT [%d/%d] %s%n", LocalTime.now(ZoneId.systemDefault()), i + 1, steps.size(), step.id());
             file.record(step, runner.run(step));
             if (!file.isDone(step)) {
                 System.err.println("The step failed. Repeat this command afterwards to retry it.");

@@ -149,7 +149,8 @@ final class BareReplication {
         for (SelectionKey key : selector.selectedKeys()) {
             int count = ((SocketChannel) key.channel()).read(acks.clear());
             if (count < 0) {
-                throw new IOException("The writer of member " + key.attachment() + " failed. Check the free disk space.");
+                throw new IOException(
+                        "The writer of member " + key.attachment() + " failed. Check the free disk space.");
             }
             synced[(Integer) key.attachment()] += count;
         }

@@ -20,8 +20,7 @@ final class Chart {
     private static final int MAX_BAR = 190;
     private static final int ROW = 21;
     private static final String TITLE = "Entries per second: three members, 256-byte entries, fsync on a majority";
-    private static final String STYLE =
-            """
+    private static final String STYLE = """
             <style>
             text { font: 13px system-ui, sans-serif; fill: #1d2420; } .head { font-size: 14px; font-weight: 600; }
             .dim { fill: #5b665f; } .page { fill: #ffffff; } .pando { fill: #2c6e49; } .other { fill: #8b968f; }
@@ -45,7 +44,8 @@ final class Chart {
     }
 
     String svg() {
-        List<Setting> settings = Setting.RATES.stream().filter(each -> !loops.at(each).isEmpty()).toList();
+        List<Setting> settings =
+                Setting.RATES.stream().filter(each -> !loops.at(each).isEmpty()).toList();
         if (settings.isEmpty()) {
             throw new IllegalArgumentException(
                     "The results have no valid throughput of 256-byte entries. Run 'all' with the part 'rates'.");
@@ -62,7 +62,11 @@ final class Chart {
                 .append(STYLE)
                 .append(line("<rect class=\"page\" width=\"%d\" height=\"%d\" rx=\"6\"/>", width, height))
                 .append(text("head", MARGIN, 26, TITLE))
-                .append(text("dim", MARGIN, 45, "Medians. Each panel has its own scale. \"No library\" is bare replication on the same host."));
+                .append(text(
+                        "dim",
+                        MARGIN,
+                        45,
+                        "Medians. Each panel has its own scale. \"No library\" is bare replication on the same host."));
         for (int i = 0; i < settings.size(); i++) {
             svg.append(panel(settings.get(i), MARGIN + i % COLUMNS * PANEL_WIDTH, HEADER + i / COLUMNS * panelHeight));
         }
@@ -90,8 +94,10 @@ final class Chart {
         Results runs = loops.at(setting);
         List<Bar> bars = new ArrayList<>();
         bars.add(new Bar("No library", "limit", limits.at(setting).median(THROUGHPUT)));
-        bars.add(new Bar(Peers.displayName(Peers.PANDO), "pando", runs.peer(Peers.PANDO).median(THROUGHPUT)));
-        others.forEach(peer -> bars.add(new Bar(Peers.displayName(peer), "other", runs.peer(peer).median(THROUGHPUT))));
+        bars.add(new Bar(
+                Peers.displayName(Peers.PANDO), "pando", runs.peer(Peers.PANDO).median(THROUGHPUT)));
+        others.forEach(peer -> bars.add(
+                new Bar(Peers.displayName(peer), "other", runs.peer(peer).median(THROUGHPUT))));
         bars.removeIf(bar -> Double.isNaN(bar.value()));
         return bars;
     }

@@ -50,7 +50,9 @@ final class Details {
 
     /** Both lists of field names are separated by spaces. */
     private String table(String mode, String settingNames, String figureNames) {
-        List<ObjectNode> runs = results.where("mode", mode).where(result -> !result.has("error")).all();
+        List<ObjectNode> runs = results.where("mode", mode)
+                .where(result -> !result.has("error"))
+                .all();
         List<String> settings = List.of(settingNames.split(" ", -1)).stream()
                 .filter(setting -> runs.stream().anyMatch(result -> result.has(setting)))
                 .toList();

@@ -77,10 +77,8 @@ final class FailoverCommand implements Callable<Integer> {
     /** Measures one failover, and returns the old leader. */
     private int failOver(Peer peer) throws Exception {
         long applied = members.stream().mapToLong(MemberProcess::applied).max().orElseThrow();
-        Await.until(
-                "all members to catch up",
-                CATCH_UP,
-                () -> members.stream().allMatch(member -> member.applied() > applied));
+        Await.until("all members to catch up", CATCH_UP, () -> members.stream()
+                .allMatch(member -> member.applied() > applied));
         int leader = leader();
         ObjectNode result = options.header("failover").put("signal", signal.name());
         try (Signaller signaller = new Signaller(signal, members.get(leader).pid());
@@ -105,7 +103,8 @@ final class FailoverCommand implements Callable<Integer> {
                         .get(FAILOVER.toSeconds(), TimeUnit.SECONDS);
                 put(result, "client", ended - began, peer);
             }
-            Await.until("a new leader to acknowledge an append", FAILOVER, () -> firstAck(others).isPresent());
+            Await.until("a new leader to acknowledge an append", FAILOVER, () -> firstAck(others)
+                    .isPresent());
             put(result, "failover", firstAck(others).orElseThrow() - began, peer);
         }
         options.emit(result);
@@ -127,10 +126,14 @@ final class FailoverCommand implements Callable<Integer> {
     }
 
     private MemberProcess lastToAck() {
-        return members.stream().max(Comparator.comparingLong(MemberProcess::lastAck)).orElseThrow();
+        return members.stream()
+                .max(Comparator.comparingLong(MemberProcess::lastAck))
+                .orElseThrow();
     }
 
     private static OptionalLong firstAck(List<MemberProcess> members) {
-        return members.stream().flatMapToLong(member -> member.firstAck().stream()).min();
+        return members.stream()
+                .flatMapToLong(member -> member.firstAck().stream())
+                .min();
     }
 }

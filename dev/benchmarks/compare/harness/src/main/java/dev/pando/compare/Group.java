@@ -63,7 +63,8 @@ final class Group implements AutoCloseable {
     }
 
     private UnsupportedOperationException unsupported(String feature) {
-        return new UnsupportedOperationException("The adapter for " + peer.title() + " does not support " + feature + ".");
+        return new UnsupportedOperationException(
+                "The adapter for " + peer.title() + " does not support " + feature + ".");
     }
 
     /** Starts the interval over which {@link #addChecks} reports the round-trip time, if one is configured. */

@@ -35,8 +35,7 @@ final class GroupOptions {
     @Option(
             names = "--election-ms",
             defaultValue = "0",
-            description =
-                    "Election timeout in milliseconds. Default: 0, which keeps the library's default.")
+            description = "Election timeout in milliseconds. Default: 0, which keeps the library's default.")
     private long electionMs;
 
     @Option(
@@ -85,7 +84,8 @@ final class GroupOptions {
         if (payload < 2 * Long.BYTES) {
             throw new IllegalArgumentException("The payload size must be at least 16 bytes, but is " + payload + ".");
         }
-        return new Peer.Config(members, scratch.dir(), scratch.ram(), durable, payload, electionMs, roundTripMs, basePort());
+        return new Peer.Config(
+                members, scratch.dir(), scratch.ram(), durable, payload, electionMs, roundTripMs, basePort());
     }
 
     int basePort() {
@@ -105,12 +105,18 @@ final class GroupOptions {
     /** Returns the group's options as arguments for a child process, without the ports. */
     List<String> asArguments() {
         return new ArrayList<>(List.of(
-                "--peer", peer,
-                "--members", String.valueOf(members),
-                "--payload", String.valueOf(payload),
-                "--durable", String.valueOf(durable),
-                "--election-ms", String.valueOf(electionMs),
- "--round-trip-ms", String.valueOf(roundTripMs)));
+                "--peer",
+                peer,
+                "--members",
+                String.valueOf(members),
+                "--payload",
+                String.valueOf(payload),
+                "--durable",
+                String.valueOf(durable),
+                "--election-ms",
+                String.valueOf(electionMs),
+                "--round-trip-ms",
+                String.valueOf(roundTripMs)));
     }
 
     /** Starts a result that describes this group. */

@@ -11,7 +11,7 @@ final class Latencies {
 
     static void into(Histogram nanos, ObjectNode figures) {
         figures.put("mean_us", Json.round(nanos.getMean() / MICRO, 1))
-.put("p50_us", nanos.getValueAtPercentile(50) / MICRO)
+                .put("p50_us", nanos.getValueAtPercentile(50) / MICRO)
                 .put("p99_us", nanos.getValueAtPercentile(99) / MICRO)
                 .put("p999_us", nanos.getValueAtPercentile(99.9) / MICRO)
                 .put("max_us", nanos.getMaxValue() / MICRO);

@@ -96,7 +96,8 @@ final class LoadGenerator {
         measure(figures, () -> closedLoop(permits, seconds));
         drain(permits, inFlight);
         percentiles(figures);
-        double reached = figures.path("throughput").asDouble() * figures.path("mean_us").asDouble() / 1e6;
+        double reached =
+                figures.path("throughput").asDouble() * figures.path("mean_us").asDouble() / 1e6;
         return figures.put("inflight_reached", Json.round(reached, 1));
     }
 

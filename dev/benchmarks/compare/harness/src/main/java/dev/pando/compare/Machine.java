@@ -71,7 +71,8 @@ final class Machine implements AutoCloseable {
                 .put("payload", setting.payload())
                 .put("inflight", setting.inFlight())
                 .setAll(trials.stream()
-                        .max(Comparator.comparingDouble(trial -> trial.path("throughput").asDouble()))
+                        .max(Comparator.comparingDouble(
+                                trial -> trial.path("throughput").asDouble()))
                         .orElseThrow());
     }
 

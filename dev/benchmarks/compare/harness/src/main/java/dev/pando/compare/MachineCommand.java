@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "machine",
         description = "Measures the host without any library: fsync, round trip, synced bandwidth, and bare replication"
- + " for each setting of the comparison.")
+                + " for each setting of the comparison.")
 final class MachineCommand implements Callable<Integer> {
     @Option(names = "--seconds", defaultValue = "1.5", description = "Duration of each of 30 trials. Default: 1.5.")
     private double seconds;

@@ -8,14 +8,14 @@ import picocli.CommandLine.IExecutionExceptionHandler;
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,
-scope = CommandLine.ScopeType.INHERIT,
+        scope = CommandLine.ScopeType.INHERIT,
         description =
                 "Runs a group of one Raft library on this machine and measures it. Each result is a JSON object on a line"
                         + " of its own.",
         subcommands = {
             AllCommand.class,
             RunCommand.class,
-PathsCommand.class,
+            PathsCommand.class,
             FailoverCommand.class,
             MemberCommand.class,
             RestartCommand.class,
@@ -23,7 +23,7 @@ PathsCommand.class,
             VerifyCommand.class,
             MachineCommand.class,
             TableCommand.class,
-ChartCommand.class
+            ChartCommand.class
         })
 public final class Main {
     private Main() {}

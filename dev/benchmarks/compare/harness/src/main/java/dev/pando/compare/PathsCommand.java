@@ -41,8 +41,8 @@ final class PathsCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         try (Group group = options.start();
                 Peer.Client client = group.connectToLeader()) {
-            Map<String, LoadGenerator> paths = Map.of(
-                    LEADER, group.load(), FOLLOWER, group.load(group.forwarder()), CLIENT, group.load(client));
+            Map<String, LoadGenerator> paths =
+                    Map.of(LEADER, group.load(), FOLLOWER, group.load(group.forwarder()), CLIENT, group.load(client));
             List<String> order = new ArrayList<>(List.of(LEADER, FOLLOWER, CLIENT));
             List<WarmUp.Load> loads = new ArrayList<>();
             inFlight.forEach(each -> paths.values().forEach(load -> loads.add(load.unmeasured(each))));
@@ -53,7 +53,9 @@ final class PathsCommand implements Callable<Integer> {
                     Map<String, ObjectNode> results = new LinkedHashMap<>();
                     for (String path : order) {
                         ObjectNode result = options.header("path").put("path", path);
-                        results.put(path, result.setAll(requireNonNull(paths.get(path)).closed(each, seconds)));
+                        results.put(
+                                path,
+                                result.setAll(requireNonNull(paths.get(path)).closed(each, seconds)));
                     }
                     if (group.leader() != leader) {
                         throw new IllegalStateException("The leader changed, so the paths are mislabelled. Run again.");

@@ -12,8 +12,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "restart",
-        description =
-"Stops and restarts a follower, and measures the time until it has applied all entries.")
+        description = "Stops and restarts a follower, and measures the time until it has applied all entries.")
 final class RestartCommand implements Callable<Integer> {
     private static final int BEFORE = 1000;
 
@@ -35,19 +34,23 @@ final class RestartCommand implements Callable<Integer> {
             names = "--load",
             description =
                     "With --while-down: appends at this share of the maximum rate before, during and after the catch-up,"
- + " and reports the p99 of each phase. Default: no load.")
+                            + " and reports the p99 of each phase. Default: no load.")
     private double share;
 
     @Option(names = "--seconds", defaultValue = "5", description = "Duration of the load before and after. Default: 5.")
     private double seconds;
 
-    @Option(names = "--warmup", defaultValue = WarmUp.DEFAULT_SECONDS, description = "With --load. " + WarmUp.DESCRIPTION)
+    @Option(
+            names = "--warmup",
+            defaultValue = WarmUp.DEFAULT_SECONDS,
+            description = "With --load. " + WarmUp.DESCRIPTION)
     private double warmUp;
 
     @Option(
             names = "--rounds",
             defaultValue = "1",
-            description = "Repetitions in one JVM, each with a new group. The first includes JIT compilation. Default: 1.")
+            description =
+                    "Repetitions in one JVM, each with a new group. The first includes JIT compilation. Default: 1.")
     private int rounds;
 
     @Override
@@ -59,8 +62,8 @@ final class RestartCommand implements Callable<Integer> {
             int rate = share > 0 ? (int) (share * maxRate(round == 1)) : 0;
             long due = LoadGenerator.dueIn(rate, seconds);
             if (due > entries) {
-                throw new IllegalArgumentException(
-                        "--entries must be " + due + " or more, because the load before the restart appends that many.");
+                throw new IllegalArgumentException("--entries must be " + due
+                        + " or more, because the load before the restart appends that many.");
             }
             measure(round, rate);
         }

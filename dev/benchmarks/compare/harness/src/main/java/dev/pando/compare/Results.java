@@ -43,7 +43,8 @@ record Results(List<ObjectNode> all) {
 
     /** Selects the valid results of one mode with durable writes. */
     Results mode(String mode) {
-        return where("mode", mode).where(result -> isValid(result) && result.path("durable").asBoolean(true));
+        return where("mode", mode)
+                .where(result -> isValid(result) && result.path("durable").asBoolean(true));
     }
 
     /** Selects the closed loops that can be compared between libraries. */
@@ -72,7 +73,8 @@ record Results(List<ObjectNode> all) {
                 .map(result -> result.path("peer").asText())
                 .filter(peer -> !Peers.isPando(peer))
                 .distinct()
-                .sorted(Comparator.comparingDouble((String peer) -> -ranking.peer(peer).median(THROUGHPUT))
+                .sorted(Comparator.comparingDouble(
+                                (String peer) -> -ranking.peer(peer).median(THROUGHPUT))
                         .thenComparing(Comparator.naturalOrder()))
                 .toList();
     }

@@ -28,7 +28,8 @@ final class ResultsFile {
 
     /** Returns whether the step has run without an error. */
     boolean isDone(Step step) {
-        List<ObjectNode> recorded = results.stream().filter(result -> isOf(step, result)).toList();
+        List<ObjectNode> recorded =
+                results.stream().filter(result -> isOf(step, result)).toList();
         return !recorded.isEmpty() && recorded.stream().noneMatch(result -> result.has("error"));
     }
 

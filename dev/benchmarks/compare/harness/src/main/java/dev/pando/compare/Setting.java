@@ -13,13 +13,13 @@ record Setting(int inFlight, int payload, int members) {
     static final List<Setting> RATES = List.of(of(1), of(16), of(256), of(4096));
 
     /** Other payload sizes. */
-    static final List<Setting> PAYLOADS = List.of(of(256, 64), of(4, 1000), of(64, 1000), of(1000, 1000), of(256, 4096));
+    static final List<Setting> PAYLOADS =
+            List.of(of(256, 64), of(4, 1000), of(64, 1000), of(1000, 1000), of(256, 4096));
 
     /** Larger groups. */
     static final List<Setting> SIZES = List.of(new Setting(256, PAYLOAD, 5), new Setting(256, PAYLOAD, 7));
 
-    private static final Pattern SYNTAX =
-            Pattern.compile("([1-9]\\d{0,6})(?:[xX]([1-9]\\d{0,7}))?(?:@([1-9]\\d?))?");
+    private static final Pattern SYNTAX = Pattern.compile("([1-9]\\d{0,6})(?:[xX]([1-9]\\d{0,7}))?(?:@([1-9]\\d?))?");
 
     static Setting of(int inFlight) {
         return of(inFlight, PAYLOAD);

@@ -235,7 +235,8 @@ final class Summary {
         }
         Results open = results.mode("open");
         for (String peer : withPando(open)) {
-            for (double rate : DoubleStream.of(open.peer(peer).values("rate")).distinct().toArray()) {
+            for (double rate :
+                    DoubleStream.of(open.peer(peer).values("rate")).distinct().toArray()) {
                 table.row(
                         Peers.displayName(peer) + ": p99 at a fixed " + whole(rate) + " per second",
                         micros(open.peer(peer).where("rate", (long) rate).median("p99_us")));
@@ -251,7 +252,12 @@ final class Summary {
         for (Setting setting : Setting.RATES) {
             table.row(
                     "Peak resident memory of three members with `-Xmx256m`, " + label(setting) + " in flight",
-                    format("%,.0f MiB", runs.mode("run").where("label", "small-heap").at(setting).median("peak_rss_mb")));
+                    format(
+                            "%,.0f MiB",
+                            runs.mode("run")
+                                    .where("label", "small-heap")
+                                    .at(setting)
+                                    .median("peak_rss_mb")));
         }
     }
 
@@ -278,7 +284,8 @@ final class Summary {
         Table table = new Table("Failed or invalid runs", "Run", "Problem");
         for (var result : results.where(each -> !Results.isValid(each)).all()) {
             String problem = result.path("failed").asLong() > 0
-                    ? result.path("failed") + " appends failed: " + result.path("last_failure").asText()
+                    ? result.path("failed") + " appends failed: "
+                            + result.path("last_failure").asText()
                     : result.path("error").asText("The members applied different entries.");
             String setting = result.has("inflight") ? " " + result.path("inflight") + "x" + result.path("payload") : "";
             table.row(

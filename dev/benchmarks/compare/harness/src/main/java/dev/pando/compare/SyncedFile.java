@@ -21,7 +21,8 @@ final class SyncedFile implements AutoCloseable {
     private final FileChannel channel;
     private final boolean isDirect;
     private final long size;
-    private final ByteBuffer buffer = ByteBuffer.allocateDirect(MAX_WRITE + BLOCK).alignedSlice(BLOCK);
+    private final ByteBuffer buffer =
+            ByteBuffer.allocateDirect(MAX_WRITE + BLOCK).alignedSlice(BLOCK);
     private long position;
 
     /** @param size a multiple of {@link #MAX_WRITE} */

@@ -15,9 +15,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "verify",
-        description =
-"Checks durability with strace: counts fsyncs per entry, and delays each fsync by 20 ms to show"
- + " that acknowledgements wait for it.")
+        description = "Checks durability with strace: counts fsyncs per entry, and delays each fsync by 20 ms to show"
+                + " that acknowledgements wait for it.")
 final class VerifyCommand implements Callable<Integer> {
     private static final Set<String> SYNCS = Set.of("fsync", "fdatasync", "msync", "sync_file_range", "sync", "syncfs");
     private static final int COLUMNS = 5;

@@ -29,7 +29,9 @@ class ResultsFileTest {
         Path path = dir.resolve("all.jsonl");
         ResultsFile first = new ResultsFile(path);
         first.record(steps.get(0), List.of(run("pando", 1, 10)));
-        first.record(steps.get(1), List.of(run("ratis", 1, 20), result("run", "ratis").put("error", "crashed")));
+        first.record(
+                steps.get(1),
+                List.of(run("ratis", 1, 20), result("run", "ratis").put("error", "crashed")));
 
         ResultsFile resumed = new ResultsFile(path);
         assertThat(steps.stream().filter(resumed::isDone)).containsExactly(steps.get(0));

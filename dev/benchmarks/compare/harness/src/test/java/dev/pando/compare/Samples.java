@@ -12,7 +12,11 @@ final class Samples {
     }
 
     static ObjectNode result(String mode, String peer) {
-        return Json.object().put("mode", mode).put("peer", peer).put("members", 3).put("payload", 256);
+        return Json.object()
+                .put("mode", mode)
+                .put("peer", peer)
+                .put("members", 3)
+                .put("payload", 256);
     }
 
     static ObjectNode run(String peer, int inFlight, double throughput) {

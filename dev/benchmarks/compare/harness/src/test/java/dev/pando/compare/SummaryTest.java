@@ -19,9 +19,7 @@ class SummaryTest {
                 run("ratis", 64, 20_000).put("payload", 1000).put("inflight_reached", 19.8),
                 run("aeron", 64, 90_000).put("payload", 1000).put("consistent", false));
 
-        assertThat(new Summary(results).text())
-                .isEqualTo(
-                        """
+        assertThat(new Summary(results).text()).isEqualTo("""
                         ## Entries per second
 
                         | In flight | Pando | Ratis | No library |
@@ -64,9 +62,7 @@ class SummaryTest {
                 failover("KILL", 999).put("election_ms", 300),
                 failover("STOP", 1100).put("failover_timeouts", 1.1));
 
-        assertThat(new Summary(results).text())
-                .isEqualTo(
-                        """
+        assertThat(new Summary(results).text()).isEqualTo("""
                         ## Failover with default options
 
                         | Event | Median | Maximum | Runs |
@@ -79,6 +75,9 @@ class SummaryTest {
     }
 
     private static ObjectNode failover(String signal, double ms) {
-        return result("failover", "pando").put("election_ms", 0).put("signal", signal).put("failover_ms", ms);
+        return result("failover", "pando")
+                .put("election_ms", 0)
+                .put("signal", signal)
+                .put("failover_ms", ms);
     }
 }

@@ -72,7 +72,8 @@ abstract class AbstractPandoPeer implements Peer {
     private RaftOptions options(int number) {
         RaftOptions options = Raft.options().compaction(CompactionPolicy.never());
         if (config.roundTripMs() > 0) {
-            options = options.transport(() -> delay.wrap(new TcpTransport(TcpOptions.builder().build())));
+            options = options.transport(
+                    () -> delay.wrap(new TcpTransport(TcpOptions.builder().build())));
         }
         RaftOptions stored = config.durable() ? options.dataDir(config.dir(number)) : options.ephemeral();
         return config.electionMs() > 0 ? stored.electionTimeout(Duration.ofMillis(config.electionMs())) : stored;

@@ -94,7 +94,8 @@ public final class RatisPeer implements Peer {
         tune(p);
         if (config.electionMs() > 0) {
             RaftServerConfigKeys.Rpc.setTimeoutMin(p, TimeDuration.valueOf(config.electionMs(), TimeUnit.MILLISECONDS));
-            RaftServerConfigKeys.Rpc.setTimeoutMax(p, TimeDuration.valueOf(config.electionMs() * 2, TimeUnit.MILLISECONDS));
+            RaftServerConfigKeys.Rpc.setTimeoutMax(
+                    p, TimeDuration.valueOf(config.electionMs() * 2, TimeUnit.MILLISECONDS));
         }
         counters[i].reset();
         servers[i] = RaftServer.newBuilder()
