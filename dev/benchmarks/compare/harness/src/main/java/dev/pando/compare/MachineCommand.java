@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
         description = "Measures the host without any library: fsync, round trip, synced bandwidth, and bare replication"
                 + " for each setting of the comparison.")
 final class MachineCommand implements Callable<Integer> {
-    @Option(names = "--seconds", defaultValue = "1.5", description = "Duration of each of 30 trials. Default: 1.5.")
+    @Option(names = "--seconds", defaultValue = "1", description = "Duration of each of about 30 trials. Default: 1.")
     private double seconds;
 
     @Option(names = "--out", description = "A file to append the results to, in addition to standard output.")

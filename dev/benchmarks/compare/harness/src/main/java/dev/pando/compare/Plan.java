@@ -90,7 +90,7 @@ final class Plan {
         int machineAt = Math.max(0, order.indexOf(Peers.PANDO));
         for (int i = 0; i < order.size(); i++) {
             if (i == machineAt && parts.contains(Part.MACHINE)) {
-                steps.add(step(Step.NO_PEER, repetition, "machine --seconds " + text(seconds * 0.75)));
+                steps.add(step(Step.NO_PEER, repetition, "machine --seconds " + text(seconds / 2)));
             }
             String peer = order.get(i);
             String loops = loops(peer);

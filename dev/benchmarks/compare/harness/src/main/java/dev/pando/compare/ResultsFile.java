@@ -26,11 +26,11 @@ final class ResultsFile {
         }
     }
 
-    /** Returns whether the step has run without an error. */
+    /** Returns whether the step has run, and all its results are valid. */
     boolean isDone(Step step) {
         List<ObjectNode> recorded =
                 results.stream().filter(result -> isOf(step, result)).toList();
-        return !recorded.isEmpty() && recorded.stream().noneMatch(result -> result.has("error"));
+        return !recorded.isEmpty() && recorded.stream().allMatch(Results::isValid);
     }
 
     /** Records a step's results, replacing those of an earlier attempt. */
