@@ -1,6 +1,5 @@
 package dev.pando;
 
-import org.slf4j.spi.LocationAwareLogger;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +8,7 @@ import dev.pando.transport.tcp.TcpTransport;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.slf4j.spi.LocationAwareLogger;
 
 /** Real sockets give followers the evidence on which the simulator's tests of fast failover rely. */
 final class SuspectedLeaderTest {

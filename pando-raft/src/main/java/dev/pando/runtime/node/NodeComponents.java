@@ -1,6 +1,5 @@
 package dev.pando.runtime.node;
 
-import dev.pando.runtime.context.NodeContext;
 import dev.pando.core.Event;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
@@ -13,6 +12,7 @@ import dev.pando.runtime.catalog.LogUsage;
 import dev.pando.runtime.catalog.MemberRegistrations;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeConfig;
+import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.context.SeedWriteGate;
 import dev.pando.runtime.divergence.DivergenceDetector;

@@ -110,8 +110,7 @@ public final class LogModel {
     }
 
     /** What a snapshot of this member's own would stand for; null if there is nothing new that is committed. */
-    @Nullable
-    SnapshotPoint nextOwn() {
+    @Nullable SnapshotPoint nextOwn() {
         long lowest = Math.max(snapshot.index(), current.start().index());
         if (commitIndex <= lowest) {
             return null;

@@ -1,7 +1,5 @@
 package dev.pando.testkit.world;
 
-import java.util.Collections;
-import java.util.Comparator;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.Appended;
@@ -30,6 +28,8 @@ import dev.pando.transport.testing.MemoryNetwork;
 import dev.pando.transport.testing.MemoryOptions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package dev.pando.compatibility.harness;
 
-import java.util.regex.Pattern;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * A member in a process of its own, with an HTTP server. The member closes when its standard input does.
@@ -61,7 +61,8 @@ public record RunningMember(Child process, Path data, JsonNode announcement, Htt
     }
 
     /** Like the method above, for any data directory. */
-    public static void expectRejectedResume(Sandbox sandbox, Build build, Path data, String listen, List<String> options, String expected)
+    public static void expectRejectedResume(
+            Sandbox sandbox, Build build, Path data, String listen, List<String> options, String expected)
             throws IOException, InterruptedException {
         DirectoryContent before = DirectoryContent.read(data);
         List<String> command = new ArrayList<>(List.of("resume"));

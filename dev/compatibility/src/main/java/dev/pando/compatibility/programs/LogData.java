@@ -1,6 +1,5 @@
 package dev.pando.compatibility.programs;
 
-import dev.pando.compatibility.harness.RunningMember;
 import static dev.pando.compatibility.programs.StoredData.LISTEN;
 import static dev.pando.compatibility.programs.StoredData.digest;
 import static dev.pando.compatibility.programs.StoredData.payload;
@@ -13,6 +12,7 @@ import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.Replay;
+import dev.pando.compatibility.harness.RunningMember;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -47,7 +47,7 @@ public final class LogData {
             case "write-compacted" -> data.writeCompacted();
             case "back-up-compacted" -> data.backUpCompacted();
             case "extend" -> data.extend();
-case "read" -> data.read();
+            case "read" -> data.read();
             case "restore" -> data.restore();
             default -> throw new IllegalArgumentException("Unknown action: " + args[0]);
         }

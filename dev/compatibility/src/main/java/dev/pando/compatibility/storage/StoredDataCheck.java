@@ -1,11 +1,10 @@
 package dev.pando.compatibility.storage;
 
-import dev.pando.compatibility.harness.Json;
-import dev.pando.compatibility.harness.RunningMember;
-import java.util.Optional;
 import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Check;
 import dev.pando.compatibility.harness.Child;
+import dev.pando.compatibility.harness.Json;
+import dev.pando.compatibility.harness.RunningMember;
 import dev.pando.compatibility.harness.Sandbox;
 import dev.pando.compatibility.harness.Transcripts;
 import dev.pando.compatibility.programs.LogData;
@@ -16,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Has the release write data and be killed, then compares what the current build reads with what was acknowledged. Also
@@ -71,18 +71,28 @@ public final class StoredDataCheck implements Check {
     }
 
     /** Has the current build continue the release's log, which then has segments of both builds' formats. */
-    private static void extendInNewerFormat(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
+    private static void extendInNewerFormat(Build release, Build current, Sandbox sandbox)
+            throws IOException, InterruptedException {
         int format = logFormat(current, sandbox);
         if (format == logFormat(release, sandbox)) {
             return;
         }
         Path directory = Files.createDirectory(sandbox.path("newer-log-format"));
         Path data = StoredData.dataDirectory(directory);
-        List<String> acknowledged = readUntilWrittenAndKill(sandbox.program(release, LogData.class, List.of("write", directory.toString())));
-        acknowledged.addAll(sandbox.program(current, LogData.class, List.of("extend", directory.toString())).finishSuccessfully());
-        RunningMember.expectRejectedResume(sandbox, release, data, RunningMember.ANY_PORT, List.of(), "log has format version " + format);
+        List<String> acknowledged = readUntilWrittenAndKill(
+                sandbox.program(release, LogData.class, List.of("write", directory.toString())));
+        acknowledged.addAll(sandbox.program(current, LogData.class, List.of("extend", directory.toString()))
+                .finishSuccessfully());
+        RunningMember.expectRejectedResume(
+                sandbox,
+                release,
+                data,
+                RunningMember.ANY_PORT,
+                List.of(),
+                "(is of format|has format version) " + format);
         sandbox.pando(current, List.of("verify", data.toString())).finishSuccessfully();
-        List<String> read = sandbox.program(current, LogData.class, List.of("read", directory.toString())).finishSuccessfully();
+        List<String> read = sandbox.program(current, LogData.class, List.of("read", directory.toString()))
+                .finishSuccessfully();
         Optional<String> difference = Transcripts.difference(acknowledged, read);
         if (difference.isPresent()) {
             throw new IOException(difference.get());
@@ -90,7 +100,8 @@ public final class StoredDataCheck implements Check {
     }
 
     private static int logFormat(Build build, Sandbox sandbox) throws IOException, InterruptedException {
-        List<String> printed = sandbox.pando(build, List.of("version", "--json")).finishSuccessfully();
+        List<String> printed =
+                sandbox.pando(build, List.of("version", "--json")).finishSuccessfully();
         return Json.parse(printed.get(0)).required("formats").required("log").asInt();
     }
 

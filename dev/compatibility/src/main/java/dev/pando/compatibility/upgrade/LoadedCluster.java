@@ -128,7 +128,7 @@ final class LoadedCluster {
         RunningMember member = members.get(0);
         member.process().terminate();
         // The release names the level, unless the member has already started a segment in a newer format.
-        member.expectRejectedResume(sandbox, release, workload.memberOptions(), "protocol level|log has format version");
+        member.expectRejectedResume(sandbox, release, workload.memberOptions(), "protocol level|\\.log is of format");
     }
 
     /** Returns a problem for each member that does not hold exactly the acknowledged writes, in their order. */

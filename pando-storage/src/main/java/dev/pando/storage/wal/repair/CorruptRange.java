@@ -100,8 +100,7 @@ sealed interface CorruptRange {
          * Extends the range over the last lost frames among a sealed segment's corrupt ranges. Returns null if no lost
          * frames follow it.
          */
-        @Nullable
-        LostFrames widenedOver(List<CorruptRange> ranges) {
+        @Nullable LostFrames widenedOver(List<CorruptRange> ranges) {
             for (int i = ranges.size() - 1; i >= 0; i--) {
                 if (ranges.get(i) instanceof LostFrames last && last.offset() >= endOffset) {
                     return upTo(last.endOffset(), last.nextCrc(), last.after());

@@ -194,8 +194,7 @@ final class CorruptionMap {
      * @param isCoveredCompacted whether other members have compacted the entries that the snapshot covers. A range that
      *     spans the snapshot's index then comes after all later ranges, because the rest of its segment must be intact
      */
-    @Nullable
-    Corruption next(boolean isCoveredCompacted) {
+    @Nullable Corruption next(boolean isCoveredCompacted) {
         Corruption across = null;
         Corruption covered = null;
         for (int at = 0; at < segments.size(); at++) {
@@ -216,8 +215,7 @@ final class CorruptionMap {
      * Extends a range to the end of the last lost frames in its segment. Returns null if there are no later lost
      * frames, or the end of the log was in them.
      */
-    @Nullable
-    Corruption widened(Corruption corruption) {
+    @Nullable Corruption widened(Corruption corruption) {
         List<CorruptRange> ranges = segment(corruption.at()).result().ranges();
         CorruptRange.LostFrames frames = corruption.range().frames();
         return ranges.get(ranges.size() - 1) instanceof CorruptRange.LostFrames last
@@ -316,15 +314,13 @@ final class CorruptionMap {
         }
     }
 
-    @Nullable
-    LogEntry readOne(long index) throws IOException {
+    @Nullable LogEntry readOne(long index) throws IOException {
         List<LogEntry> found = readSome(index, index);
         return found.isEmpty() ? null : found.get(0);
     }
 
     /** Returns the latest configuration up to an index, which must not be before {@link #base}. */
-    @Nullable
-    LogEntry configurationAt(long index) throws IOException {
+    @Nullable LogEntry configurationAt(long index) throws IOException {
         LogEntry covered = SegmentHeader.configurationOf(snapshot, directory.group());
         for (LogEntry configuration : configurations()) {
             if (configuration.index() <= index) {

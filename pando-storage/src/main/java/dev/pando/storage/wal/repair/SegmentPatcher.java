@@ -29,8 +29,7 @@ record SegmentPatcher(Disk disk, Path path, SegmentKey key, Opener toRead, Opene
 
     interface EntryReader {
         /** Returns an entry; null if it is unreadable. */
-        @Nullable
-        LogEntry read(long index) throws IOException;
+        @Nullable LogEntry read(long index) throws IOException;
     }
 
     /**

@@ -250,8 +250,7 @@ public final class SegmentVerifier {
         return bytes;
     }
 
-    @Nullable
-    SegmentHeader header() {
+    @Nullable SegmentHeader header() {
         return header == null ? null : header.header();
     }
 
