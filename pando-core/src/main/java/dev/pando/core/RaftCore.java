@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  * <p>This class only dispatches each event to the class that implements its part of the protocol.
  */
 public final class RaftCore {
+    static {
+        FailoverClasses.load();
+    }
+
     private final MemberState state;
     private final Roles roles;
     private final Elections elections;

@@ -75,13 +75,15 @@ final class ClientAcknowledger {
     void connectionClosed(Connection client) {
         outbox.connectionClosed(client);
         List<Long> sessions = new ArrayList<>();
-        attached.forEach((session, connection) -> {
-            if (connection == client) {
-                sessions.add(session);
+        for (Map.Entry<Long, Connection> entry : attached.entrySet()) {
+            if (entry.getValue() == client) {
+                sessions.add(entry.getKey());
             }
-        });
-        sessions.forEach(attached::remove);
-        sessions.forEach(watched::remove);
+        }
+        for (Long session : sessions) {
+            attached.remove(session);
+            watched.remove(session);
+        }
         if (results != null && !sessions.isEmpty()) {
             results.unwatch(sessions);
         }

@@ -16,10 +16,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -217,11 +217,13 @@ final class ClusterSurvey {
     private String whyNoQuorum(List<Status.MemberStatus> members) {
         MemberId leader = node.core().leader();
         if (leader == null) {
-            List<Status.MemberStatus> unconnected = members.stream()
-                    .filter(member -> node.configuration().isVoter(member.id())
-                            && !member.id().equals(node.self())
-                            && !components.peers.isOpen(member.id()))
-                    .toList();
+            List<Status.MemberStatus> unconnected = new ArrayList<>();
+            for (Status.MemberStatus member : members) {
+                MemberId id = member.id();
+                if (node.configuration().isVoter(id) && !id.equals(node.self()) && !components.peers.isOpen(id)) {
+                    unconnected.add(member);
+                }
+            }
             boolean isExplained = unconnected.isEmpty()
                     || !components.peers.describeRejection().isEmpty();
             return "This member knows of no leader."
@@ -268,9 +270,12 @@ final class ClusterSurvey {
                 .toList();
     }
 
+    /** Uses no stream, because this first runs during a failover, when linking lambdas would delay the election. */
     private static String describe(List<Status.MemberStatus> members) {
-        return members.stream()
-                .map(member -> member.id().brief() + " (" + member.address() + ")")
-                .collect(Collectors.joining(", "));
+        StringJoiner text = new StringJoiner(", ");
+        for (Status.MemberStatus member : members) {
+            text.add(member.id().brief() + " (" + member.address() + ")");
+        }
+        return text.toString();
     }
 }

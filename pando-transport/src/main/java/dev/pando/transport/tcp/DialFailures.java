@@ -26,6 +26,9 @@ final class DialFailures {
      * @param relevant the addresses that the host has now; failures at other addresses say nothing about the host
      */
     @Nullable CloseReason summary(List<InetAddress> relevant) {
+        if (relevant.size() == 1) {
+            return failures.get(relevant.get(0)); // the usual case, which a failover waits for
+        }
         List<Map.Entry<InetAddress, CloseReason>> ranked = failures.entrySet().stream()
                 .filter(failure -> relevant.contains(failure.getKey()))
                 .sorted(Map.Entry.comparingByValue(Comparator.comparingInt(DialFailures::rank)))
