@@ -69,10 +69,10 @@ public final class AppendCompleter {
         if (successes > 0) {
             int count = successes;
             successes = 0;
-            beforeSuccess.accept(count);
-            blocking.forEach(Runnable::run);
-            blocking.clear();
+            beforeSuccess.accept(count); // may send a batch; if that throws, the flush at shutdown does the rest
         }
+        blocking.forEach(Runnable::run);
+        blocking.clear();
         if (!batch.isEmpty()) {
             List<Runnable> full = batch;
             batch = new ArrayList<>();
