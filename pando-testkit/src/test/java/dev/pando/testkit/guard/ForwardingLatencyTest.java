@@ -1,0 +1,32 @@
+package dev.pando.testkit.guard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.testkit.guard.CountedCluster.Route;
+import dev.pando.testkit.guard.CountedCluster.Timing;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks, on virtual time, that the leader does not delay a commit index that a forwarding follower waits for. */
+final class ForwardingLatencyTest {
+    @ParameterizedTest
+    @CsvSource({
+        "FOLLOWER, LEADER, 1",
+        "FOLLOWER, LEADER, 8",
+        "CLIENT_OF_FOLLOWER, CLIENT_OF_LEADER, 1",
+        "CLIENT_OF_FOLLOWER, CLIENT_OF_LEADER, 8"
+    })
+    void forwardingAddsOneRoundTrip(Route forwarded, Route direct, int commands) {
+        assertThat(burstNanos(forwarded, commands) - burstNanos(direct, commands))
+                .isEqualTo(2 * Timing.LOCAL.networkNanos());
+    }
+
+    private static long burstNanos(Route route, int commands) {
+        CountedCluster cluster = new CountedCluster(route);
+        cluster.carry(1, 1); // opens the session
+        long startNanos = cluster.nowNanos();
+        long[] endNanos = new long[1];
+        cluster.carry(commands, commands, 256, completed -> endNanos[0] = cluster.nowNanos());
+        return endNanos[0] - startNanos;
+    }
+}
