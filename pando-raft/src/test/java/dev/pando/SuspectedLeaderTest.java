@@ -5,22 +5,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.transport.tcp.TcpOptions;
 import dev.pando.transport.tcp.TcpTransport;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.spi.LocationAwareLogger;
 
 /** Real sockets give followers the evidence on which the simulator's tests of fast failover rely. */
 final class SuspectedLeaderTest {
+    @TempDir
+    Path directory;
+
+    /** Members are durable, because an ephemeral one that closes without a quorum waits two election timeouts. */
+    private RaftOptions options(String name) {
+        return Raft.options().dataDir(directory.resolve(name)).electionTimeout(Duration.ofSeconds(4));
+    }
+
     @Test
     void followersNoticeClosedSocketsAndARefusedConnection() throws Exception {
-        RaftOptions options = Raft.options().ephemeral().electionTimeout(Duration.ofSeconds(4));
         TcpTransport sockets = new TcpTransport(TcpOptions.defaults());
         try (CapturedLog log = new CapturedLog(LocationAwareLogger.INFO_INT);
-                Member leader = options.transport(() -> sockets).start("127.0.0.1:0");
-                Member second =
-                        options.join("127.0.0.1:0", List.of(leader.self().address()));
-                Member third = options.join("127.0.0.1:0", List.of(leader.self().address()))) {
+                Member leader = options("leader").transport(() -> sockets).start("127.0.0.1:0");
+                Member second = options("second")
+                        .join("127.0.0.1:0", List.of(leader.self().address()));
+                Member third = options("third")
+                        .join("127.0.0.1:0", List.of(leader.self().address()))) {
             second.log().append("before".getBytes(UTF_8));
             Appended before = third.log().append("before".getBytes(UTF_8));
 
