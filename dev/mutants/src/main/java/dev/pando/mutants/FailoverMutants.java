@@ -23,6 +23,10 @@ final class FailoverMutants {
                     "The first response to a lease round ends its announcement, before a quorum has responded.",
                     CORE.edit("Reads", "if (leader.leaseRound <= confirmed) {", "if (true) {")),
             Mutant.of(
+                    "s20-overtaking-heartbeats-are-lease-free",
+                    "A leader takes a lease from heartbeats that overtook the requests which announce it.",
+                    RAFT.edit("runtime/peer/HeartbeatBypass", "request.leaseFree()", "true")),
+            Mutant.of(
                     "s20-every-read-takes-a-lease",
                     "A leader takes a lease from a round that it did not announce as one.",
                     RAFT.edit("runtime/read/ReadIndexHandler", "if (takesLease) {", "if (true) {")),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Consistency;
 import dev.pando.Raft;
+import dev.pando.RaftOptions;
 import dev.pando.client.ThreadlessClient;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.transport.testing.MemoryOptions;
@@ -23,12 +24,16 @@ final class FastFailoverTest {
     private static final long MILLI = 1_000_000;
     private static final int SEEDS = 7;
 
+    /** Small segments, because preallocating large ones would take most of this test's time. */
+    private static final RaftOptions OPTIONS =
+            Raft.options().electionTimeout(Duration.ofSeconds(1)).segmentBytes(64 << 10);
+
     /** Returns a cluster whose members have all run for longer than an election timeout. */
     private static SimulatedCluster cluster(int members, long seed) {
         SimulatedCluster cluster = SimulatedCluster.of(
                 members,
                 seed,
-                Raft.options().electionTimeout(Duration.ofSeconds(1)).machine(SumMachine.TYPE, SumMachine::new),
+                OPTIONS.machine(SumMachine.TYPE, SumMachine::new),
                 MemoryOptions.defaults().withDelays(MILLI / 10, MILLI));
         cluster.machines().forEach(machine -> cluster.await(submit(machine)));
         cluster.runFor(1_500 + cluster.random().nextInt(100));
@@ -80,6 +85,20 @@ final class FastFailoverTest {
     }
 
     @Test
+    void aDeadFirstInTurnCostsOneHeartbeatInterval() {
+        SimulatedCluster cluster = cluster(5, 1);
+        Machine leader = cluster.leader();
+        List<Machine> successors = cluster.successorsOf(leader);
+        long term = term(leader);
+        successors.get(0).kill();
+        leader.kill();
+
+        assertThat(cluster.millisUntil(submit(successors.get(3)))).isLessThan(150);
+        assertThat(cluster.leader()).isSameAs(successors.get(1));
+        assertThat(term(successors.get(1))).isEqualTo(term + 1);
+    }
+
+    @Test
     void anUnresponsiveLeaderIsReplacedJustAfterOneTimeout() {
         long[] millis = sortedOverSeeds(seed -> {
             SimulatedCluster cluster = cluster(3, seed);
@@ -97,7 +116,7 @@ final class FastFailoverTest {
     void aClientFollowsJustAsQuickly(boolean isAtLeader, boolean isKilled, long withinMillis) {
         for (long seed = 1; seed <= 3; seed++) {
             SimulatedCluster cluster = SimulatedCluster.of(
-                    3, seed, Raft.options(), MemoryOptions.defaults().withDelays(MILLI / 10, MILLI));
+                    3, seed, OPTIONS, MemoryOptions.defaults().withDelays(MILLI / 10, MILLI));
             Machine leader = cluster.leader();
             ThreadlessClient client = client(
                     cluster, isAtLeader ? leader : cluster.othersThan(leader).get(0));
@@ -124,19 +143,21 @@ final class FastFailoverTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {2, 3, 5})
-    void oneFollowersRefusedConnectionsNeverDeposeTheLeader(int members) {
+    @CsvSource({"2, 0, 200", "3, 0, 3000", "3, 1, 200", "4, 0, 3000", "4, 1, 200", "5, 0, 3000", "5, 1, 3000"})
+    void oneFollowersRefusedConnectionsNeverDeposeTheLeader(int members, int down, long forMillis) {
         SimulatedCluster cluster = cluster(members, 1);
         Machine leader = cluster.leader();
         long term = term(leader);
-        for (Machine follower : cluster.othersThan(leader)) {
+        List<Machine> successors = cluster.successorsOf(leader);
+        successors.subList(0, down).forEach(Machine::kill);
+        List<Machine> followers = successors.subList(down, successors.size());
+        for (Machine follower : followers) {
             cluster.resetConnections(leader, List.of(follower));
-            cluster.runFor(members == 2 ? 200 : 3_000);
+            cluster.runFor(forMillis); // less than a timeout if the leader needs this follower for its quorum
             cluster.network().resetConnections(leader.host(), follower.host(), false);
             cluster.await(submit(follower));
         }
-        assertThat(cluster.machines())
-                .allSatisfy(machine -> assertThat(term(machine)).isEqualTo(term));
+        assertThat(followers).allSatisfy(machine -> assertThat(term(machine)).isEqualTo(term));
         assertThat(cluster.leader()).isSameAs(leader);
     }
 
@@ -156,6 +177,21 @@ final class FastFailoverTest {
         assertThat(write)
                 .as("the followers wait for the lease, not for a whole timeout")
                 .isCompletedWithValue(4L);
+    }
+
+    @Test
+    void aLeaseGrantedByHeartbeatsThatOvertakeALargeEntryIsWaitedOut() {
+        SimulatedCluster cluster = cluster(3, 1);
+        Machine leader = cluster.leader();
+        cluster.limitBandwidth(leader, 200 << 10);
+        cluster.appendUnchecked(0, new byte[1 << 20]); // takes five seconds to cross the link
+        assertThat(cluster.millisUntil(read(leader, Consistency.LEASE))).isLessThan(100);
+
+        cluster.resetConnections(leader, cluster.othersThan(leader));
+        readByLeaseFor(cluster, leader, 850);
+
+        assertThat(cluster.readsByLease()).isGreaterThan(50);
+        assertThat(cluster.readsByLeaseTooLate()).isEmpty();
     }
 
     @Test
