@@ -13,6 +13,7 @@ import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.snapshot.Made;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
+import dev.pando.storage.wal.format.Frame;
 import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentNames;
@@ -387,6 +388,28 @@ class LiveRepairTest {
             CorruptLogException damage = assertDamaged(store);
             assertThat(damage.file()).isEqualTo(second);
             assertThatThrownBy(() -> store.repair(damage).next()).isInstanceOf(CorruptLogException.class);
+        }
+    }
+
+    /** A member cannot stop during a scan, so the scan must not pass over the segment again for each corrupt record. */
+    @Test
+    void a_segment_with_many_corrupt_records_is_scanned_in_few_passes() throws IOException {
+        MemoryDisk disk = new MemoryDisk();
+        try (LogStore store = Damage.create(disk, Damage.options().withSegmentBytes(4 << 20), format)) {
+            List<LogEntry> entries = LogStoreContract.entries(1, 2_000, 1, 1_000);
+            store.write(List.of(LogStoreContract.term(1, null), LogStoreContract.append(entries)));
+            store.seal(store.lastIndex());
+            Damage.Stored stored = new Damage.Stored(disk.files(), entries);
+            for (int index = 10; index <= entries.size(); index += 50) {
+                Frame.Listed record = stored.locate(index).getValue();
+                disk.flip(stored.segments().get(0), record.endOffset() - 1, 1);
+            }
+            LiveRepair repair = store.repair(assertDamaged(store));
+            long readsBefore = disk.reads();
+
+            assertThat(repair.next()).isEqualTo(new LiveRepair.Missing(10, 10));
+
+            assertThat(disk.reads() - readsBefore).isLessThan(40);
         }
     }
 

@@ -30,6 +30,10 @@ public record Frame(FrameHeader header, int crc, long offset, SegmentKey key, By
      */
     public record Listed(long offset, long endOffset, int length, int crc) {}
 
+    private interface CorruptRecordHandler {
+        void accept(BadFrameException corrupt) throws BadFrameException;
+    }
+
     /** Returns the offset of the next frame. */
     public long end() {
         return offset + header.alignedLength();
@@ -45,11 +49,24 @@ public record Frame(FrameHeader header, int crc, long offset, SegmentKey key, By
      * @throws BadFrameException if one of the requested entries is corrupt
      */
     public List<LogEntry> entries(long from, long to) throws BadFrameException {
+        Entries.Builder entries = new Entries.Builder();
+        decode(from, to, entries::add, corrupt -> {
+            throw corrupt;
+        });
+        return entries.build();
+    }
+
+    /**
+     * Rebuilds and verifies the records in an inclusive index range, in one pass.
+     *
+     * @throws BadFrameException if the directory is malformed, or the handler throws
+     */
+    private void decode(long from, long to, Consumer<LogEntry> onIntact, CorruptRecordHandler onCorrupt)
+            throws BadFrameException {
         int first = (int) Math.min(header.count(), Math.max(0, from - header.firstIndex()));
         int end = (int) Math.max(first, Math.min(header.count() - 1, to - header.firstIndex()) + 1);
         byte[] records = new byte[checkDirectory(first, end)];
         ByteBuffer rebuilt = ByteBuffer.wrap(records);
-        Entries.Builder entries = new Entries.Builder();
         EntryEncoding.Directory directory = directory();
         int position = header.headLength();
         for (int i = 0; i < end && directory.next(); i++) {
@@ -59,11 +76,14 @@ public record Frame(FrameHeader header, int crc, long offset, SegmentKey key, By
                 directory.putOmitted(rebuilt, header.firstIndex() + i);
                 window.get(at + position, records, rebuilt.position(), bodyBytes);
                 rebuilt.position(start + directory.recordLength());
-                entries.add(entry(directory, header.firstIndex() + i, position, records, start));
+                try {
+                    onIntact.accept(entry(directory, header.firstIndex() + i, position, records, start));
+                } catch (BadFrameException e) {
+                    onCorrupt.accept(e);
+                }
             }
             position += bodyBytes;
         }
-        return entries.build();
     }
 
     /** Returns the directory's entries, without verifying the records. */
@@ -85,12 +105,10 @@ public record Frame(FrameHeader header, int crc, long offset, SegmentKey key, By
             return entries(from, to);
         } catch (BadFrameException first) {
             List<LogEntry> intact = new ArrayList<>();
-            for (long index = from; index <= to; index++) {
-                try {
-                    intact.addAll(entries(index, index));
-                } catch (BadFrameException e) {
-                    onUnreadable.accept(e);
-                }
+            try {
+                decode(from, to, intact::add, onUnreadable::accept);
+            } catch (BadFrameException malformedDirectory) {
+                onUnreadable.accept(malformedDirectory);
             }
             return intact;
         }

@@ -20,7 +20,9 @@ import dev.pando.storage.wal.recovery.TailClassifier;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,20 @@ final class CorruptionScanner {
      * @param lastCrc the checksum that a following frame or segment chains to
      */
     record Result(SegmentIndex index, List<CorruptRange> ranges, long voteVersion, long commitIndex, int lastCrc) {}
+
+    /**
+     * A place at which the log became shorter.
+     *
+     * @param offset the offset of the frames that truncated the log
+     * @param endOffset the offset at which a corrupt range with truncated entries must end
+     * @param nextCrc the checksum that a frame at {@code endOffset} chains to
+     * @param after the end of the log after the truncation
+     */
+    private record Truncation(long offset, long endOffset, int nextCrc, LogEnd after) {
+        boolean removesLastOf(CorruptRange range) {
+            return offset >= range.frames().endOffset() && after.index() < range.lastIndex();
+        }
+    }
 
     /**
      * Scans a sealed segment.
@@ -142,20 +158,18 @@ final class CorruptionScanner {
         if (frame == null || frame.header().previousCrc() != scan.lastCrc()) {
             return false;
         }
+        List<Frame.Listed> listed = listedIn(frame);
+        if (listed.isEmpty()) {
+            return false;
+        }
         int known = ranges.size();
         FrameHeader head = frame.header();
         CorruptRange.LostFrames whole =
                 lostUpTo(frame.end(), frame.crc(), new LogEnd(head.lastIndexAfter(), head.term(), 0));
-        List<LogEntry> readable = new ArrayList<>();
-        long index = head.firstIndex();
-        for (Frame.Listed listed : listedIn(frame)) {
-            try {
-                readable.addAll(frame.entries(index, index));
-            } catch (BadFrameException e) {
-                ranges.add(new CorruptRange.LostRecord(whole, listed, index));
-            }
-            index++;
-        }
+        List<LogEntry> readable = frame.intactEntries(head.firstIndex(), head.lastIndexAfter(), corrupt -> {
+            Frame.Listed record = listed.get((int) (corrupt.index() - head.firstIndex()));
+            ranges.add(new CorruptRange.LostRecord(whole, record, corrupt.index()));
+        });
         if (ranges.size() == known) {
             return false; // the problem is not in a record
         }
@@ -228,16 +242,21 @@ final class CorruptionScanner {
      * and no member can supply them, so only the surviving entries count as missing.
      */
     private void extendOverTruncatedEntries(int lastCrc, LogEnd end) throws IOException {
+        if (ranges.isEmpty()) {
+            return;
+        }
+        List<Truncation> truncations = truncationsAfter(ranges.get(0).frames());
+        truncations.add(new Truncation(Long.MAX_VALUE, position(), lastCrc, end)); // by the next segment's header
         List<CorruptRange> found = List.copyOf(ranges);
         ranges.clear();
         long doneUpTo = 0;
         for (CorruptRange range : found) {
             if (range.offset() >= doneUpTo) {
                 CorruptRange live = range;
-                CorruptRange more = extendToTruncation(live, found, lastCrc, end);
-                while (more != null) {
-                    live = more;
-                    more = extendToTruncation(live, found, lastCrc, end);
+                for (Truncation truncation : truncations) {
+                    if (truncation.removesLastOf(live)) {
+                        live = live.frames().upTo(truncation.endOffset(), truncation.nextCrc(), truncation.after());
+                    }
                 }
                 ranges.add(live);
                 doneUpTo = live instanceof CorruptRange.LostFrames frames ? frames.endOffset() : 0;
@@ -245,39 +264,40 @@ final class CorruptionScanner {
         }
     }
 
-    /** Extends a range up to the truncation of its last entry; returns null if that entry is still live. */
-    private CorruptRange.@Nullable LostFrames extendToTruncation(
-            CorruptRange range, List<CorruptRange> all, int lastCrc, LogEnd end) throws IOException {
-        long at = range.frames().endOffset();
+    /** Returns the truncations that follow the first corrupt frames, in file order. */
+    private List<Truncation> truncationsAfter(CorruptRange.LostFrames first) throws IOException {
+        Map<Long, CorruptRange.LostFrames> lostAt = new HashMap<>();
+        for (CorruptRange range : ranges) {
+            if (range instanceof CorruptRange.LostFrames frames) {
+                lostAt.put(frames.offset(), frames);
+            }
+        }
+        List<Truncation> truncations = new ArrayList<>();
+        long lastIndex = first.lastIndex();
+        long at = first.endOffset();
         while (at < position()) {
-            CorruptRange.LostFrames other = framesAt(at, all);
-            if (other != null) {
-                if (other.after().index() < range.lastIndex()) {
-                    return range.frames().upTo(other.endOffset(), other.nextCrc(), other.after());
+            CorruptRange.LostFrames lost = lostAt.get(at);
+            if (lost != null) {
+                if (lost.lastIndex() < lastIndex) {
+                    truncations.add(new Truncation(at, lost.endOffset(), lost.nextCrc(), lost.after()));
                 }
-                at = other.endOffset();
+                lastIndex = lost.lastIndex();
+                at = lost.endOffset();
                 continue;
             }
             finder.moveTo(at);
             Frame frame = Objects.requireNonNull(finder.tryHead(), "the frame was readable earlier");
             FrameHeader head = frame.header();
-            if (head.firstIndex() <= range.lastIndex()) {
-                return head.type() == FrameType.TRUNCATE
-                        ? range.frames().upTo(frame.end(), frame.crc(), head.before())
-                        : range.frames().upTo(frame.offset(), head.previousCrc(), head.before());
+            if (head.firstIndex() <= lastIndex) {
+                truncations.add(
+                        head.type() == FrameType.TRUNCATE
+                                ? new Truncation(at, frame.end(), frame.crc(), head.before())
+                                : new Truncation(at, at, head.previousCrc(), head.before()));
             }
+            lastIndex = head.lastIndexAfter();
             at = frame.end();
         }
-        return end.index() < range.lastIndex() ? range.frames().upTo(position(), lastCrc, end) : null;
-    }
-
-    private static CorruptRange.@Nullable LostFrames framesAt(long offset, List<CorruptRange> ranges) {
-        for (CorruptRange range : ranges) {
-            if (range instanceof CorruptRange.LostFrames frames && frames.offset() == offset) {
-                return frames;
-            }
-        }
-        return null;
+        return truncations;
     }
 
     private void skip(long endOffset, int nextCrc, LogEnd after) {
