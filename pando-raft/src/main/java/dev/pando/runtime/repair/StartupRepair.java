@@ -34,7 +34,7 @@ public final class StartupRepair {
     /** Buffered entries may use the heap size divided by this, because they are copied twice on the way to a file. */
     private static final int HEAP_DIVISOR = 4;
 
-    /** Caps the buffered entries at the maximum size of one log segment. */
+    /** Caps the buffered entries, whose frames must fit into one array. A segment's records can exceed this size. */
     private static final long MAX_BUFFERED_BYTES = 1 << 30;
 
     private final Environment environment;
