@@ -9,9 +9,9 @@ final class RemoteGuardTest {
     void commandsOfAClientCostWhatIsStated() {
         GuardTest.assertCosts(Route.CLIENT_OF_LEADER, """
                 in flight     syncs    writes   disk KB   packets   wire KB     tasks  wake-ups   heap KB
-                        1    3000.0    3000.0   13455.4   10098.0    1684.1   22223.5    8126.0   24859.7
-                       16     375.0     375.0    2509.6     756.1     937.8    2702.4    1066.4    5164.6
-                      256      34.5      34.5    1093.4     101.3     888.6     278.8      97.4    3122.9
+                        1    3000.0    3000.0   13422.6   10098.0    1688.1   22223.5    8126.0   25169.2
+                       16     375.0     375.0    2458.1     756.1     938.0    2702.4    1066.4    5201.4
+                      256      34.5      34.5    1040.1     101.3     888.6     278.8      97.4    3128.3
                 """);
     }
 
@@ -19,9 +19,9 @@ final class RemoteGuardTest {
     void commandsOfAFollowerCostWhatIsStated() {
         GuardTest.assertCosts(Route.FOLLOWER, """
                 in flight     syncs    writes   disk KB   packets   wire KB     tasks  wake-ups   heap KB
-                        1    3000.0    3000.0   13469.7    9098.0    1634.4   22217.0    8113.0   22864.8
-                       16     375.0     375.0    2509.6     878.1     948.8    2949.0    1066.3    4864.8
-                      256      33.4      33.4    1089.0     108.6     884.7     289.1      91.5    2787.9
+                        1    3000.0    3000.0   13439.0    9098.0    1638.4   22217.0    8113.0   23174.4
+                       16     375.0     375.0    2460.2     878.1     949.2    2949.0    1066.3    4902.5
+                      256      33.4      33.4    1035.3     108.6     884.7     289.1      91.5    2793.0
                 """);
     }
 
@@ -29,8 +29,8 @@ final class RemoteGuardTest {
     void commandsThatAFollowerForwardsForAClientCostWhatIsStated() {
         GuardTest.assertCosts(Route.CLIENT_OF_FOLLOWER, """
                 in flight     syncs    writes   disk KB   packets   wire KB     tasks  wake-ups   heap KB
-                       16     375.0     375.0    2509.6    1133.4    1226.7    3079.8    1068.9    6061.3
-                      256      34.9      34.9    1094.9     146.9    1151.9     326.5      98.4    3706.5
+                       16     375.0     375.0    2458.1    1133.4    1227.1    3079.8    1068.9    6090.9
+                      256      34.9      34.9    1041.7     146.9    1151.9     326.5      98.4    3712.0
                 """);
     }
 }
