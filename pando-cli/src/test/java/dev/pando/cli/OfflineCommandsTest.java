@@ -1,5 +1,10 @@
 package dev.pando.cli;
 
+import dev.pando.core.membership.Server;
+import dev.pando.core.membership.Configuration;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,9 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code verify}, {@code dump} and {@code repair} on directories that are sound, torn, rotten, in use, or none. */
 final class OfflineCommandsTest {
     private static final String LOG = "groups/0000000000000000/log/0000000000000001.log";
-
-    /** A byte of the second entry's payload: behind the header, the first frame, and the second frame's head. */
-    private static final long SECOND_PAYLOAD = 4096 + 104 + 80 + 24;
 
     private final Cli cli = new Cli(new FakeCluster());
 
@@ -68,7 +70,8 @@ final class OfflineCommandsTest {
                 0, index, 1, index * 10, new Proposal(dev.pando.core.entry.EntryKind.DATA, 0xab, index, 0, bytes));
     }
 
-    private void harm(long offset) throws IOException {
+    private void corruptSecondPayload() throws IOException {
+        int offset = Files.readString(data.resolve(LOG), ISO_8859_1).indexOf("quoted");
         try (RandomAccessFile file = new RandomAccessFile(data.resolve(LOG).toFile(), "rw")) {
             file.seek(offset);
             int before = file.read();
@@ -89,9 +92,24 @@ final class OfflineCommandsTest {
                         "the member would start: its log ends at entry 3, with entries up to 2 known to be committed");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void verifyNamesTheProtocolLevelThatTheDataNeeds(int level) throws IOException {
+        try (DataDirectory directory = DataDirectory.open(new FileDisk(), data, options())) {
+            byte[] roster = Configuration.of(new Server(new MemberId(1, 2), "a:1")).atLevel(level).encode();
+            LogEntry entry = LogEntry.encode(0, 4, 1, 40, new Proposal(dev.pando.core.entry.EntryKind.CONFIG, 0, 0, 0, roster));
+            directory.openGroup(0).write(List.of(new Ready.Persist(null, 0, List.of(entry), 3)));
+        }
+
+        assertThat(cli.run("verify", data.toString())).as(cli.err()).isZero();
+        assertThat(cli.out().lines()).endsWith("the data needs a version that supports protocol level " + level);
+        assertThat(cli.run("verify", data.toString(), "--json")).isZero();
+        assertThat(Json.parse(cli.out()).path("start").path("protocolLevel").asInt()).isEqualTo(level);
+    }
+
     @Test
     void damageIsNamedWithFileOffsetAndEntry() throws IOException {
-        harm(SECOND_PAYLOAD);
+        corruptSecondPayload();
         assertThat(cli.run("verify", data.toString())).isEqualTo(1);
         assertThat(cli.out())
                 .contains(
@@ -137,7 +155,7 @@ final class OfflineCommandsTest {
 
     @Test
     void aDumpGoesOnBehindWhatIsDamaged() throws IOException {
-        harm(SECOND_PAYLOAD);
+        corruptSecondPayload();
         assertThat(cli.run("dump", data.toString())).isEqualTo(1);
         assertThat(cli.out().lines()).hasSize(3).element(1).asString().startsWith("2 lost: " + data.resolve(LOG));
         assertThat(cli.run("dump", data.toString(), "--json")).isEqualTo(1);
@@ -148,7 +166,7 @@ final class OfflineCommandsTest {
 
     @Test
     void whatWasDurableIsNotRepairedAndTheNextStepIsSaid() throws IOException {
-        harm(SECOND_PAYLOAD);
+        corruptSecondPayload();
         byte[] before = Files.readAllBytes(data.resolve(LOG));
         assertThat(cli.run("repair", data.toString())).isEqualTo(1);
         assertThat(cli.err())

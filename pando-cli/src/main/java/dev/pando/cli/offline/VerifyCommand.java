@@ -29,7 +29,8 @@ import picocli.CommandLine.Mixin;
                     + " Reports any corruption and whether the member would start. Changes nothing, and works on"
                     + " a read-only disk.",
             "With --json: one object with ok, files (file, holds, bytes, findings), start (succeeds,"
-                    + " refusal, lastIndex, commitIndex) and problem (what is wrong and what to do, or null)."
+                    + " refusal, lastIndex, commitIndex, protocolLevel) and problem (what is wrong and what to do,"
+                    + " or null)."
                     + " A finding has weight (note, damage or unknown_format),"
                     + " file, offset, index and what.",
             "Given a backup file instead of a directory, checks the whole backup. With --json: one object with ok,"
@@ -102,6 +103,9 @@ public final class VerifyCommand implements Callable<Integer> {
                         ? "the member would start: its log ends at entry " + start.lastIndex() + ", with entries up to "
                                 + start.commitIndex() + " known to be committed"
                         : "the member would not start: " + start.refusal());
+        if (start.protocolLevel() > 0) {
+            out.println("the data needs a version that supports protocol level " + start.protocolLevel());
+        }
         if (start.succeeds() && verification.isDamaged()) {
             out.println("a start would not notice the corruption: " + verification.problem());
         }
@@ -141,7 +145,8 @@ public final class VerifyCommand implements Callable<Integer> {
                 .put("succeeds", start.succeeds())
                 .put("refusal", start.refusal())
                 .put("lastIndex", start.lastIndex())
-                .put("commitIndex", start.commitIndex());
+                .put("commitIndex", start.commitIndex())
+                .put("protocolLevel", start.protocolLevel());
         node.put("problem", verification.problem());
         return node;
     }

@@ -1,5 +1,6 @@
 package dev.pando.runtime.metrics;
 
+import dev.pando.core.membership.MemberId;
 import dev.pando.MemberEvent;
 import dev.pando.runtime.context.NodeContext;
 
@@ -50,11 +51,13 @@ public final class AvailabilityMonitor {
 
     private void available() {
         if (isReported) {
+            MemberId leader = node.core().leader();
             monitor.record(
                     MemberEvent.Kind.AVAILABLE,
-                    node.core().leader(),
-                    "The cluster can commit again: it has a leader and a quorum, after "
-                            + unavailableTicks * node.config().core().tickMs() + " ms.");
+                    leader,
+                    "The cluster can commit again" + (leader == null ? "" : ", under leader " + leader.brief())
+                            + ". This member noticed the outage "
+                            + unavailableTicks * node.config().core().tickMs() + " ms ago.");
         }
         isReported = false;
         unavailableTicks = 0;

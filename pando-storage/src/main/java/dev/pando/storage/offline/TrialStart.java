@@ -1,5 +1,6 @@
 package dev.pando.storage.offline;
 
+import dev.pando.core.StoredLog;
 import dev.pando.storage.CustomLogStore;
 import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
@@ -23,9 +24,11 @@ import org.jspecify.annotations.Nullable;
  * @param commitIndex the highest index that the member would know to be committed
  * @param deletes the files that the start would delete
  * @param writes the files that the start would modify or create
+ * @param protocolLevel the protocol level that a version must support to open the data; 0 if the member would not start
+ *     or its log has no configuration
  */
 public record TrialStart(
-        @Nullable String refusal, long lastIndex, long commitIndex, List<Path> deletes, List<Path> writes) {
+        @Nullable String refusal, long lastIndex, long commitIndex, List<Path> deletes, List<Path> writes, int protocolLevel) {
 
     /** Segments created in a dry run are never used, so they can be small. */
     private static final int SEGMENT_BYTES = 64 << 10;
@@ -33,6 +36,11 @@ public record TrialStart(
     public TrialStart {
         deletes = List.copyOf(deletes);
         writes = List.copyOf(writes);
+    }
+
+    /** Creates a result without a protocol level. */
+    public TrialStart(@Nullable String refusal, long lastIndex, long commitIndex, List<Path> deletes, List<Path> writes) {
+        this(refusal, lastIndex, commitIndex, deletes, writes, 0);
     }
 
     /** A dry run, and whether it failed because the term and vote are lost. */
@@ -61,18 +69,22 @@ public record TrialStart(
         LogOptions options = LogOptions.defaults().withSegmentBytes(SEGMENT_BYTES);
         long lastIndex = 0;
         long commitIndex = 0;
+        int level = 0;
         try (DataDirectory directory = DataDirectory.openExisting(scratch, path, options)) {
             checkIdentity(directory.identity().orElseThrow(), path, groups);
             for (long group : groups) {
                 LogStore store = directory.openGroup(group);
                 lastIndex = Math.max(lastIndex, store.lastIndex());
                 commitIndex = Math.max(commitIndex, store.recoveredLog().commitIndex());
+                for (StoredLog.ConfigurationAt stored : store.recoveredLog().configurations()) {
+                    level = Math.max(level, stored.configuration().level());
+                }
             }
         } catch (IOException | RuntimeException e) {
             TrialStart refused = new TrialStart(Failures.messageOf(e), 0, 0, List.of(), List.of());
             return new Outcome(refused, e instanceof LostVoteException);
         }
-        return new Outcome(new TrialStart(null, lastIndex, commitIndex, scratch.deleted(), scratch.written()), false);
+        return new Outcome(new TrialStart(null, lastIndex, commitIndex, scratch.deleted(), scratch.written(), level), false);
     }
 
     private static void checkIdentity(Identity identity, Path path, List<Long> groups) throws StorageException {

@@ -131,7 +131,7 @@ final class HealthTest {
             assertThat(lines.take().stream().filter(line -> line.contains("can commit again")))
                     .singleElement()
                     .asString()
-                    .contains("WARN");
+                    .contains("WARN", "under leader " + survivor.member().status().leader().orElseThrow().brief());
         }
     }
 
