@@ -1,9 +1,5 @@
 package dev.pando.cli;
 
-import dev.pando.core.membership.Server;
-import dev.pando.core.membership.Configuration;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,7 +11,9 @@ import dev.pando.core.Ready;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Server;
 import dev.pando.storage.FileDisk;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
@@ -31,6 +29,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code verify}, {@code dump} and {@code repair} on directories that are sound, torn, rotten, in use, or none. */
 final class OfflineCommandsTest {
@@ -96,15 +96,19 @@ final class OfflineCommandsTest {
     @ValueSource(ints = {1, 2})
     void verifyNamesTheProtocolLevelThatTheDataNeeds(int level) throws IOException {
         try (DataDirectory directory = DataDirectory.open(new FileDisk(), data, options())) {
-            byte[] roster = Configuration.of(new Server(new MemberId(1, 2), "a:1")).atLevel(level).encode();
-            LogEntry entry = LogEntry.encode(0, 4, 1, 40, new Proposal(dev.pando.core.entry.EntryKind.CONFIG, 0, 0, 0, roster));
+            byte[] roster = Configuration.of(new Server(new MemberId(1, 2), "a:1"))
+                    .atLevel(level)
+                    .encode();
+            LogEntry entry =
+                    LogEntry.encode(0, 4, 1, 40, new Proposal(dev.pando.core.entry.EntryKind.CONFIG, 0, 0, 0, roster));
             directory.openGroup(0).write(List.of(new Ready.Persist(null, 0, List.of(entry), 3)));
         }
 
         assertThat(cli.run("verify", data.toString())).as(cli.err()).isZero();
         assertThat(cli.out().lines()).endsWith("the data needs a version that supports protocol level " + level);
         assertThat(cli.run("verify", data.toString(), "--json")).isZero();
-        assertThat(Json.parse(cli.out()).path("start").path("protocolLevel").asInt()).isEqualTo(level);
+        assertThat(Json.parse(cli.out()).path("start").path("protocolLevel").asInt())
+                .isEqualTo(level);
     }
 
     @Test

@@ -1,7 +1,7 @@
 package dev.pando.runtime.metrics;
 
-import dev.pando.core.membership.MemberId;
 import dev.pando.MemberEvent;
+import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.NodeContext;
 
 /**

@@ -28,7 +28,12 @@ import org.jspecify.annotations.Nullable;
  *     or its log has no configuration
  */
 public record TrialStart(
-        @Nullable String refusal, long lastIndex, long commitIndex, List<Path> deletes, List<Path> writes, int protocolLevel) {
+        @Nullable String refusal,
+        long lastIndex,
+        long commitIndex,
+        List<Path> deletes,
+        List<Path> writes,
+        int protocolLevel) {
 
     /** Segments created in a dry run are never used, so they can be small. */
     private static final int SEGMENT_BYTES = 64 << 10;
@@ -39,7 +44,8 @@ public record TrialStart(
     }
 
     /** Creates a result without a protocol level. */
-    public TrialStart(@Nullable String refusal, long lastIndex, long commitIndex, List<Path> deletes, List<Path> writes) {
+    public TrialStart(
+            @Nullable String refusal, long lastIndex, long commitIndex, List<Path> deletes, List<Path> writes) {
         this(refusal, lastIndex, commitIndex, deletes, writes, 0);
     }
 
@@ -84,7 +90,8 @@ public record TrialStart(
             TrialStart refused = new TrialStart(Failures.messageOf(e), 0, 0, List.of(), List.of());
             return new Outcome(refused, e instanceof LostVoteException);
         }
-        return new Outcome(new TrialStart(null, lastIndex, commitIndex, scratch.deleted(), scratch.written(), level), false);
+        return new Outcome(
+                new TrialStart(null, lastIndex, commitIndex, scratch.deleted(), scratch.written(), level), false);
     }
 
     private static void checkIdentity(Identity identity, Path path, List<Long> groups) throws StorageException {

@@ -131,7 +131,14 @@ final class HealthTest {
             assertThat(lines.take().stream().filter(line -> line.contains("can commit again")))
                     .singleElement()
                     .asString()
-                    .contains("WARN", "under leader " + survivor.member().status().leader().orElseThrow().brief());
+                    .contains(
+                            "WARN",
+                            "under leader "
+                                    + survivor.member()
+                                            .status()
+                                            .leader()
+                                            .orElseThrow()
+                                            .brief());
         }
     }
 
