@@ -55,11 +55,16 @@ final class FailoverCommand implements Callable<Integer> {
             for (int i = 0; i < options.members(); i++) {
                 members.add(start(i, scratch));
             }
+            // Only now, because jgroups-raft lets a late member catch up only while its leader is idle.
+            for (MemberProcess member : members) {
+                member.startAppending();
+            }
             for (int round = 1; round <= count; round++) {
                 int oldLeader = failOver(peer);
                 members.get(oldLeader).close();
                 if (round < count) {
                     members.set(oldLeader, start(oldLeader, scratch));
+                    members.get(oldLeader).startAppending();
                 }
             }
         } finally {

@@ -15,8 +15,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "member",
         hidden = true,
-        description = "Runs one member, which appends while it leads and prints its progress. Exits when its standard"
-                + " input closes.")
+        description = "Runs one member and prints its progress. After the first byte of standard input, it appends"
+                + " while it leads. Exits when its standard input closes.")
 final class MemberCommand implements Callable<Integer> {
     static final String ACK = "ACK ";
     static final String APPLIED = "APPLIED ";
@@ -41,6 +41,8 @@ final class MemberCommand implements Callable<Integer> {
     @Option(names = "--ram-dir", required = true)
     private Path ramDir = Path.of("");
 
+    private volatile boolean mayAppend;
+
     /** Returns microseconds since 1970, which are comparable between processes. */
     static long micros() {
         Instant now = Instant.now();
@@ -49,7 +51,7 @@ final class MemberCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        exitWithInput();
+        watchInput();
         Peer.Config config = options.config(new Scratch(dir, ramDir));
         Peer peer = options.create();
         peer.init(config);
@@ -62,7 +64,7 @@ final class MemberCommand implements Callable<Integer> {
             if (tick % APPLIED_TICKS == 0) {
                 print(APPLIED, peer.counter(member).count());
             }
-            if ((tick >= nextAppend || last.isCompletedExceptionally()) && peer.leader() == member) {
+            if (mayAppend && (tick >= nextAppend || last.isCompletedExceptionally()) && peer.leader() == member) {
                 last = LoadGenerator.send(peer::append, payload).thenRun(() -> print(ACK, micros()));
                 nextAppend = tick + APPEND_TICKS;
             }
@@ -70,17 +72,18 @@ final class MemberCommand implements Callable<Integer> {
         }
     }
 
-    private static void exitWithInput() {
+    private void watchInput() {
         Thread watch = new Thread(
                 () -> {
                     try {
+                        mayAppend = System.in.read() >= 0;
                         System.in.transferTo(OutputStream.nullOutputStream());
                     } catch (IOException e) {
                         // A broken pipe also means that the parent is gone.
                     }
                     Runtime.getRuntime().halt(0);
                 },
-                "exit-with-input");
+                "input-watcher");
         watch.setDaemon(true);
         watch.start();
     }

@@ -57,6 +57,11 @@ final class MemberProcess implements AutoCloseable {
         }
     }
 
+    void startAppending() throws IOException {
+        process.getOutputStream().write('\n');
+        process.getOutputStream().flush();
+    }
+
     long pid() {
         return process.pid();
     }
