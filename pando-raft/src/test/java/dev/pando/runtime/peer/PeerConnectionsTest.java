@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Raft;
 import dev.pando.core.CoreOptions;
+import dev.pando.core.HardState;
+import dev.pando.core.RaftCore;
+import dev.pando.core.StoredLog;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
@@ -89,6 +92,7 @@ final class PeerConnectionsTest {
             case "loop" -> loop;
             case "self" -> SELF;
             case "group" -> 0L;
+            case "core" -> new RaftCore(CoreOptions.DEFAULT, 0, SELF, HardState.INITIAL, StoredLog.EMPTY, 1);
             case "log" -> new MemberLogger(0);
             case "config" -> new NodeConfig(Raft.options(), CoreOptions.DEFAULT, ProtocolLevel.HIGHEST);
             case "configuration" -> Configuration.of(OTHER).atLevel(clusterLevel);

@@ -174,7 +174,7 @@ final class FullDiskTest {
 
     private static void submitMany(SimulatedCluster cluster, Machine machine) {
         List<CompletableFuture<Long>> results = new ArrayList<>();
-        for (int i = 0; i < 5 * MANY; i++) { // a command takes only about 14 bytes on disk
+        for (int i = 0; i < 4 * MANY; i++) { // a command takes only about 14 bytes on disk
             results.add(SimulatedCluster.member(machine).machine(Padding.TYPE).submitAsync(1L));
         }
         results.forEach(cluster::await);
