@@ -1,7 +1,7 @@
 package dev.pando.testkit.guard;
 
+import dev.pando.runtime.env.InMemoryDisk;
 import dev.pando.storage.testing.ForwardingDisk;
-import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -11,7 +11,7 @@ final class CountedDisk extends ForwardingDisk {
     private final Tally tally;
 
     CountedDisk(Tally tally) {
-        super(new MemoryDisk());
+        super(new InMemoryDisk()); // preallocated segments take no memory
         this.tally = tally;
     }
 
