@@ -324,8 +324,8 @@ final class SimCommandTest {
         assertThat(cli.err())
                 .contains(", wipe, transfer, remove, remove-dead, reconfigure, replace, move, crash-in-install,"
                         + " bad-command, poison-command, mismatched-resume, mismatched-join, unused-machine,"
-                        + " throwing-snapshot, idle-deadline, slow-link, or membership or mistakes for a group of"
-                        + " faults (all and none cannot be combined with other names)");
+                        + " throwing-snapshot, idle-deadline, slow-link, false-resets, or membership or mistakes for a"
+                        + " group of faults (all and none cannot be combined with other names)");
     }
 
     private void assertRefused(String arguments, String because) {
