@@ -40,16 +40,19 @@ final class Availability {
 
     /** Computes availability up to the given time, counting whole seconds only. */
     Share until(long endNs, Collection<? extends Call> calls) {
-        BitSet served = new BitSet();
+        int seconds = healthy((int) (endNs / SECOND_NS)).cardinality();
+        return new Share(seconds, seconds - outagesUntil(endNs, calls).size());
+    }
+
+    /** Returns the start of each second in which a majority was healthy throughout, but no write was acknowledged. */
+    List<Duration> outagesUntil(long endNs, Collection<? extends Call> calls) {
+        BitSet unserved = healthy((int) (endNs / SECOND_NS));
         for (Call call : calls) {
             if (call.isAcknowledgedWrite()) {
-                served.set((int) (call.endNs() / SECOND_NS));
+                unserved.clear((int) (call.endNs() / SECOND_NS));
             }
         }
-        BitSet healthy = healthy((int) (endNs / SECOND_NS));
-        int seconds = healthy.cardinality();
-        healthy.and(served);
-        return new Share(seconds, healthy.cardinality());
+        return unserved.stream().mapToObj(Duration::ofSeconds).toList();
     }
 
     /** The longest time between two consecutive acknowledged writes; zero if there are fewer than two. */

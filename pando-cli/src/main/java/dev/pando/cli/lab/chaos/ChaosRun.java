@@ -109,6 +109,7 @@ final class ChaosRun {
                 readThroughAll(violations);
             }
             List<Call> all = calls.ended(Call.class);
+            printOutages(availability.outagesUntil(endNs, all));
             progressLog.print("checking %,d calls", all.size());
             violations.addAll(workload.violations());
             return new Report(
@@ -123,6 +124,16 @@ final class ChaosRun {
                     progressLog.sinceStart());
         } finally {
             connections.forEach(PandoClient::close);
+        }
+    }
+
+    /** Prints the seconds that lower the availability, on the progress log's clock, so that their cause can be found. */
+    private void printOutages(List<Duration> outages) {
+        Duration offset = progressLog.sinceStart().minusNanos(calls.nowNs());
+        for (Duration outage : outages) {
+            progressLog.print(
+                    "no write was acknowledged in the second from %.1f s, although a majority was healthy",
+                    outage.plus(offset).toMillis() / 1000.0);
         }
     }
 

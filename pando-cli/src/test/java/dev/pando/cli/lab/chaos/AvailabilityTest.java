@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.cli.lab.chaos.Availability.Share;
 import dev.pando.cli.lab.chaos.Call.Outcome;
 import dev.pando.cli.lab.chaos.MapCall.Kind;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,8 @@ final class AvailabilityTest {
 
         assertThat(until(4_500)).isEqualTo(new Share(4, 2));
         assertThat(until(4_500).value()).isEqualTo(0.5);
+        assertThat(availability.outagesUntil(4_500_000_000L, calls))
+                .containsExactly(Duration.ofSeconds(1), Duration.ofSeconds(3));
     }
 
     @Test
