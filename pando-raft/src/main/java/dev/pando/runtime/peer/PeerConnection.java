@@ -30,6 +30,7 @@ final class PeerConnection implements ConnectionHandler {
     private final Backoff backoff;
     private final RttEstimator roundTrip;
     private final HeartbeatBypass bypass;
+    private final StallDetector stalls;
     private final LogThrottle throttle;
 
     private @Nullable Connection connection;
@@ -73,6 +74,7 @@ final class PeerConnection implements ConnectionHandler {
         this.backoff = backoff;
         this.roundTrip = new RttEstimator(node.loop());
         this.bypass = new HeartbeatBypass(node);
+        this.stalls = new StallDetector(node);
         this.throttle = new LogThrottle(node.loop());
     }
 
@@ -159,10 +161,15 @@ final class PeerConnection implements ConnectionHandler {
 
     /**
      * Skips the back-off because the member has just connected to this one. A leader receives forwarded requests
-     * only over this outbound connection.
+     * only over this outbound connection. If that is open but silent, whatever made the member redial may have stalled it.
+     *
+     * @param process the member's incarnation
      */
-    void connectNow() {
+    void onInboundOpened(long process) {
         if (open) {
+            if (leadsTo(process) && stalls.isSilent()) {
+                replaceUnlessBusy();
+            }
             return;
         }
         backoff.reset();
@@ -186,6 +193,19 @@ final class PeerConnection implements ConnectionHandler {
             retryTimer.cancel();
             attempts = 0;
             connect();
+        }
+    }
+
+    void beforeVoteRequest() {
+        if (open && stalls.onVoteRequest()) {
+            replaceUnlessBusy();
+        }
+    }
+
+    /** Data that is crossing a slow link also delays responses, and a new connection would have to send it again. */
+    private void replaceUnlessBusy() {
+        if (!peers.isInTransit(server.id())) {
+            reconnect();
         }
     }
 
@@ -241,6 +261,7 @@ final class PeerConnection implements ConnectionHandler {
         }
         backoff.reset();
         roundTrip.abandon();
+        stalls.onHeard();
         throttle.reset();
         attempts = 0;
         open = !closed;
@@ -259,6 +280,7 @@ final class PeerConnection implements ConnectionHandler {
     @Override
     public void received(Connection from, long group, Packet packet) {
         if (!closed && group == node.group()) {
+            stalls.onHeard();
             if (packet instanceof Packet.Raft raft && raft.message() instanceof Message.AppendResponse response) {
                 roundTrip.received(response.success(), response.index());
             }

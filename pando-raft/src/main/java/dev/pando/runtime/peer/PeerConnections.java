@@ -121,8 +121,14 @@ public final class PeerConnections {
                 overtake(peer, peer.bypass().along(request, peer.roundTrip().waitingNanos()));
                 peer.roundTrip().sent(request.lastIndex());
             }
-        } else if (message instanceof Message.VoteRequest && isOutboundBusy(message.to())) {
-            overtake(outbound.get(message.to()), message);
+        } else if (message instanceof Message.VoteRequest) {
+            PeerConnection peer = outbound.get(message.to());
+            if (peer != null) {
+                peer.beforeVoteRequest();
+            }
+            if (isOutboundBusy(message.to())) {
+                overtake(peer, message);
+            }
         }
         Packet packet = new Packet.Raft(message);
         if (isResponse(message) && sendInbound(message.to(), packet)) {
@@ -327,7 +333,7 @@ public final class PeerConnections {
             inbound.opened(from, new Inbound(connection, incarnation, level));
             PeerConnection peer = outbound.get(from);
             if (peer != null) {
-                peer.connectNow();
+                peer.onInboundOpened(incarnation);
             }
         }
     }

@@ -12,6 +12,7 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
+import dev.pando.core.message.Message;
 import dev.pando.runtime.ManualLoop;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.NodeContext;
@@ -50,9 +51,7 @@ final class PeerConnectionsTest {
             (member, address, handler) -> connect(address, handler),
             () -> clusterLevel,
             unreachable -> {},
-            (from, packet) -> {
-                throw new UnsupportedOperationException();
-            },
+            (from, packet) -> {},
             connected -> {});
 
     /** A connection that is being opened, or is open. */
@@ -157,9 +156,68 @@ final class PeerConnectionsTest {
         last().handler.opened(last(), WELCOME);
         assertThat(links.isOpen(OTHER.id())).isTrue();
 
-        loop.runUntil(loop.nanoTime() + 200 * SECOND);
         itConnects();
+        loop.runUntil(loop.nanoTime() + 200 * SECOND);
         assertThat(attempts).as("it is open").hasSize(8);
+    }
+
+    private void openThenWait(long nanos) {
+        links.connectTo(List.of(OTHER));
+        last().handler.opened(last(), WELCOME);
+        loop.runUntil(loop.nanoTime() + nanos);
+    }
+
+    private void requestVoteAfter(long nanos) {
+        loop.runUntil(loop.nanoTime() + nanos);
+        links.send(new Message.VoteRequest(SELF, OTHER.id(), 2, 0, 0, true, false), true);
+    }
+
+    private void itResponds() {
+        last().handler.received(last(), 0, new Packet.Status(1, false));
+    }
+
+    @Test
+    void aConnectionIsReplacedWhenVoteRequestsGetNoResponseForTwoTimeouts() {
+        openThenWait(200 * SECOND);
+        requestVoteAfter(0);
+        requestVoteAfter(3 * SECOND / 2);
+        assertThat(attempts).hasSize(1);
+
+        requestVoteAfter(3 * SECOND / 2);
+        assertThat(tried()).containsExactly("other:1", "other:1");
+
+        last().handler.opened(last(), WELCOME);
+        requestVoteAfter(3 * SECOND / 2);
+        assertThat(attempts).as("the new connection gets its own time").hasSize(2);
+    }
+
+    @Test
+    void aConnectionIsKeptWhileVoteRequestsGetResponses() {
+        openThenWait(0);
+        for (int i = 0; i < 3; i++) {
+            requestVoteAfter(5 * SECOND);
+            itResponds();
+        }
+        assertThat(attempts).hasSize(1);
+    }
+
+    @Test
+    void aSilentConnectionIsReplacedOnceWhenThePeerRedials() {
+        openThenWait(5 * SECOND);
+        itConnects();
+        assertThat(attempts).hasSize(2);
+
+        last().handler.opened(last(), WELCOME);
+        itConnects();
+        assertThat(attempts).as("two members do not redial each other in turn").hasSize(2);
+    }
+
+    @Test
+    void aConnectionInUseIsKeptWhenThePeerRedials() {
+        openThenWait(5 * SECOND);
+        itResponds();
+        itConnects();
+        assertThat(attempts).hasSize(1);
     }
 
     /** Two that try each other at the same moment would otherwise end each other's attempts. */
