@@ -25,6 +25,9 @@ final class LineAppends {
     private static final long MAX_PENDING_BYTES = 2 << 20;
     private static final long OVERLOAD_RETRY_MS = 5;
 
+    /** How long a timeout waits for the member to accept or reject the line that is being submitted. */
+    private static final long OFFER_GRACE_NANOS = 1_000_000_000;
+
     /** Chunks (up to 8 KiB each) to read before yielding the thread to other requests. */
     private static final int CHUNKS_IN_A_ROW = 32;
 
@@ -104,6 +107,10 @@ final class LineAppends {
             long leftNanos = isWaiting ? timeoutNanos - (System.nanoTime() - progressNanos) : timeoutNanos;
             if (isEnded) {
                 return;
+            }
+            if (leftNanos <= 0 && isOffered && -leftNanos < OFFER_GRACE_NANOS) {
+                // The member's response to this line decides which error is true.
+                leftNanos = TimeUnit.MILLISECONDS.toNanos(OVERLOAD_RETRY_MS) / 2;
             }
             if (leftNanos > 0) {
                 progressTimer = scheduler.schedule(this::checkProgress, leftNanos, TimeUnit.NANOSECONDS);
@@ -195,9 +202,12 @@ final class LineAppends {
         return true;
     }
 
-    /** Submits a payload. Returns false if the member is overloaded. */
+    /** Submits a payload, unless the request has failed. Returns false if the member is overloaded. */
     private boolean append(byte[] next) {
         synchronized (this) {
+            if (failure != null) {
+                return true; // the request has just timed out, and may have been told that this line had no effect
+            }
             isOffered = true;
         }
         CompletableFuture<Appended> where = log.appendAsync(next);
