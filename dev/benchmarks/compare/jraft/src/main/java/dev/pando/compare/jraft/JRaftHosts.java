@@ -42,6 +42,12 @@ final class JRaftHosts implements Hosts {
     /** The size of one host's RocksDB write buffers together. Each has a Bloom filter of an eighth of its size. */
     private static final long WRITE_BUFFER_BYTES_PER_HOST = 2L << 30;
 
+    // All nodes share a pool that rejects tasks once 64 threads are busy, and their appends then never complete.
+    // SOFAJRaft reads the limit when its classes load, so this block comes first.
+    static {
+        System.setProperty("jraft.closure.threadpool.size.max", "4096");
+    }
+
     /** SOFAJRaft accepts one registration per process, and copies it for each new log. */
     private static final ColumnFamilyOptions LOG_OPTIONS = StorageOptionsFactory.getDefaultRocksDBColumnFamilyOptions();
 
