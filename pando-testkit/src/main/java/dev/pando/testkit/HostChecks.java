@@ -235,13 +235,18 @@ final class HostChecks {
         operators.stream().filter(operator -> !operator.isDone()).forEach(operator -> reasons.add(operator.describe()));
         for (GroupLoad load : loads.all()) {
             if (!isLevel(load)) {
-                reasons.add(load.placement().name()
-                        + (load.open() > 0
-                                ? " has " + load.open() + " pending calls"
-                                : " has a replica that is behind"));
+                reasons.add(load.placement().name() + " has " + describeProblem(load));
             }
         }
         return String.join("; ", reasons);
+    }
+
+    private static String describeProblem(GroupLoad load) {
+        GroupHistory group = load.placement().live();
+        if (group == null || group.leader() == null) {
+            return "no leader";
+        }
+        return load.open() > 0 ? load.open() + " pending calls" : "a replica that is behind";
     }
 
     private static boolean isLevel(GroupLoad load) {

@@ -3,6 +3,7 @@ package dev.pando.client.connection;
 import dev.pando.RaftException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.UnknownAddress;
 import dev.pando.transport.Address;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Packet;
@@ -157,7 +158,7 @@ public final class KnownAddresses {
     List<String> all() {
         Set<String> all = new LinkedHashSet<>(configured);
         // A roster lists port 0 for a member whose address another member has taken.
-        learned.stream().filter(address -> !address.endsWith(":0")).forEach(all::add);
+        learned.stream().filter(address -> !UnknownAddress.is(address)).forEach(all::add);
         return new ArrayList<>(all);
     }
 

@@ -2,6 +2,7 @@ package dev.pando.client.groups;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.UnknownAddress;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.HostPacket.Role;
 import java.util.Locale;
@@ -54,7 +55,7 @@ record Seat(
 
     /** Whether this is the learner of an interrupted join, whose address a later join has taken. */
     boolean isAbandonedJoin() {
-        return role == Role.LEARNER && host.endsWith(":0");
+        return role == Role.LEARNER && UnknownAddress.is(host);
     }
 
     /** Whether the replica is joining, starting or leaving, which normally ends by itself. */

@@ -6,6 +6,7 @@ import dev.pando.NotDoneException;
 import dev.pando.internal.Failures;
 import dev.pando.internal.Futures;
 import dev.pando.internal.GroupNames;
+import dev.pando.internal.UnknownAddress;
 import dev.pando.transport.HostPacket;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -107,7 +108,7 @@ final class Surveyor {
                 response.replicas().stream()
                         .flatMap(replica -> replica.roster().stream())
                         .map(entry -> entry.server().address())
-                        .filter(address -> !address.endsWith(":0")), // stands for an unknown address
+                        .filter(address -> !UnknownAddress.is(address)),
                 response.connectedHosts().stream());
     }
 

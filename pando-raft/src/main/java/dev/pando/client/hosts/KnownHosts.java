@@ -1,6 +1,7 @@
 package dev.pando.client.hosts;
 
 import dev.pando.client.connection.KnownAddresses;
+import dev.pando.internal.UnknownAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -66,7 +67,7 @@ final class KnownHosts {
         for (String address : addresses) {
             outages.remove(address);
             // A roster lists port 0 for a member whose address another member has taken.
-            if (!given.contains(address) && !address.endsWith(":0")) {
+            if (!given.contains(address) && !UnknownAddress.is(address)) {
                 learned.remove(address);
                 learned.add(address);
             }

@@ -7,6 +7,7 @@ import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.LogThrottle;
+import dev.pando.internal.UnknownAddress;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Connection;

@@ -9,7 +9,7 @@ import dev.pando.client.groups.RebalancePlan.PlannedStep;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
-import dev.pando.runtime.peer.UnknownAddress;
+import dev.pando.internal.UnknownAddress;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.HostPacket.Role;
 import dev.pando.transport.HostPacket.RosterEntry;

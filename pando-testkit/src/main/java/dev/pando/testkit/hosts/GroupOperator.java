@@ -4,6 +4,7 @@ import dev.pando.HostedGroup;
 import dev.pando.RaftException;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
+import dev.pando.internal.UnknownAddress;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.history.MemberHistory;
@@ -165,7 +166,7 @@ public final class GroupOperator {
         }
         // The learner of an interrupted join loses its address to the next join from that host.
         placement.configuration().learners().stream()
-                .filter(learner -> learner.address().endsWith(":0"))
+                .filter(learner -> UnknownAddress.is(learner.address()))
                 .findFirst()
                 .ifPresent(learner -> ask(asked, Step.REMOVE, member.removeAsync(learner.id())));
     }

@@ -1,4 +1,4 @@
-package dev.pando.runtime.peer;
+package dev.pando.internal;
 
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
@@ -8,10 +8,17 @@ import dev.pando.core.membership.Server;
  * version can decode it, and port 0 keeps every version from looking it up or dialling it.
  */
 public final class UnknownAddress {
+    private static final String SUFFIX = ".invalid:0";
+
     private UnknownAddress() {}
 
     public static Server of(MemberId member) {
-        return new Server(member, "unknown-" + member.brief() + ".invalid:0");
+        return new Server(member, "unknown-" + member.brief() + SUFFIX);
+    }
+
+    /** Returns whether the address is any member's placeholder. */
+    public static boolean is(String address) {
+        return address.endsWith(SUFFIX);
     }
 
     public static boolean isListedFor(Server server) {
