@@ -22,12 +22,13 @@ import java.util.stream.IntStream;
 
 /**
  * Kills a host that has its own JVM, and measures the time until the groups that it led have applied a command, and the
- * time that its restart takes. The groups are idle before each event, and each has a command that the restarted host
+ * time that its restart takes. It restarts in a new JVM, and after a second kill in the JVM of the other hosts, whose
+ * code is compiled already. The groups are idle before each event, and each has a command that the restarted host
  * lacks. Arguments: an empty directory, the number of groups, and how many of them that host leads.
  */
 public final class HostFailure {
     private static final int IDLE_MS = 5_000;
-    /** One before the kill and one after it. A restarted replica applies both. */
+    /** One before the first kill and one after it. A restarted replica applies all of its group's commands. */
     private static final int COMMANDS_PER_GROUP = 2;
 
     private HostFailure() {}
@@ -53,6 +54,12 @@ public final class HostFailure {
             System.out.printf("Restarted, including the JVM: resumed after %.2f s%n", Hosts.secondsSince(startNanos));
             ask(victim, "await-applied " + COMMANDS_PER_GROUP * groups);
             System.out.printf("All %d replicas had caught up after %.2f s%n", groups, Hosts.secondsSince(startNanos));
+            Thread.sleep(IDLE_MS);
+
+            victim.destroyForcibly().waitFor();
+            submitToAll(survivors, IntStream.range(0, groups).boxed().toList());
+            Thread.sleep(IDLE_MS);
+            restartHere(directory, address, groups);
         } finally {
             victim.destroyForcibly().waitFor();
         }
@@ -90,6 +97,27 @@ public final class HostFailure {
         System.out.printf(
                 "Killed: its %d groups were written after %.2f s, and then the other %d after %.2f s%n",
                 led.size(), ledSeconds, others.size(), Hosts.secondsSince(startNanos));
+    }
+
+    private static void restartHere(Path directory, String address, int groups) throws InterruptedException {
+        Semaphore applied = new Semaphore(0);
+        long startNanos = System.nanoTime();
+        Host host = Hosts.start(directory.resolve("host-0"), address, counting(applied));
+        System.out.printf("Restarted in this JVM: resumed after %.2f s%n", Hosts.secondsSince(startNanos));
+        applied.acquire((COMMANDS_PER_GROUP + 1) * groups);
+        System.out.printf("All %d replicas had caught up after %.2f s%n", groups, Hosts.secondsSince(startNanos));
+        host.close();
+    }
+
+    /** Returns options whose state machines release a permit for each command. */
+    private static RaftOptions counting(Semaphore applied) {
+        return Raft.options().machine(Hosts.TYPE, () -> new Hosts.ByteCount() {
+            @Override
+            public Long apply(CommandContext context, ByteBuffer command) {
+                applied.release();
+                return super.apply(context, command);
+            }
+        });
     }
 
     private static void submitToAll(List<Host> hosts, List<Integer> groups) {
@@ -133,14 +161,7 @@ public final class HostFailure {
 
         public static void main(String[] arguments) throws IOException {
             Semaphore applied = new Semaphore(0);
-            RaftOptions counting = Raft.options().machine(Hosts.TYPE, () -> new Hosts.ByteCount() {
-                @Override
-                public Long apply(CommandContext context, ByteBuffer command) {
-                    applied.release();
-                    return super.apply(context, command);
-                }
-            });
-            Host host = Hosts.start(Path.of(arguments[0]), arguments[1], counting);
+            Host host = Hosts.start(Path.of(arguments[0]), arguments[1], counting(applied));
             System.out.println(host.address());
             BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
             for (String line = requests.readLine(); line != null; line = requests.readLine()) {
