@@ -246,10 +246,33 @@
         <artifactId>jazzer-junit</artifactId>
         <version>${jazzer.version}</version>
       </dependency>
+      <!-- JUnit runs the TCK, which then needs only TestNG's annotations and assertions. -->
       <dependency>
         <groupId>org.reactivestreams</groupId>
         <artifactId>reactive-streams-tck-flow</artifactId>
         <version>${reactive-streams.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.beust</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.inject</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>junit</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.apache.ant</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.yaml</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
     </dependencies>
   </dependencyManagement>
