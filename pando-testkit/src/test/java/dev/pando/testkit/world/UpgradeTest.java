@@ -117,6 +117,23 @@ final class UpgradeTest {
         cluster.await(SimulatedCluster.append(first, "it works"));
     }
 
+    /** The leader has seen every member at the newer version, but one is down and may return with the older one. */
+    @Test
+    void theLevelStaysWhileAnUpgradedMemberIsDown() {
+        Machine leader = upgradeLeaderAndOneFollower();
+        Machine upgraded = leader.equals(first) ? second : first;
+        upgraded.kill();
+        restart(third, NEWER);
+        cluster.runFor(20_000);
+        assertThat(cluster.leader()).isEqualTo(leader);
+        assertThat(level(leader)).isEqualTo(1);
+
+        upgraded.setHighestLevel(OLDER);
+        cluster.up(upgraded, MemberBootstrap.Intent.RESUME);
+        cluster.await(SimulatedCluster.append(upgraded, "rolled back"));
+        assertThat(lines(upgraded)).containsExactly("rolled back");
+    }
+
     /** Configurations have a format that members of level 1 can't read: newer leaders write it only when nobody is left who would get it. */
     @Test
     void whatOlderVersionsCantReadIsWrittenOnlyFromTheNewLevelOn() {
