@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pando.Host;
 import dev.pando.Member;
 import dev.pando.NotDoneException;
+import dev.pando.Peer;
 import dev.pando.Raft;
+import dev.pando.RaftException;
+import dev.pando.RaftOptions;
 import dev.pando.StaleRosterException;
 import dev.pando.client.hosts.HostRequests;
 import dev.pando.core.membership.ClusterId;
@@ -20,8 +23,12 @@ import dev.pando.transport.HostPacket.Operation;
 import dev.pando.transport.Transport;
 import dev.pando.transport.tcp.TcpOptions;
 import dev.pando.transport.tcp.TcpTransport;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -113,6 +120,31 @@ final class AdminServerTest {
 
         failureOf(Operation.REMOVE_NON_VOTER, "g", cluster, self).hasMessageContaining("has become a voter");
         failureOf(Operation.TAKE_OVER, "g", cluster, self).isInstanceOf(StaleRosterException.class);
+    }
+
+    /** A discard may follow, and the replica's own roster also shows changes that are not committed. */
+    @Test
+    void aRepeatedTakeOverSucceedsOnlyIfALeaderConfirmsIt() {
+        AtomicReference<RaftOptions> options = new AtomicReference<>(Raft.options());
+        try (Host second = Raft.options().ephemeral().host("127.0.0.1:0", group -> Raft.options());
+                Host third = Raft.options().ephemeral().host("127.0.0.1:0", group -> options.get())) {
+            MemberId predecessor = second.join("g", host.address()).self().id();
+            Function<Operation, CompletableFuture<?>> askThird = operation -> requests.operate(
+                    third.address(),
+                    new Operate(++lastId, operation, "g", cluster, predecessor, List.of(host.address())));
+            askThird.apply(Operation.JOIN_AS_READ_REPLICA).join();
+            askThird.apply(Operation.TAKE_OVER).join();
+            askThird.apply(Operation.TAKE_OVER).join();
+
+            member.close(); // the other voter has no quorum
+            third.member("g").orElseThrow().close();
+            options.set(Raft.options().joinTimeout(Duration.ofMillis(200)));
+            assertThat(third.resume("g").roster().voters())
+                    .extracting(Peer::address)
+                    .containsExactlyInAnyOrder(host.address(), third.address());
+            assertThatThrownBy(() -> askThird.apply(Operation.TAKE_OVER).join())
+                    .hasCauseInstanceOf(RaftException.class);
+        }
     }
 
     @Test

@@ -1,0 +1,84 @@
+package dev.pando.runtime.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.client.VirtualLoop;
+import dev.pando.mux.ClientShare;
+import dev.pando.mux.ClientShares;
+import dev.pando.runtime.read.QueryResponder.Slot;
+import dev.pando.transport.Connection;
+import dev.pando.transport.Packet;
+import dev.pando.transport.testing.ManualScheduler;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The limit that a host sets for the unsent query results of all of a client's channels together. */
+final class QueryResponderTest {
+    private static final Packet.Query QUERY = new Packet.Query(1, 0, Packet.Query.Freshness.LOCAL, new byte[0]);
+    private static final Packet LARGE_RESULT = new Packet.QueryReply(1, new byte[Packet.QueryReply.MAX_BYTES]);
+
+    private final ManualScheduler scheduler = new ManualScheduler();
+    private final ClientShare share = ClientShares.limited();
+
+    /** A channel that takes nothing until it is unblocked. */
+    private final class BlockedChannel implements Connection {
+        final QueryResponder responder = new QueryResponder(new VirtualLoop(scheduler), this, share, 0);
+        boolean isBlocked = true;
+
+        @Override
+        public boolean send(long group, Packet packet) {
+            return !isBlocked;
+        }
+
+        @Override
+        public long queuedBytes() {
+            return 0;
+        }
+
+        @Override
+        public String remoteAddress() {
+            return "client";
+        }
+
+        @Override
+        public void close() {
+            responder.close();
+        }
+    }
+
+    private void runASecond() {
+        scheduler.runFor(TimeUnit.SECONDS.toNanos(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aQueryWaitsUntilAnotherChannelSendsItsResultOrCloses(boolean closes) {
+        List<BlockedChannel> channels = new ArrayList<>();
+        for (int i = 0; i < 4; i++) { // 16 MiB, which is one group's half of the link's limit
+            BlockedChannel channel = new BlockedChannel();
+            Slot slot = channel.responder.admit(QUERY);
+            assertThat(slot.hasCapacity()).isTrue();
+            slot.respond(List.of(LARGE_RESULT));
+            channels.add(channel);
+        }
+
+        Slot waiting = new BlockedChannel().responder.admit(QUERY);
+        assertThat(waiting.hasCapacity()).isFalse();
+        AtomicInteger runs = new AtomicInteger();
+        waiting.defer(runs::incrementAndGet);
+        runASecond();
+        assertThat(runs).hasValue(0);
+
+        if (closes) {
+            channels.get(0).close();
+        } else {
+            channels.get(0).isBlocked = false;
+        }
+        runASecond();
+        assertThat(runs).hasValue(1);
+    }
+}
