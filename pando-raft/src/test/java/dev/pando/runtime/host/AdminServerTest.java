@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Host;
 import dev.pando.Member;
+import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.Peer;
 import dev.pando.Raft;
-import dev.pando.RaftException;
 import dev.pando.RaftOptions;
 import dev.pando.StaleRosterException;
 import dev.pando.client.hosts.HostRequests;
@@ -122,7 +122,7 @@ final class AdminServerTest {
         failureOf(Operation.TAKE_OVER, "g", cluster, self).isInstanceOf(StaleRosterException.class);
     }
 
-    /** A discard may follow, and the replica's own roster also shows changes that are not committed. */
+    /** A replica's roster may show an uncommitted change, and after a success the client may delete the old voter's data. */
     @Test
     void aRepeatedTakeOverSucceedsOnlyIfALeaderConfirmsIt() {
         AtomicReference<RaftOptions> options = new AtomicReference<>(Raft.options());
@@ -136,14 +136,14 @@ final class AdminServerTest {
             askThird.apply(Operation.TAKE_OVER).join();
             askThird.apply(Operation.TAKE_OVER).join();
 
-            member.close(); // the other voter has no quorum
+            member.close(); // leaves the third host's replica without a quorum
             third.member("g").orElseThrow().close();
             options.set(Raft.options().joinTimeout(Duration.ofMillis(200)));
             assertThat(third.resume("g").roster().voters())
                     .extracting(Peer::address)
                     .containsExactlyInAnyOrder(host.address(), third.address());
             assertThatThrownBy(() -> askThird.apply(Operation.TAKE_OVER).join())
-                    .hasCauseInstanceOf(RaftException.class);
+                    .hasCauseInstanceOf(NoLeaderException.class);
         }
     }
 

@@ -104,7 +104,7 @@ public final class HostFailure {
         long startNanos = System.nanoTime();
         Host host = Hosts.start(directory.resolve("host-0"), address, counting(applied));
         System.out.printf("Restarted in this JVM: resumed after %.2f s%n", Hosts.secondsSince(startNanos));
-        applied.acquire((COMMANDS_PER_GROUP + 1) * groups);
+        applied.acquire((COMMANDS_PER_GROUP + 1) * groups); // one more command followed the second kill
         System.out.printf("All %d replicas had caught up after %.2f s%n", groups, Hosts.secondsSince(startNanos));
         host.close();
     }
