@@ -14,9 +14,10 @@ import java.util.Map;
  * know. New replicas go to hosts that the client was given or that already have a replica, so name an empty host when
  * you connect.
  *
- * <p>A call keeps no state, and has no timeout while the hosts stay connected. If a request to a host fails, the call
- * throws the host's exception, and the steps that were completed stay in effect. An interrupt or a lost response causes
+ * <p>A call has no timeout while the hosts stay connected. If a request to a host fails, the call throws the host's
+ * exception, and the steps that were completed stay in effect. An interrupt or a lost response causes
  * {@link OutcomeUnknownException}. In either case, repeat the call; after {@link #create}, call {@link #ensure}.
+ * The client's next change first waits up to three seconds for the requests that an interrupt has left in flight.
  */
 public interface Groups {
     /**

@@ -13,14 +13,21 @@ final class Rebalance {
     private static final String ADVICE = "The completed steps stay in effect; run it again to continue.";
 
     private final HostAccess hosts;
+    private final AbandonedRequests abandoned;
     private final Surveyor surveyor;
     private final RebalanceOptions options;
     private final boolean onlyDrains;
     private final List<Step> done = new ArrayList<>();
     private int left;
 
-    Rebalance(HostAccess hosts, Surveyor surveyor, RebalanceOptions options, boolean onlyDrains) {
+    Rebalance(
+            HostAccess hosts,
+            AbandonedRequests abandoned,
+            Surveyor surveyor,
+            RebalanceOptions options,
+            boolean onlyDrains) {
         this.hosts = hosts;
+        this.abandoned = abandoned;
         this.surveyor = surveyor.including(options.drained());
         this.options = options;
         this.onlyDrains = onlyDrains;
@@ -85,7 +92,7 @@ final class Rebalance {
                     options.progress().accept(planned.step(), --left);
                 }))
                 .toList();
-        TaskRunner.run(hosts, survey, tasks, options.parallelism(), ADVICE);
+        TaskRunner.run(hosts, abandoned, survey, tasks, options.parallelism(), ADVICE);
     }
 
     private static void requireDrained(Survey survey, List<String> drained) {

@@ -35,16 +35,18 @@ public final class RemoteGroups implements Groups {
     private static final int RESTORE_PARALLELISM = 4;
 
     private final HostAccess hosts;
+    private final AbandonedRequests abandoned;
     private final Surveyor surveyor;
 
     public RemoteGroups(HostAccess hosts) {
         this.hosts = hosts;
-        this.surveyor = new Surveyor(hosts, hosts.given());
+        this.abandoned = new AbandonedRequests(hosts);
+        this.surveyor = new Surveyor(hosts, abandoned, hosts.given());
     }
 
     @Override
     public GroupListing list() {
-        return surveyor.take().listing();
+        return surveyor.takeNow().listing();
     }
 
     @Override
@@ -71,7 +73,7 @@ public final class RemoteGroups implements Groups {
         }
         survey.requireAllHosts(List.of());
         List<Task> tasks = creation.tasks(names);
-        TaskRunner.run(hosts, survey, tasks, PARALLELISM, Creation.HOW_TO_COMPLETE);
+        TaskRunner.run(hosts, abandoned, survey, tasks, PARALLELISM, Creation.HOW_TO_COMPLETE);
         return tasks.stream().map(Task::group).toList();
     }
 
@@ -88,7 +90,7 @@ public final class RemoteGroups implements Groups {
         List<Task> tasks = names.stream()
                 .map(name -> creation.restore(name, Objects.requireNonNull(files.get(name)), advanceIndexBy))
                 .toList();
-        TaskRunner.run(hosts, survey, tasks, RESTORE_PARALLELISM, Creation.HOW_TO_COMPLETE_RESTORE);
+        TaskRunner.run(hosts, abandoned, survey, tasks, RESTORE_PARALLELISM, Creation.HOW_TO_COMPLETE_RESTORE);
     }
 
     private static void verify(Path backup) {
@@ -132,7 +134,7 @@ public final class RemoteGroups implements Groups {
         List<Task> tasks = selected.stream()
                 .map(group -> new Task(group.name(), "delete group '" + group.name() + "'", deletion(group, isByName)))
                 .toList();
-        TaskRunner.run(hosts, survey, tasks, PARALLELISM, "Delete again to finish.");
+        TaskRunner.run(hosts, abandoned, survey, tasks, PARALLELISM, "Delete again to finish.");
         if (!tasks.isEmpty()) {
             Survey unused = surveyor.takeWhenNone(isSelected); // a host deletes a replica shortly after it has left
         }
@@ -228,17 +230,17 @@ public final class RemoteGroups implements Groups {
 
     private void runOne(Survey survey, String group, String verb, Request request) {
         String purpose = verb + " the replica of group '" + group + "' on " + request.host();
-        TaskRunner.run(hosts, survey, List.of(new Task(group, purpose, List.of(request))), 1, "");
+        TaskRunner.run(hosts, abandoned, survey, List.of(new Task(group, purpose, List.of(request))), 1, "");
     }
 
     @Override
     public RebalanceReport rebalance(RebalanceOptions options) {
-        return new Rebalance(hosts, surveyor, Objects.requireNonNull(options, "options"), false).run();
+        return new Rebalance(hosts, abandoned, surveyor, Objects.requireNonNull(options, "options"), false).run();
     }
 
     @Override
     public RebalanceReport drain(String host, RebalanceOptions options) {
-        return new Rebalance(hosts, surveyor, options.drain(host), true).run();
+        return new Rebalance(hosts, abandoned, surveyor, options.drain(host), true).run();
     }
 
     private static List<String> checked(List<String> names) {

@@ -25,22 +25,35 @@ final class Surveyor {
     private static final long LAST_BACK_OFF_MS = 1_600;
 
     private final HostAccess hosts;
+    private final AbandonedRequests abandoned;
     private final List<String> given;
 
     /** @param given the addresses that the user named */
-    Surveyor(HostAccess hosts, List<String> given) {
+    Surveyor(HostAccess hosts, AbandonedRequests abandoned, List<String> given) {
         this.hosts = hosts;
+        this.abandoned = abandoned;
         this.given = given;
     }
 
     /** Returns a surveyor to which the user has named further hosts. */
     Surveyor including(List<String> more) {
-        return new Surveyor(hosts, Stream.concat(given.stream(), more.stream()).toList());
+        return new Surveyor(
+                hosts, abandoned, Stream.concat(given.stream(), more.stream()).toList());
     }
 
-    /** @throws NoLeaderException if no host responds */
-    Survey take() {
+    /**
+     * Surveys at once, for a caller that changes nothing.
+     *
+     * @throws NoLeaderException if no host responds
+     */
+    Survey takeNow() {
+        hosts.checkMayBlock();
         return take(new LinkedHashMap<>());
+    }
+
+    /** Surveys for a plan, which must include the effects of earlier calls. */
+    Survey take() {
+        return takeWhenNone(group -> false);
     }
 
     /** Asks one host for its advertised address. */
@@ -49,8 +62,10 @@ final class Surveyor {
         return await(hosts.list(host, "")).address();
     }
 
-    /** Repeats the survey, for up to about three seconds, while any group is in a state that should pass. */
+    /** Like {@link #take}, but surveys again, for up to about three seconds, while any group is transient. */
     Survey takeWhenNone(Predicate<GroupView> isTransient) {
+        hosts.checkMayBlock();
+        Object unusedEnd = await(abandoned.ended());
         Map<String, String> failures = new LinkedHashMap<>(); // a dead host costs one timeout, not one in each round
         Survey survey = take(failures);
         for (long delayMs = FIRST_BACK_OFF_MS;
@@ -63,7 +78,6 @@ final class Surveyor {
     }
 
     private Survey take(Map<String, String> failures) {
-        hosts.checkMayBlock(); // every call begins with a survey
         Map<String, Survey.Response> responses = new LinkedHashMap<>();
         Set<String> seen = new LinkedHashSet<>(failures.keySet());
         List<String> round = unseen(given.stream(), seen);

@@ -44,6 +44,7 @@ final class TaskRunner {
     private final String advice;
     private final BlockingQueue<Runnable> completions = new LinkedBlockingQueue<>();
     private final List<RuntimeException> failures = new ArrayList<>();
+    private final Map<Long, CompletableFuture<?>> inFlight = new LinkedHashMap<>();
     private int running;
 
     /** The remaining work of one group. */
@@ -62,14 +63,26 @@ final class TaskRunner {
     /**
      * Returns when all tasks have succeeded. Otherwise throws an exception of the first failure's class.
      *
+     * @param abandoned receives the requests in flight if an interrupt or a task's callback ends the run
      * @param advice a sentence that says how to continue after a failure
      */
-    static void run(HostAccess hosts, Survey survey, List<Task> tasks, int parallelism, String advice) {
+    static void run(
+            HostAccess hosts,
+            AbandonedRequests abandoned,
+            Survey survey,
+            List<Task> tasks,
+            int parallelism,
+            String advice) {
         Map<String, Chain> chains = new LinkedHashMap<>();
         tasks.forEach(task -> chains.computeIfAbsent(task.group(), unused -> new Chain())
                 .tasks
                 .add(task));
-        new TaskRunner(hosts, survey, advice).run(new ArrayDeque<>(chains.values()), parallelism);
+        TaskRunner runner = new TaskRunner(hosts, survey, advice);
+        try {
+            runner.run(new ArrayDeque<>(chains.values()), parallelism);
+        } finally {
+            runner.inFlight.forEach(abandoned::add);
+        }
     }
 
     private void run(Queue<Chain> waiting, int parallelism) {
@@ -84,8 +97,7 @@ final class TaskRunner {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new OutcomeUnknownException(
-                    "The thread was interrupted; the requests in flight may still take effect. " + advice, e);
+            throw interrupted(e);
         }
         if (!failures.isEmpty()) {
             RuntimeException first = failures.get(0);
@@ -94,11 +106,19 @@ final class TaskRunner {
         }
     }
 
+    private OutcomeUnknownException interrupted(InterruptedException cause) {
+        return new OutcomeUnknownException(
+                "The thread was interrupted; the requests in flight may still take effect. " + advice, cause);
+    }
+
     private boolean mayStart(Queue<Chain> waiting) {
         return !waiting.isEmpty() && failures.size() < MAX_FAILURES;
     }
 
     private void send(Chain chain) {
+        if (Thread.currentThread().isInterrupted()) {
+            throw interrupted(new InterruptedException());
+        }
         Task task = chain.tasks.element();
         Task.Request request = task.requests().get(chain.nextRequest);
         HostPacket.Operate packet = new HostPacket.Operate(
@@ -119,8 +139,12 @@ final class TaskRunner {
     }
 
     private void operate(Chain chain, String host, HostPacket.Operate packet) {
-        CompletableFuture<?> unused = hosts.operate(host, packet)
-                .whenComplete((done, failure) -> completions.add(() -> onOutcome(chain, failure)));
+        CompletableFuture<?> request = hosts.operate(host, packet);
+        inFlight.put(packet.id(), request);
+        CompletableFuture<?> unused = request.whenComplete((done, failure) -> completions.add(() -> {
+            inFlight.remove(packet.id());
+            onOutcome(chain, failure);
+        }));
     }
 
     /** Sends a backup from this offset on, and then the operation that restores it. */

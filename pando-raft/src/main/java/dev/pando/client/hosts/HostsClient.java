@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class HostsClient extends GrouplessClient {
     private final String threadPrefix;
     private final KnownHosts hosts;
+    private final Groups groups;
     private final Duration timeout;
 
     /** Creates another transport. Null for a custom transport, which therefore stays open until {@link #close}. */
@@ -51,6 +52,7 @@ public final class HostsClient extends GrouplessClient {
             @Nullable Supplier<Transport> reopen) {
         this.threadPrefix = threadPrefix;
         this.hosts = new KnownHosts(via);
+        this.groups = new RemoteGroups(new SharedHostAccess(hosts, this::requests));
         this.timeout = timeout;
         this.network = network;
         this.reopen = reopen;
@@ -77,7 +79,7 @@ public final class HostsClient extends GrouplessClient {
 
     @Override
     public Groups groups() {
-        return new RemoteGroups(new SharedHostAccess(hosts, this::requests));
+        return groups;
     }
 
     private synchronized HostRequests requests() {
