@@ -12,14 +12,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * A client's access to real hosts, which holds back one request and interrupts its sender. The request arrives as soon
- * as the client starts a timer, or else just before the client's next request. For one calling thread.
+ * A client's access to real hosts, which holds back one request. That arrives as soon as the client starts a timer, or
+ * else between the client's next listing and the request that follows it. For one calling thread.
  */
 final class DelayingHostAccess implements HostAccess {
     private final HostAccess real;
     private final List<Operation> sent = new ArrayList<>();
     private Operation toHold;
     private Supplier<CompletableFuture<?>> held;
+    private boolean interrupts;
+    private boolean hasListedSinceHold;
     private int timers;
     private boolean skipsTimers;
 
@@ -30,8 +32,14 @@ final class DelayingHostAccess implements HostAccess {
     }
 
     /** Holds back the next request of this kind. */
-    void interruptAt(Operation operation) {
+    void hold(Operation operation) {
         toHold = operation;
+    }
+
+    /** Like {@link #hold}, and interrupts the request's sender. */
+    void interruptAt(Operation operation) {
+        hold(operation);
+        interrupts = true;
     }
 
     /** The request never ends, and timers elapse at once. */
@@ -50,17 +58,22 @@ final class DelayingHostAccess implements HostAccess {
 
     @Override
     public CompletableFuture<?> operate(String host, HostPacket.Operate request) {
-        deliverHeldRequest().join();
+        if (hasListedSinceHold) {
+            deliverHeldRequest().join();
+        }
         sent.add(request.operation());
         if (request.operation() != toHold) {
             return real.operate(host, request);
         }
         toHold = null;
+        hasListedSinceHold = false;
         CompletableFuture<Object> outcome = new CompletableFuture<>();
         held = () -> real.operate(host, request)
                 .handle((done, failure) ->
                         failure == null ? outcome.complete(done) : outcome.completeExceptionally(failure));
-        Thread.currentThread().interrupt();
+        if (interrupts) {
+            Thread.currentThread().interrupt();
+        }
         return outcome;
     }
 
@@ -104,6 +117,7 @@ final class DelayingHostAccess implements HostAccess {
 
     @Override
     public CompletableFuture<HostPacket.ReplicaPage> list(String host, String after) {
+        hasListedSinceHold = true;
         return real.list(host, after);
     }
 

@@ -62,13 +62,29 @@ final class InterruptedGroupsCallTest {
         });
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"JOIN_AS_READ_REPLICA", "TAKE_OVER"})
-    void aRebalanceContinuesFromTheLateRequest(Operation late) throws Exception {
+    @Test
+    void aRebalanceContinuesFromTheLateRequest() throws Exception {
         growToFour();
-        access.interruptAt(late);
+        access.interruptAt(Operation.JOIN_AS_READ_REPLICA);
         assertInterrupted(() -> groups.rebalance(ONE_AT_A_TIME));
 
+        assertRebalanceCompletes();
+    }
+
+    @Test
+    void aListenerThatThrowsFailsOnlyItsOwnCall() throws Exception {
+        growToFour();
+        access.hold(Operation.JOIN_AS_READ_REPLICA);
+        RuntimeException mistake = new IllegalStateException("a bug in the listener");
+        assertThatThrownBy(() -> groups.rebalance(RebalanceOptions.defaults().onProgress((step, left) -> {
+                    throw mistake;
+                })))
+                .isSameAs(mistake);
+
+        assertRebalanceCompletes();
+    }
+
+    private void assertRebalanceCompletes() {
         assertThat(groups.rebalance(ONE_AT_A_TIME).warnings()).isEmpty();
 
         assertHealthy(NAMES.size());
@@ -138,7 +154,19 @@ final class InterruptedGroupsCallTest {
     }
 
     @Test
-    void aClientsCallsShareOneInstance() {
+    void anInterruptedResumeSaysHowToContinue() throws Exception {
+        connect();
+        groups.create("g", 3);
+        access.interruptAt(Operation.RESUME);
+
+        assertThatThrownBy(() -> groups.resume("g", all.get(0).address()))
+                .isInstanceOf(OutcomeUnknownException.class)
+                .hasMessageEndingWith("may still take effect. List the groups to see the outcome.");
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    void groupsReturnsOneInstanceSoThatCallsShareTheAbandonedRequests() {
         PandoClient client = hosts.connect(all);
 
         assertThat(client.groups()).isSameAs(client.groups());

@@ -5,11 +5,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The requests that were in flight when their call ended, for example by an interrupt. A survey could overtake them, and
- * the next plan would then conflict with them. Thread-safe.
+ * The requests that were still in flight when their call threw, for example after an interrupt. The next call waits for
+ * them, so that it does not plan from a listing that lacks their effects. Thread-safe.
  */
 final class AbandonedRequests {
-    /** A request that takes longer, such as a large join, already shows in its host's listing. */
+    /** A slower request, such as a join that copies much data, normally appears in its host's listing by then. */
     private static final long MAX_WAIT_MS = 3_000;
 
     private final HostAccess hosts;
@@ -26,8 +26,8 @@ final class AbandonedRequests {
         CompletableFuture<?> unused = request.whenComplete((done, failure) -> pending.remove(id));
     }
 
-    /** Returns a future that completes when the requests have ended or the wait is over. It then forgets them. */
-    CompletableFuture<?> ended() {
+    /** Completes when the pending requests have completed, or at the timeout. Later calls do not wait for them again. */
+    CompletableFuture<?> whenDoneOrTimedOut() {
         Map<Long, CompletableFuture<?>> requests = Map.copyOf(pending);
         if (requests.isEmpty()) {
             return CompletableFuture.completedFuture(true);

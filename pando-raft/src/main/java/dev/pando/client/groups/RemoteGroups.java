@@ -46,7 +46,7 @@ public final class RemoteGroups implements Groups {
 
     @Override
     public GroupListing list() {
-        return surveyor.takeNow().listing();
+        return surveyor.takeForListing().listing();
     }
 
     @Override
@@ -66,7 +66,8 @@ public final class RemoteGroups implements Groups {
 
     private List<String> create(List<String> names, int replicas, boolean mayExist) {
         checkReplicas(replicas);
-        Survey survey = mayExist ? surveyor.takeWhenNone(among(names).and(GroupView::isChanging)) : surveyor.take();
+        Survey survey =
+                mayExist ? surveyor.takeWhenNone(among(names).and(GroupView::isChanging)) : surveyor.takeForPlan();
         Creation creation = new Creation(survey, replicas);
         if (!mayExist) {
             creation.requireAbsent(names, Creation.HOW_TO_COMPLETE);
@@ -83,7 +84,7 @@ public final class RemoteGroups implements Groups {
         List<String> names = checked(List.copyOf(new TreeSet<>(backups.keySet())));
         Map<String, Path> files = Map.copyOf(backups);
         names.forEach(name -> verify(Objects.requireNonNull(files.get(name))));
-        Survey survey = surveyor.take();
+        Survey survey = surveyor.takeForPlan();
         Creation creation = new Creation(survey, replicas);
         creation.requireAbsent(names, "Delete a group before restoring it. " + Creation.HOW_TO_COMPLETE_RESTORE);
         survey.requireAllHosts(List.of());

@@ -42,17 +42,17 @@ final class Surveyor {
     }
 
     /**
-     * Surveys at once, for a caller that changes nothing.
+     * Surveys without waiting for abandoned requests.
      *
      * @throws NoLeaderException if no host responds
      */
-    Survey takeNow() {
+    Survey takeForListing() {
         hosts.checkMayBlock();
         return take(new LinkedHashMap<>());
     }
 
-    /** Surveys for a plan, which must include the effects of earlier calls. */
-    Survey take() {
+    /** Waits for abandoned requests, and then surveys. */
+    Survey takeForPlan() {
         return takeWhenNone(group -> false);
     }
 
@@ -62,10 +62,10 @@ final class Surveyor {
         return await(hosts.list(host, "")).address();
     }
 
-    /** Like {@link #take}, but surveys again, for up to about three seconds, while any group is transient. */
+    /** Like {@link #takeForPlan}, but repeats the survey for up to about three seconds while any group matches. */
     Survey takeWhenNone(Predicate<GroupView> isTransient) {
         hosts.checkMayBlock();
-        Object unusedEnd = await(abandoned.ended());
+        Object unusedResult = await(abandoned.whenDoneOrTimedOut());
         Map<String, String> failures = new LinkedHashMap<>(); // a dead host costs one timeout, not one in each round
         Survey survey = take(failures);
         for (long delayMs = FIRST_BACK_OFF_MS;

@@ -107,8 +107,9 @@ final class TaskRunner {
     }
 
     private OutcomeUnknownException interrupted(InterruptedException cause) {
+        String next = advice.isEmpty() ? "List the groups to see the outcome." : advice;
         return new OutcomeUnknownException(
-                "The thread was interrupted; the requests in flight may still take effect. " + advice, cause);
+                "The thread was interrupted; the requests in flight may still take effect. " + next, cause);
     }
 
     private boolean mayStart(Queue<Chain> waiting) {
