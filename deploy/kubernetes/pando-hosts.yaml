@@ -60,7 +60,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: pando-host}
       containers:
         - name: host
-          image: pando:0.1.0
+          image: pando:0.3.0
           command: [pando, host]
           env:
             - name: POD

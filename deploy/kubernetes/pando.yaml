@@ -81,7 +81,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: pando}
       containers:
         - name: member
-          image: pando:0.1.0
+          image: pando:0.3.0
           command: [pando, run]
           env:
             - name: POD
