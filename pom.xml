@@ -572,6 +572,13 @@
                   <!-- What a name says needs no sentence; what is said has to be right. -->
                   <doclint>all,-missing</doclint>
                   <failOnWarnings>true</failOnWarnings>
+                  <tags>
+                    <tag>
+                      <name>apiNote</name>
+                      <placement>t</placement>
+                      <head>Tier:</head>
+                    </tag>
+                  </tags>
                   <quiet>true</quiet>
                   <detectOfflineLinks>false</detectOfflineLinks>
                   <!-- It does not read all sources by the encoding that it is given. -->

@@ -18,6 +18,8 @@ import java.util.Objects;
  * @param lastTerm the term at that index
  * @param bytes the size of the backup
  * @param snapshotIndex the last index that the snapshot covers; 0 if the backup holds every entry from index 1
+ * @apiNote Application API.
+ * @since 0.1
  */
 public record Backup(ClusterId cluster, long lastIndex, long lastTerm, long bytes, long snapshotIndex) {
 

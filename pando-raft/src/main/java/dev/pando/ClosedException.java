@@ -3,6 +3,9 @@ package dev.pando;
 /**
  * The member, listener or client is closed, so the operation was not started. If the member stopped on its own, the
  * cause gives the reason.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class ClosedException extends RaftException {
     private static final long serialVersionUID = 1L;

@@ -13,6 +13,9 @@ import java.nio.charset.CharacterCodingException;
  * <p>The leader decodes each command on its consensus thread before it appends it, so decoding must be fast and must not
  * block. A member that cannot decode a committed command halts that state machine, so write a new format only once all
  * members can read it.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public interface Codec<T> {
 

@@ -5,6 +5,9 @@ import java.util.random.RandomGenerator;
 /**
  * The log index, time and random generator that a state machine may use while it applies a command. They are identical
  * on every member, and valid only while the command is being applied.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public interface CommandContext {
 

@@ -3,6 +3,9 @@ package dev.pando;
 /**
  * A state machine rejected a command. This is the command's regular result on every member, not a failure.
  * {@link StateMachine#apply} throws it, and the caller that submitted the command receives it.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class CommandRejectedException extends RaftException {
     private static final long serialVersionUID = 1L;

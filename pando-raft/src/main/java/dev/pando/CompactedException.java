@@ -6,6 +6,9 @@ package dev.pando;
  * events. A replicated map also throws it when a
  * listing or watch has fallen behind the map's history; {@link #snapshotIndex} is then the version after which that
  * history starts.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class CompactedException extends RaftException {
     private static final long serialVersionUID = 1L;

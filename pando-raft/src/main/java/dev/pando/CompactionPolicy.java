@@ -4,7 +4,12 @@ import dev.pando.internal.SizePolicy;
 import java.time.Duration;
 import java.util.Objects;
 
-/** Decides when a member takes a snapshot of its state machines and compacts the log that the snapshot covers. */
+/**
+ * Decides when a member takes a snapshot of its state machines and compacts the log that the snapshot covers.
+ *
+ * @apiNote Application API.
+ * @since 0.1
+ */
 @FunctionalInterface
 public interface CompactionPolicy {
 

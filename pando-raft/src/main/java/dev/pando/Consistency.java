@@ -1,6 +1,11 @@
 package dev.pando;
 
-/** The consistency level of a read. */
+/**
+ * The consistency level of a read.
+ *
+ * @apiNote Application API.
+ * @since 0.1
+ */
 public enum Consistency {
     /**
      * A linearizable read, the default: it sees every operation that completed before the read began (ReadIndex, §6.4).

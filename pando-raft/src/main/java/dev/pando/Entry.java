@@ -10,6 +10,8 @@ import java.util.Optional;
  * A committed log entry. Entries are immutable, and equal if all their bytes are equal.
  *
  * @param encoded the entry as it is stored in every member's log
+ * @apiNote Application API.
+ * @since 0.1
  */
 public record Entry(LogEntry encoded) {
 

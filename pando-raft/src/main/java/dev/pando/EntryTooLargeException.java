@@ -3,6 +3,9 @@ package dev.pando;
 /**
  * A payload exceeds the cluster's maximum entry size. Split the payload, or raise {@link RaftOptions#maxEntryBytes} on
  * all members.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class EntryTooLargeException extends RaftException {
     private static final long serialVersionUID = 1L;

@@ -10,6 +10,8 @@ import java.util.Optional;
  *
  * @param groups sorted by name. A name that was started more than once appears once for each cluster
  * @param hosts sorted by address
+ * @apiNote Application API.
+ * @since 0.2
  */
 public record GroupListing(List<Group> groups, List<HostLoad> hosts) {
     public GroupListing {

@@ -18,6 +18,9 @@ import java.util.Map;
  * exception, and the steps that were completed stay in effect. An interrupt or a lost response causes
  * {@link OutcomeUnknownException}. In either case, repeat the call; after {@link #create}, call {@link #ensure}.
  * The client's next change first waits up to three seconds for the requests that an interrupt has left in flight.
+ *
+ * @apiNote Application API.
+ * @since 0.2
  */
 public interface Groups {
     /**

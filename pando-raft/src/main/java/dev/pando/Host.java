@@ -19,6 +19,9 @@ import java.util.function.Consumer;
  *
  * <p>The groups share the threads that run state machines and complete futures. On those threads, a blocking method of
  * the host or of any of its members throws {@link IllegalStateException}.
+ *
+ * @apiNote Application API.
+ * @since 0.2
  */
 public interface Host extends AutoCloseable {
     /** Returns the address at which other hosts and clients reach this host and all of its members. */

@@ -6,6 +6,9 @@ import java.util.function.Predicate;
 /**
  * The limits and thread pools of a {@link Host}. Instances are immutable: each setter returns a modified copy, and
  * rejects an invalid value immediately.
+ *
+ * @apiNote Application API.
+ * @since 0.2
  */
 public final class HostOptions {
     private static final int MAX_THREADS = 1_024;

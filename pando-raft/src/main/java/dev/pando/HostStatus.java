@@ -13,6 +13,8 @@ import java.util.List;
  * @param storage disk usage, and the activity of the shared journal
  * @param network the connections to other hosts and to clients; each carries many groups
  * @param connectedHosts the addresses of the hosts to which a connection is open, sorted. An unused connection closes
+ * @apiNote Application API.
+ * @since 0.2
  */
 public record HostStatus(
         Replicas replicas,

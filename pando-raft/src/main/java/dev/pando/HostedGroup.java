@@ -6,6 +6,8 @@ package dev.pando;
  * @param name the group's name
  * @param state whether the replica runs
  * @param problem why the replica has failed, and what to do; empty in any other state
+ * @apiNote Application API.
+ * @since 0.2
  */
 public record HostedGroup(String name, State state, String problem) {
     /** Whether a replica runs. */

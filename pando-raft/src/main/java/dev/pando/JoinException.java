@@ -3,6 +3,9 @@ package dev.pando;
 /**
  * The member could not join within the join timeout, or the cluster rejected it. Retrying with the same data directory
  * is safe, unless the message says that the member has left again and its directory must be emptied.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class JoinException extends RaftException {
     private static final long serialVersionUID = 1L;

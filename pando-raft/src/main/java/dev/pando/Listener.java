@@ -7,6 +7,9 @@ import java.util.Optional;
 /**
  * A blocking stream of committed entries, in log order. Only one thread may consume it; any thread may call
  * {@link #close}.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public interface Listener extends Iterable<Entry>, AutoCloseable {
 

@@ -14,6 +14,9 @@ import java.util.concurrent.Flow;
  *
  * <p>Payloads that one thread appends appear in the log in call order. This also holds for {@code appendAsync} calls
  * that do not wait for each other.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public interface Log {
 

@@ -9,6 +9,9 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Commands that one thread submits take effect in call order. This also holds for {@code submitAsync} calls that do
  * not wait for each other.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public interface Machine<C, R> extends Queries<C, R> {
 

@@ -8,6 +8,9 @@ package dev.pando;
  * resume it; it then retries the entry. If the command itself is the cause, the state machine halts at the same index
  * on every member. Resume the members with a state machine that can handle the command, {@linkplain Member#skip skip}
  * the command, or {@linkplain Member#retire retire} the state machine.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class MachineHaltedException extends RaftException {
     private static final long serialVersionUID = 1L;

@@ -13,6 +13,8 @@ import java.util.Objects;
  * @param kind what sort of state machine this is, such as {@code "ledger"}; up to 100 characters, or empty to state
  *     none. The cluster records it with the name, and rejects members and calls that state another kind for that name.
  *     Kinds that start with {@code pando/} belong to Pando's recipes
+ * @apiNote Application API.
+ * @since 0.1
  */
 public record MachineType<C, R>(String name, Codec<C> commands, Codec<R> results, String kind) {
     private static final int MAX_NAME = 100;

@@ -10,6 +10,8 @@ import java.util.List;
  * @param trouble the reason for that halt, or empty if none is halted
  * @param details the status of each state machine, sorted by name; empty if the member runs a version that does not
  *     report it
+ * @apiNote Application API.
+ * @since 0.1
  */
 public record MachinesStatus(long appliedIndex, long haltedIndex, String trouble, List<MachineStatus> details) {
     public MachinesStatus {
@@ -36,6 +38,7 @@ public record MachinesStatus(long appliedIndex, long haltedIndex, String trouble
      *     {@code retired}
      * @param haltedIndex the index of the entry that it could not apply, or 0 if it is not halted
      * @param trouble the reason for the halt, or empty if it is not halted
+     * @since 0.2
      */
     public record MachineStatus(String name, String kind, String state, long haltedIndex, String trouble) {}
 }

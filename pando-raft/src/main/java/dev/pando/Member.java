@@ -14,6 +14,9 @@ import java.util.function.Consumer;
  * blocking method of this member or its handles, including {@link #close}, throws {@link IllegalStateException} before
  * it has any effect. So do {@code join} and {@code get} on an incomplete future of the member, or on one derived from
  * it; the operation itself continues. Subscribers may block: see {@link #onTerm}.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public interface Member extends AutoCloseable {
 

@@ -2,6 +2,9 @@ package dev.pando;
 
 /**
  * No leader responded within the timeout. Retry; if the error persists, check that a majority of the voters is running.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class NoLeaderException extends RaftException {
     private static final long serialVersionUID = 1L;

@@ -1,6 +1,11 @@
 package dev.pando;
 
-/** The operation was rejected or abandoned before it took effect. Retrying is safe. */
+/**
+ * The operation was rejected or abandoned before it took effect. Retrying is safe.
+ *
+ * @apiNote Application API.
+ * @since 0.1
+ */
 public sealed class NotDoneException extends RaftException
         permits GroupExistsException, QueryFailedException, StaleRosterException, UnknownGroupException {
     private static final long serialVersionUID = 1L;

@@ -5,6 +5,9 @@ package dev.pando;
  *
  * <p>Pando applies each call at most once, but a retry is a new call. Check the state before retrying, unless the
  * operation is idempotent or the retry carries the same {@link ClientSession} sequence number.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class OutcomeUnknownException extends RaftException {
     private static final long serialVersionUID = 1L;

@@ -36,6 +36,9 @@ import java.util.function.Supplier;
  * <p>A client that was given the addresses of {@linkplain Host hosts} serves no group itself: select one with
  * {@link #group}. Its methods for a single cluster fail with {@link NotDoneException}. If the addresses mix hosts and
  * members of a single cluster, the first that responds decides, and those of the other kind are ignored.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public interface PandoClient extends AutoCloseable {
 

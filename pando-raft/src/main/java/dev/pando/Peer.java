@@ -8,6 +8,8 @@ import dev.pando.core.membership.MemberId;
  * @param id the member's id, which lasts as long as its data
  * @param address the address at which other members reach it, as {@code host:port}; {@code unknown-ID.invalid:0} if
  *     another member has taken its address and it has not reported a new one
+ * @apiNote Application API.
+ * @since 0.1
  */
 public record Peer(MemberId id, String address) {
     /** Returns the abbreviated id and the address. */

@@ -13,6 +13,9 @@ package dev.pando;
  * </ul>
  *
  * <p>The original is the cause, if it was thrown in the caller's process.
+ *
+ * @apiNote Application API.
+ * @since 0.2
  */
 public final class QueryFailedException extends NotDoneException {
     private static final long serialVersionUID = 1L;

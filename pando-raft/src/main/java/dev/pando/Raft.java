@@ -6,6 +6,9 @@ import java.util.List;
  * The entry point: starts the first member of a cluster, joins further members, and resumes closed ones. These methods
  * use the default options. To change them, start from {@link #options()}, which offers the same three methods,
  * and {@link RaftOptions#run} for a cluster whose hosts are known in advance.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class Raft {
     private Raft() {}

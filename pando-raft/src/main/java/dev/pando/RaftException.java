@@ -3,6 +3,9 @@ package dev.pando;
 /**
  * The base class of the exceptions that report a failed Pando operation. Each subclass documents the cause and the
  * remedy, and {@link #mayHaveTakenEffect()} tells whether the operation may have taken effect despite the failure.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public abstract sealed class RaftException extends RuntimeException
         permits ClosedException,

@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * The configuration of a member. Instances are immutable: each setter returns a modified copy. The defaults suit a
  * local network. A setter rejects an invalid value immediately, with a message that gives the reason. A
  * timeout of a century or more, such as {@code ChronoUnit.FOREVER.getDuration()}, means no timeout.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class RaftOptions {
     static final RaftOptions DEFAULT = new RaftOptions(new OptionValues());

@@ -7,6 +7,8 @@ import java.util.Objects;
  *
  * @param state {@link State#READY}, or the first of the other states that applies
  * @param reason a human-readable reason why the member is not ready, or empty if it is ready
+ * @apiNote Application API.
+ * @since 0.2
  */
 public record Readiness(State state, String reason) {
     /** The readiness of a member that can serve. */

@@ -9,6 +9,9 @@ import java.util.stream.Stream;
 /**
  * The options of {@link Groups#rebalance} and {@link Groups#drain}. Instances are immutable: each setter returns a
  * modified copy, and rejects an invalid value immediately.
+ *
+ * @apiNote Application API.
+ * @since 0.2
  */
 public final class RebalanceOptions {
     private static final int MAX_PARALLELISM = 32;

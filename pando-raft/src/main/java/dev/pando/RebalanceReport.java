@@ -8,6 +8,8 @@ import java.util.List;
  * @param steps in the order in which they completed
  * @param warnings a sentence for each group that was left as it is because of its trouble, and for each drained host
  *     that neither responds nor belongs to a group
+ * @apiNote Application API.
+ * @since 0.2
  */
 public record RebalanceReport(List<Step> steps, List<String> warnings) {
     public RebalanceReport {

@@ -12,6 +12,9 @@ import java.nio.file.Path;
  * or may not have been committed; the new cluster commits all of them. Therefore choose the surviving member with the
  * highest last term and, among those, the highest last index. The other survivors cannot reuse their data, because it
  * belongs to the old cluster; they must join as new members.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public interface Recovery extends AutoCloseable {
     /** Returns the id of the member that owns the data. */

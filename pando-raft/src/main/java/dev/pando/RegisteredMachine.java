@@ -7,6 +7,8 @@ import java.util.function.Supplier;
  * A state machine registered with {@link RaftOptions#machine}.
  *
  * @param factory creates the state machine in its initial state
+ * @apiNote Application API.
+ * @since 0.1
  */
 public record RegisteredMachine<C, R>(MachineType<C, R> type, Supplier<? extends StateMachine<C, R>> factory) {
     public RegisteredMachine {

@@ -2,6 +2,9 @@ package dev.pando;
 
 /**
  * A committed membership change removed this member from its cluster. Its data cannot be reused; join as a new member.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class RemovedException extends RaftException {
     private static final long serialVersionUID = 1L;

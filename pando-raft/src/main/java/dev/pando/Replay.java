@@ -6,6 +6,9 @@ import java.util.Optional;
  * A member's current snapshot and the log entries after it, from which the application can rebuild its state and then
  * follow the log. First read the snapshot's events (the records passed to {@link Log#compact}), then {@link #entries},
  * which continue indefinitely.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public interface Replay extends AutoCloseable {
 

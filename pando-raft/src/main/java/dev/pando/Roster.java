@@ -13,6 +13,8 @@ import java.util.List;
  * @param voters the members whose majority elects leaders and commits entries
  * @param learners the members that receive the log and are not voters yet
  * @param replicas the read replicas, which receive the log and remain non-voting
+ * @apiNote Application API.
+ * @since 0.1
  */
 public record Roster(long index, List<Peer> voters, List<Peer> learners, List<Peer> replicas) {
     public Roster {

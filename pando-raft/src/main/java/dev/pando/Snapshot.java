@@ -6,6 +6,9 @@ import java.util.Iterator;
  * A snapshot of the application's state, as the sequence of byte arrays (events) that was passed to
  * {@link Log#compact}. It replaces the log up to an index (§5.1). Its content stays the same until it is closed, even
  * if a newer snapshot is taken. Not thread-safe.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public interface Snapshot extends Iterable<byte[]>, AutoCloseable {
 

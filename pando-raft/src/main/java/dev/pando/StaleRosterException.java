@@ -3,6 +3,9 @@ package dev.pando;
 /**
  * A conditional membership change was rejected because the membership ({@link Roster}) has changed since the caller
  * read it. The request had no effect. Read the current roster and request the changes that are still needed.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class StaleRosterException extends NotDoneException {
     private static final long serialVersionUID = 1L;

@@ -16,6 +16,8 @@ import java.util.Optional;
  *
  * @param <C> the type of commands and queries
  * @param <R> the type of their results
+ * @apiNote Application API.
+ * @since 0.1
  */
 public interface StateMachine<C, R> {
     /** The value of {@link #nextDeadlineMs} when no timer is set. */

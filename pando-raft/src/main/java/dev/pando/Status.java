@@ -28,6 +28,8 @@ import java.util.Optional;
  *     three or four, and so on. A voter does not count if it is unresponsive, fetching a snapshot or under repair, or if
  *     its disk is full or stalled. It is 0 without a quorum. A follower reports the number that it last received from
  *     the leader, normally within the last election timeout, and 0 until then
+ * @apiNote Application API.
+ * @since 0.1
  */
 public record Status(
         ClusterId cluster,

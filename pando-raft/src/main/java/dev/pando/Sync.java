@@ -7,6 +7,9 @@ import java.util.concurrent.CompletableFuture;
  * Provides linearizable reads of state that the application builds from the log itself. The application reports its
  * progress with {@link #ack}. Before a read, it obtains a {@link #barrier} index and {@linkplain #await(long) waits}
  * until it has applied that index.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public interface Sync {
 

@@ -13,6 +13,8 @@ package dev.pando;
  * @param waiting the amount of pending work
  * @param divergedMachines the number of state machines whose results have {@linkplain MemberEvent.Kind#DIVERGED
  *     differed}, since this member started, from those of a member that is still in the cluster
+ * @apiNote Application API.
+ * @since 0.1
  */
 public record Vitals(
         long uptimeMs,

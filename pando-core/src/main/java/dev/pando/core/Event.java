@@ -13,7 +13,12 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** An input to the {@link RaftCore}. */
+/**
+ * An input to the {@link RaftCore}.
+ *
+ * @hidden Internal.
+ * @since 0.1
+ */
 public sealed interface Event {
 
     /** One tick has elapsed. */

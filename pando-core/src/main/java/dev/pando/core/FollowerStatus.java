@@ -10,6 +10,8 @@ import dev.pando.core.membership.MemberId;
  * @param matchIndex the index up to which its log is durable and matches the leader's; meaningless until it responds
  * @param hasAnswered whether it has responded in this leader's term
  * @param silentTicks ticks since its last response, or since the leader was elected or the member was added
+ * @hidden Internal.
+ * @since 0.1
  */
 public record FollowerStatus(MemberId member, State state, long matchIndex, boolean hasAnswered, int silentTicks) {
 

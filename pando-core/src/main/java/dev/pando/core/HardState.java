@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param term the latest term that the member has seen; never decreases
  * @param vote the candidate it voted for in that term, or null; once cast, never changes within the term
+ * @hidden Internal.
+ * @since 0.1
  */
 public record HardState(long term, @Nullable MemberId vote) {
     /** The state before the first election. */

@@ -3,7 +3,12 @@ package dev.pando.core;
 import dev.pando.core.membership.MemberId;
 import org.jspecify.annotations.Nullable;
 
-/** The core's response to a request, such as a proposal or a read: an {@link Event} that carries a request id. */
+/**
+ * The core's response to a request, such as a proposal or a read: an {@link Event} that carries a request id.
+ *
+ * @hidden Internal.
+ * @since 0.1
+ */
 public sealed interface Outcome {
     long requestId();
 

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * further events. After an {@link InvariantViolation} the core must not be used again.
  *
  * <p>This class only dispatches each event to the class that implements its part of the protocol.
+ *
+ * @hidden Internal.
+ * @since 0.1
  */
 public final class RaftCore {
     static {

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param loads entries to read from disk for followers that are far behind
  * @param fetches the snapshot that this member needs, if any
  * @param outcomes results of requests
+ * @hidden Internal.
+ * @since 0.1
  */
 public record Ready(
         @Nullable Persist persist,

@@ -1,6 +1,11 @@
 package dev.pando.core;
 
-/** A member's current Raft role (§3.3), including learners and pre-vote. */
+/**
+ * A member's current Raft role (§3.3), including learners and pre-vote.
+ *
+ * @hidden Internal.
+ * @since 0.1
+ */
 public enum Role {
     /** Receives entries and votes. Also the role of a member that is in no configuration. */
     FOLLOWER,

@@ -12,6 +12,8 @@ import java.util.List;
  * @param timeMs the time that the leader stamped on that entry, which is the same on every member
  * @param configuration the latest configuration at or before that index; committed, and possibly joint
  * @param removed the members removed up to that index, sorted
+ * @hidden Internal.
+ * @since 0.1
  */
 public record SnapshotPoint(long index, long term, long timeMs, ConfigurationAt configuration, List<MemberId> removed) {
 

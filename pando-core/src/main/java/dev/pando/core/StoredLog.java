@@ -14,6 +14,8 @@ import java.util.List;
  * @param lastTimeMs the replicated time of the last entry; 0 for an empty log
  * @param configurations in index order, the latest configuration up to the base, if any, and every one after it
  * @param commitIndex an index known to be committed; at least the snapshot's
+ * @hidden Internal.
+ * @since 0.1
  */
 public record StoredLog(
         SnapshotPoint snapshot,

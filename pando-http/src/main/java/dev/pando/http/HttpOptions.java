@@ -14,7 +14,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Options for serving a member or a host over HTTP. Immutable: each setter returns a modified copy. */
+/**
+ * Options for serving a member or a host over HTTP. Immutable: each setter returns a modified copy.
+ *
+ * @apiNote Application API.
+ * @since 0.1
+ */
 public final class HttpOptions {
     /** A century. Stands for no timeout, and keeps deadlines in nanoseconds from overflowing. */
     private static final long MAX_TIMEOUT_MS = TimeUnit.DAYS.toMillis(100 * 365);

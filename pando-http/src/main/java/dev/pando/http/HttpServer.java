@@ -36,6 +36,9 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p>All methods are thread-safe.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class HttpServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HttpServer.class);

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Member member = settings.register(Raft.options()).start(":10240");
  * HttpServer server = HttpServer.options().map(settings).start(member, ":8080");
  * }</pre>
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class ServedMap {
     private final String name;

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every meter has the tag {@code address}, the host's. Values are up to a second old. The meters are removed from the
  * registry when the host stops. Immutable.
+ *
+ * @apiNote Application API.
+ * @since 0.2
  */
 public final class PandoHostMetrics implements MeterBinder {
     private final Host host;

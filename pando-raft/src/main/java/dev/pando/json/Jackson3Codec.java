@@ -15,6 +15,8 @@ import tools.jackson.databind.ObjectWriter;
  * own mapper, check that it reads the existing log.
  *
  * @param <T> a type that the mapper can serialize and deserialize
+ * @apiNote Application API.
+ * @since 0.2
  */
 public final class Jackson3Codec<T> implements Codec<T> {
     private final String typeName;

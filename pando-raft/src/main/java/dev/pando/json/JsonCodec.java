@@ -13,6 +13,8 @@ import dev.pando.Codec;
  * Spring Boot starter brings. Other applications that have only Jackson 3 use {@link Jackson3Codec}.
  *
  * @param <T> a type that Jackson can serialize and deserialize, such as a record
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class JsonCodec<T> implements Codec<T> {
     // This class must load without either Jackson: only the factories that take a mapper may use Jackson's types.

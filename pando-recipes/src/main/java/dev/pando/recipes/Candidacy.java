@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * does when it wakes up.
  *
  * <p>The candidacy ends automatically when its member stops. This class is thread-safe.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class Candidacy implements AutoCloseable {
     /**

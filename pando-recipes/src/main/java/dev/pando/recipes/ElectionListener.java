@@ -4,6 +4,9 @@ package dev.pando.recipes;
  * Receives the leadership changes of a {@link Candidacy}. It is called by the executor passed to
  * {@link LeaderElection#run}; calls are in order and never overlap, even if that executor has several threads. An
  * exception from a call is logged, and the candidacy continues.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public interface ElectionListener {
     /**

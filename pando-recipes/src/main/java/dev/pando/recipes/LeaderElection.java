@@ -24,6 +24,9 @@ import java.util.concurrent.Executor;
  *
  * <p>Election and candidate names must not contain unpaired surrogates ({@link IllegalArgumentException}). See
  * {@link dev.pando.recipes} for exceptions. This class is thread-safe.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class LeaderElection {
     private final ReplicatedLock locks;

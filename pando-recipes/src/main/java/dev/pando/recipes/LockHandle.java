@@ -13,6 +13,9 @@ import org.slf4j.LoggerFactory;
  * about clocks as a {@link Candidacy}, and with an election timeout of at most 10 s. A lost lock is not acquired again.
  *
  * <p>This class is thread-safe. Any thread may close the handle.
+ *
+ * @apiNote Application API.
+ * @since 0.2
  */
 public final class LockHandle implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LockHandle.class);

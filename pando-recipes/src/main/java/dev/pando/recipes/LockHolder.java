@@ -12,6 +12,8 @@ import java.io.IOException;
  *     the lock. After a restore from a backup, that holds only if the restore
  *     {@linkplain dev.pando.RaftOptions#restore(String, java.nio.file.Path, long) advanced the index}
  * @param expiresAtMs when the lease ends, in replicated time
+ * @apiNote Application API.
+ * @since 0.1
  */
 public record LockHolder(String owner, long token, long expiresAtMs) implements ExpiringTable.Expiring {
     static final ExpiringTable.ValueFormat<LockHolder> FORMAT = new ExpiringTable.ValueFormat<>() {

@@ -10,6 +10,8 @@ import java.util.Optional;
  * @param version the log index of the changes. To resume a watch, start after the last event's version
  * @param changes at least one change, in the order in which they were applied
  * @param <V> {@link MapValue}, or {@link TypedMap.Value} in a typed view
+ * @apiNote Application API.
+ * @since 0.2
  */
 public record MapEvent<V>(long version, List<Change<V>> changes) {
     public MapEvent {

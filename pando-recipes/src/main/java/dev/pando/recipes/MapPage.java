@@ -13,6 +13,8 @@ import java.util.function.BiFunction;
  * @param version the version of the map that all pages of the listing show. A watch from it misses no change
  * @param cursor a URL-safe token with which to request the next page, or empty if this page is the last
  * @param <V> {@link MapValue}, or {@link TypedMap.Value} in a typed view
+ * @apiNote Application API.
+ * @since 0.2
  */
 public record MapPage<V>(SortedMap<String, V> entries, long version, Optional<String> cursor) {
     public MapPage {

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * level 2, committing fails with {@link NotDoneException}.
  *
  * @param <T> the type of the values
+ * @apiNote Application API.
+ * @since 0.2
  */
 public final class MapTransaction<T> {
     private static final int MAX_OPERATIONS = 1_000;

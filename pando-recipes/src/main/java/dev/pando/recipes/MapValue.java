@@ -7,7 +7,12 @@ import java.util.Arrays;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable value of a {@link ReplicatedMap}, with its version and expiry. */
+/**
+ * An immutable value of a {@link ReplicatedMap}, with its version and expiry.
+ *
+ * @apiNote Application API.
+ * @since 0.1
+ */
 public final class MapValue implements ExpiringTable.Expiring {
     static final ExpiringTable.ValueFormat<MapValue> FORMAT = new ExpiringTable.ValueFormat<>() {
         @Override

@@ -7,6 +7,9 @@ import java.util.Optional;
  * exception from a call is logged and affects nothing else. After a restart, changes are delivered again from the
  * latest snapshot, or from the start of the log if there is none. To follow changes from a version, or from a client,
  * use {@link ReplicatedMap#watchPrefix}.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public interface MapWatch {
 

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * A write to a {@link ReplicatedMap} that a server makes for an external caller, as the HTTP API does. It supports
  * conditions on several versions, which are checked atomically with the write, and detects a reused sequence number.
  * In conditions, version 0 means that the key is absent. Instances are immutable.
+ *
+ * @apiNote Application API.
+ * @since 0.2
  */
 public final class MapWrite {
     /** The protocol level that {@link MapCommand.Guarded} needs. */

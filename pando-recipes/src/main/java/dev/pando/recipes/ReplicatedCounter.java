@@ -15,6 +15,9 @@ import java.util.concurrent.CompletableFuture;
  * A replicated 64-bit counter, initially 0. An addition that would overflow is rejected with
  * {@link dev.pando.CommandRejectedException} and changes nothing. See {@link dev.pando.recipes} for exceptions. This
  * class is thread-safe.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class ReplicatedCounter {
     private final Machine<CounterCommand, CounterCommand.Result> machine;

@@ -24,6 +24,9 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Lock and owner names must not contain unpaired surrogates ({@link IllegalArgumentException}). Leases are at least
  * 1 ms, in replicated time. See {@link dev.pando.recipes} for exceptions. This class is thread-safe.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class ReplicatedLock {
     private final Machine<LockCommand, LockCommand.Result> machine;

@@ -30,6 +30,9 @@ import java.util.function.BiFunction;
  * <p>The map as a whole has a version too: the log index of its latest command or expiry. Each member keeps a history
  * of the latest 16 MiB of changes, counting 128 bytes, the key, and the old and new value for each. A listing or watch
  * that falls further behind fails with {@link CompactedException}.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class ReplicatedMap {
     private static final long NO_EXPIRY = 0;

@@ -27,6 +27,9 @@ import java.util.function.Supplier;
  * <p>Items must fit into {@link RaftOptions#maxEntryBytes}, with a few bytes to spare, and are copied on the way in and
  * out. Leases are at least 1 ms, in replicated time. See {@link dev.pando.recipes} for exceptions. This class is
  * thread-safe.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class ReplicatedQueue {
     private static final int MAX_PAGE_ITEMS = 10_000;

@@ -24,6 +24,9 @@ import java.util.stream.IntStream;
  * <p>Shard 3 of the map {@code data} with 16 shards is the group {@code data-3-of-16}. A key's shard is the first eight
  * bytes of the SHA-256 hash of its UTF-8 encoding, as an unsigned big-endian number, modulo the number of shards. That
  * number cannot change, so choose one that exceeds the number of hosts that the map may ever need.
+ *
+ * @apiNote Application API.
+ * @since 0.2
  */
 public final class ShardedMap implements AutoCloseable {
     private final Sharding sharding;

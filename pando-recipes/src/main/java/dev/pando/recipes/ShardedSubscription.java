@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Shards that have events take turns, and each fetches at most 1 MiB ahead. This class is thread-safe, but only one
  * call may wait at a time.
+ *
+ * @apiNote Application API.
+ * @since 0.2
  */
 public final class ShardedSubscription implements AutoCloseable {
     private final String prefix;

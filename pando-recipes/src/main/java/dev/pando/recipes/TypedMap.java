@@ -17,6 +17,8 @@ import java.util.concurrent.CompletableFuture;
  * that names the key. This class is thread-safe.
  *
  * @param <T> the type of the values
+ * @apiNote Application API.
+ * @since 0.2
  */
 public final class TypedMap<T> {
     private final ReplicatedMap map;

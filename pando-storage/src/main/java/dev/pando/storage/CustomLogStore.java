@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Calls come from several threads, but never concurrently, so an implementation needs no locking. A store belongs to
  * one member, and should fail to open while it is open elsewhere.
+ *
+ * @apiNote Extension point.
+ * @since 0.2
  */
 public interface CustomLogStore extends AutoCloseable {
 

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * operating system may have dropped the data while marking it clean.
  *
  * <p>Implementations must be callable from any thread.
+ *
+ * @apiNote Extension point.
+ * @since 0.1
  */
 public interface Disk {
     /** The block size for {@link #openBlocks}, in bytes. A power of two. */

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * A {@link Disk} backed by the real file system. Only this class and its helpers access files directly.
  *
  * <p>Only Pando's own threads should write and sync; see {@link FileDiskFile} for the effect of interrupts.
+ *
+ * @apiNote Extension point.
+ * @since 0.1
  */
 public final class FileDisk implements Disk {
 

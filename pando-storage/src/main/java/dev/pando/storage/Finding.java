@@ -10,6 +10,8 @@ import java.nio.file.Path;
  * @param offset the byte offset of the structure concerned
  * @param index the first affected entry; 0 if unknown or if no entry is affected
  * @param what a sentence that describes the finding
+ * @hidden Internal.
+ * @since 0.1
  */
 public record Finding(Weight weight, Path file, long offset, long index, String what) {
 

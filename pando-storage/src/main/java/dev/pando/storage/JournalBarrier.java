@@ -11,6 +11,9 @@ import java.nio.file.Path;
  * <p>This rests on two assumptions. First, an fsync of a file stores its metadata, including its name (Microsoft's
  * "File Caching"). Second, NTFS records all name changes of a volume in one journal, in order, so storing one stores
  * all earlier ones. Git's {@code core.fsyncMethod=batch} relies on the same journal; Microsoft does not guarantee it.
+ *
+ * @apiNote Extension point.
+ * @since 0.2
  */
 public final class JournalBarrier {
     /** The name of the empty file. A crash may leave it behind; the next flush of that directory deletes it. */

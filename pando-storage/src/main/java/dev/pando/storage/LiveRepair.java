@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * until they are repaired; all other operations continue.
  *
  * <p>Not thread-safe. A crash at any point leaves the same amount of work or less.
+ *
+ * @hidden Internal.
+ * @since 0.1
  */
 public interface LiveRepair {
 

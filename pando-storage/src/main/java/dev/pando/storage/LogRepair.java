@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * entries to other members, and writes back the entries fetched from them. Afterwards the log can be opened.
  *
  * <p>Not thread-safe.
+ *
+ * @hidden Internal.
+ * @since 0.1
  */
 public interface LogRepair extends AutoCloseable {
 

@@ -24,6 +24,9 @@ import java.util.List;
  *   <li>never bring back a truncated entry once a later {@link #write} has returned;
  *   <li>fail permanently when a write or fsync fails: every later call also throws.
  * </ul>
+ *
+ * @hidden Internal.
+ * @since 0.1
  */
 public interface LogStore extends AutoCloseable {
 

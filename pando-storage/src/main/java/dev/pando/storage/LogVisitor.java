@@ -3,7 +3,12 @@ package dev.pando.storage;
 import dev.pando.core.entry.LogEntry;
 import java.util.Optional;
 
-/** Receives the entries of a possibly corrupt Raft log, in order. */
+/**
+ * Receives the entries of a possibly corrupt Raft log, in order.
+ *
+ * @hidden Internal.
+ * @since 0.1
+ */
 public interface LogVisitor {
     void entry(LogEntry entry);
 

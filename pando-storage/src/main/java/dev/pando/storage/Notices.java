@@ -7,6 +7,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Receives the storage layer's diagnostic messages, so that the member that owns the storage can log them under its
  * name. Called from any thread.
+ *
+ * @hidden Internal.
+ * @since 0.1
  */
 public interface Notices {
     /** Writes to the logger {@code dev.pando.storage}. For storage that no running member owns. */

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe, but each writer, reader and transfer must be used by one thread at a time. A failed write or fsync
  * makes that writer or transfer unusable, and affects neither the current snapshot nor the log.
+ *
+ * @hidden Internal.
+ * @since 0.1
  */
 public interface SnapshotStore {
 

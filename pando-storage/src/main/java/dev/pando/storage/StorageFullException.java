@@ -5,6 +5,9 @@ import java.nio.file.Path;
 /**
  * Thrown when the disk is too full for a write. Nothing was written, stored data is intact, and the storage stays
  * usable. The call may be retried once space is available.
+ *
+ * @hidden Internal.
+ * @since 0.1
  */
 public final class StorageFullException extends StorageException {
     private static final long serialVersionUID = 1L;

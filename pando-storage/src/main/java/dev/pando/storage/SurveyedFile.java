@@ -10,6 +10,8 @@ import java.util.List;
  * @param bytes the file's size
  * @param holds a short description of the file's contents
  * @param findings the findings in file order; limited to about a hundred
+ * @hidden Internal.
+ * @since 0.1
  */
 public record SurveyedFile(Path path, long bytes, String holds, List<Finding> findings) {
     public SurveyedFile {

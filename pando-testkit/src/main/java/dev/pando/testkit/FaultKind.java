@@ -7,6 +7,9 @@ import java.util.Set;
 /**
  * The kinds of fault that the simulator injects, alone and in combination. The seed decides which kinds are enabled and
  * how often they occur.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public enum FaultKind {
     /** A machine loses power. Each sector that was not fsynced is kept, lost or torn. */

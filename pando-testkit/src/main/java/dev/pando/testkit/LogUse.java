@@ -1,6 +1,11 @@
 package dev.pando.testkit;
 
-/** Selects how the simulated workload uses the cluster's log. */
+/**
+ * Selects how the simulated workload uses the cluster's log.
+ *
+ * @apiNote Application API.
+ * @since 0.1
+ */
 public enum LogUse {
     /** The seed decides: {@link #MACHINES} for two seeds in five, otherwise {@link #RAW}. */
     ANY,

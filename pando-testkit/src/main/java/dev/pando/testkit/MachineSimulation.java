@@ -40,6 +40,8 @@ import java.util.random.RandomGenerator;
  *
  * @param <C> the type of commands and queries
  * @param <R> the type of their results
+ * @apiNote Application API.
+ * @since 0.2
  */
 public final class MachineSimulation<C, R> {
     private static final int DEFAULT_SEEDS = 3;

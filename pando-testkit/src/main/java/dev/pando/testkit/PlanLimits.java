@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param members the maximum number of members, or 0 for no limit
  * @param faults the zero-based numbers of the planned faults to inject, or null for all
  * @param operations the maximum number of operations that clients start, or {@code Integer.MAX_VALUE} for no limit
+ * @apiNote Application API.
+ * @since 0.1
  */
 public record PlanLimits(int members, @Nullable SortedSet<Integer> faults, int operations) {
     /** No limits: the whole plan runs. */

@@ -12,6 +12,8 @@ import java.util.random.RandomGenerator;
  * must be deterministic: it must not use clocks, threads, unseeded random numbers or hash-dependent iteration order.
  *
  * @param <P> one instance of the application, holding the state that it has built from the log
+ * @apiNote Application API.
+ * @since 0.1
  */
 public interface ProgramUnderTest<P> {
     /**

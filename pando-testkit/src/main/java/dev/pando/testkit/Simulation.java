@@ -10,6 +10,9 @@ import java.util.List;
 /**
  * Runs a whole cluster in one thread on virtual time. The seed determines everything, so the same seed and options
  * always reproduce the same run exactly.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class Simulation {
     private Simulation() {}

@@ -21,6 +21,8 @@ import java.util.Set;
  * @param groups 0, the default, for a single cluster; otherwise the number of groups, at most 100. The members are then
  *     {@linkplain dev.pando.Host hosts}, state machines consume the logs, and only the faults that
  *     {@linkplain FaultKind#canOccur can occur} with groups are injected
+ * @apiNote Application API.
+ * @since 0.1
  */
 public record SimulationOptions(
         int minMembers,

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param faults the number of injected faults, by {@link FaultKind} name
  * @param reached how often each rare situation occurred, by name
  * @param traceHash a hash of all events in order; the same seed gives the same hash on every computer
+ * @apiNote Application API.
+ * @since 0.1
  */
 public record SimulationResult(
         long seed,

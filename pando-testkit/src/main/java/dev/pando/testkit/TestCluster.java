@@ -28,6 +28,9 @@ import java.util.stream.Stream;
  * <p>A method that takes a {@link Member} also accepts the handle from before a restart, and throws
  * {@link IllegalArgumentException} for a member of another cluster. After {@link #close}, methods that need running
  * members throw {@link IllegalStateException}.
+ *
+ * @apiNote Application API.
+ * @since 0.2
  */
 public final class TestCluster implements AutoCloseable {
     private static final int DEFAULT_SIZE = 3;

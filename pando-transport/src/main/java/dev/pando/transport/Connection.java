@@ -1,6 +1,11 @@
 package dev.pando.transport;
 
-/** A connection that carries packets between two processes. All methods may be called by any thread. */
+/**
+ * A connection that carries packets between two processes. All methods may be called by any thread.
+ *
+ * @apiNote Extension point.
+ * @since 0.1
+ */
 public interface Connection {
 
     /**

@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Receives a connection's events: {@code opened}, then any number of {@code received}, then {@code closed}. Called by
  * the transport's threads, one call at a time per connection.
+ *
+ * @apiNote Extension point.
+ * @since 0.1
  */
 public interface ConnectionHandler {
 

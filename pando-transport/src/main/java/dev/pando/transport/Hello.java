@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param electionTimeoutMs the sender's election timeout, on which members must agree; 0 for a client
  * @param incarnation a random number generated at process start, which distinguishes two processes that claim the same
  *     member id; 0 for a client
+ * @apiNote Extension point.
+ * @since 0.1
  */
 public record Hello(
         int minLevel,

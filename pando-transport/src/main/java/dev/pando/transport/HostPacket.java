@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client's request to a host as a whole, or the host's response. Each admin channel carries one request and its
  * response. Needs protocol level 2.
+ *
+ * @hidden Internal.
+ * @since 0.2
  */
 public sealed interface HostPacket extends Packet.OfHost {
     /** The most addresses in a response. */

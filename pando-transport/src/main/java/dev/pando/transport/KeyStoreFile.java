@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  *     so the password may change with the file
  * @param alias the alias of the private key; null if the key store has only one. Ignored for a trust store
  * @param keyPassword returns the private key's password; null if that is the store's. Ignored for a trust store
+ * @apiNote Application API.
+ * @since 0.2
  */
 public record KeyStoreFile(
         Path path,

@@ -5,6 +5,9 @@ import java.nio.ByteBuffer;
 /**
  * A message on a link: a connection to a host, which carries the connections of many Raft groups as numbered channels.
  * A transport carries these like any other packet. Needs protocol level 2.
+ *
+ * @hidden Internal.
+ * @since 0.2
  */
 public sealed interface MuxMessage {
     /** The most bytes of an encoded packet that one message carries. */

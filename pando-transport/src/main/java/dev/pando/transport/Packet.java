@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A request carries an id chosen by the sender, which the reply or {@link Refused} echoes. Appends need no id: their
  * session and sequence number identify them on any connection.
+ *
+ * @apiNote Extension point.
+ * @since 0.1
  */
 public sealed interface Packet {
 

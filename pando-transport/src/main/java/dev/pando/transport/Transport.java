@@ -28,6 +28,9 @@ import java.io.IOException;
  *   <li><b>Security.</b> Pando trusts the identity in a hello. Authenticating peers, encrypting traffic and limiting
  *       connections are up to the transport.
  * </ul>
+ *
+ * @apiNote Extension point.
+ * @since 0.1
  */
 public interface Transport extends AutoCloseable {
 

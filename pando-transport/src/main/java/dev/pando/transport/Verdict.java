@@ -3,7 +3,12 @@ package dev.pando.transport;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 
-/** The handshake response: the reply to a {@link Hello}. */
+/**
+ * The handshake response: the reply to a {@link Hello}.
+ *
+ * @apiNote Extension point.
+ * @since 0.1
+ */
 public sealed interface Verdict {
 
     /**

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the POMs keep internal packages out of the published Javadoc, and the types that users need in it. */
+/** Checks that the POMs keep internal packages out of the published Javadoc. */
 final class PublishedJavadocTest {
     private static final String CONFIGURATION = "profiles/profile/build/plugins/plugin/configuration/";
     private static final String LABEL = "This package is internal";
@@ -26,18 +26,6 @@ final class PublishedJavadocTest {
             assertThat(project.text(CONFIGURATION + "excludePackageNames").split(",", -1))
                     .containsExactlyInAnyOrderElementsOf(internalPackages(sources(project)));
         }
-    }
-
-    @Test
-    void theCoreDocumentsTheTypesThatUsersNeed() {
-        Project core = project("pando-core");
-        List<String> included = core.texts(CONFIGURATION + "sourceFileIncludes/include");
-        assertThat(included)
-                .filteredOn(file -> !file.contains("*"))
-                .allSatisfy(file -> assertThat(sources(core).resolve(file)).exists())
-                .map(file -> Path.of(file).getFileName().toString())
-                .contains("MemberId.java", "ClusterId.java", "Reconfiguration.java", "Change.java", "Server.java")
-                .doesNotContain("RaftCore.java");
     }
 
     /** Returns the packages that are labelled internal or exported only to named modules. */

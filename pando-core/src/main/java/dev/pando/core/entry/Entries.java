@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * <p>It stores consecutive entries together, as {@linkplain EntryRun runs}, and creates a {@link LogEntry} only on
  * demand. A member iterates over entries many times on their way to the disk and the state machines, so code that
  * visits all of them should use {@link #runsOf}.
+ *
+ * @hidden Internal.
+ * @since 0.1
  */
 public final class Entries extends AbstractList<LogEntry> {
     /** The empty list. */

@@ -2,6 +2,9 @@ package dev.pando.core.entry;
 
 /**
  * The type of a log entry. Each type's numeric {@link #code} is part of the storage and wire formats and never changes.
+ *
+ * @hidden Internal.
+ * @since 0.1
  */
 public enum EntryKind {
     /**

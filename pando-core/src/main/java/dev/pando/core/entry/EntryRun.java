@@ -12,6 +12,9 @@ import java.util.Objects;
  *
  * <p>A <em>position</em> is the byte offset of a record within the run. The next record starts {@link #lengthAt} bytes
  * later.
+ *
+ * @hidden Internal.
+ * @since 0.1
  */
 public final class EntryRun {
     /** Limits a run's length, because finding an entry in it is a linear scan. */

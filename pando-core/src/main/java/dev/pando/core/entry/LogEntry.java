@@ -27,6 +27,9 @@ import java.util.zip.CRC32C;
  * 50  u16  machine, 0 for the raw log
  * 52       payload
  * </pre>
+ *
+ * @hidden Internal.
+ * @since 0.1
  */
 public final class LogEntry {
     /** Bytes before the payload. */

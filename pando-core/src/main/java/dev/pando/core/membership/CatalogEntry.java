@@ -6,6 +6,8 @@ package dev.pando.core.membership;
  * @param name the name under which members register it
  * @param kind what sort of state machine it is; empty if its type states none
  * @param isRetired whether it was retired. The entry then stays, so that the name is not used again
+ * @hidden Internal.
+ * @since 0.2
  */
 public record CatalogEntry(String name, String kind, boolean isRetired) implements Comparable<CatalogEntry> {
     /** Orders by name, so that equal configurations have equal encodings. */

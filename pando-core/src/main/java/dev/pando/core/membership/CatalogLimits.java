@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The limits on a catalog of state machines. They keep a configuration within the 1 MiB in which repair searches for the
  * end of a segment header, and a status that reports every state machine as halted within one frame.
+ *
+ * @hidden Internal.
+ * @since 0.2
  */
 public final class CatalogLimits {
     /** The most state machines, including retired ones. */

@@ -5,6 +5,9 @@ import java.util.Objects;
 /**
  * A membership change for one member. Changes are idempotent: one that is already in effect succeeds, and adding an
  * existing member leaves its role unchanged.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public sealed interface Change {
     /** Returns the member that this change affects. */

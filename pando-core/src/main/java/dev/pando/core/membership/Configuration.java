@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  *     supports it. It is at least {@link ProtocolLevel#LOWEST} and never decreases
  * @param machines the catalog of state machines. From {@link ProtocolLevel#MACHINE_CATALOG} on, an empty catalog means
  *     that the log is raw; below that level the catalog is always empty
+ * @hidden Internal.
+ * @since 0.1
  */
 public record Configuration(
         List<Server> voters,

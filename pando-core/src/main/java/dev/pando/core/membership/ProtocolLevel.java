@@ -4,6 +4,9 @@ package dev.pando.core.membership;
  * Version numbers for the messages that members exchange and the entries that they write. A release supports all levels
  * up to its highest. A level's features are used only once the cluster is at that level: see
  * {@link Configuration#level}.
+ *
+ * @hidden Internal.
+ * @since 0.1
  */
 public final class ProtocolLevel {
     /** The level that every release supports. */

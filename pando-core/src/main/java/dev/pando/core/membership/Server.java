@@ -5,6 +5,8 @@ package dev.pando.core.membership;
  *
  * @param id the member's id
  * @param address the {@code host:port} at which other members reach it; resolved again for each connection
+ * @apiNote Application API.
+ * @since 0.1
  */
 public record Server(MemberId id, String address) implements Comparable<Server> {
 

@@ -9,6 +9,9 @@ import java.util.List;
  * A Raft message between two members. Messages may be lost, delayed, duplicated and reordered. A receiver whose term is
  * lower than {@link #term()} first adopts it (§3.3), except for a pre-vote request, whose term is only proposed, and
  * for {@link Inquiry}, {@link Removed} and {@link Lacking}.
+ *
+ * @hidden Internal.
+ * @since 0.1
  */
 public sealed interface Message {
     MemberId from();

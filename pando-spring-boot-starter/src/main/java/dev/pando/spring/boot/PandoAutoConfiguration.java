@@ -16,6 +16,9 @@ import org.springframework.core.env.Environment;
 /**
  * Configures a {@link dev.pando.Member} bean, unless the application defines its own, and a bean for each recipe
  * (ready-made state machine) named in {@link PandoProperties}.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 @AutoConfiguration
 @ConditionalOnProperty(prefix = "pando", name = "enabled", matchIfMissing = true)

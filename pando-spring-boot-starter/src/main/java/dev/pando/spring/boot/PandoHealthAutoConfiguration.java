@@ -9,7 +9,12 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** Adds the {@code pando} health indicator if the application uses the Actuator of Spring Boot 3. */
+/**
+ * Adds the {@code pando} health indicator if the application uses the Actuator of Spring Boot 3.
+ *
+ * @apiNote Application API.
+ * @since 0.1
+ */
 @AutoConfiguration(after = PandoAutoConfiguration.class)
 @ConditionalOnClass(
         name = { // by name: Spring ignores an annotation that it reads by reflection and that has a missing class

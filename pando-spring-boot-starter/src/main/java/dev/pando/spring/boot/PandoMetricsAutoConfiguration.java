@@ -9,7 +9,12 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** Registers the member's metrics if the application uses Micrometer. */
+/**
+ * Registers the member's metrics if the application uses Micrometer.
+ *
+ * @apiNote Application API.
+ * @since 0.1
+ */
 @AutoConfiguration(after = PandoAutoConfiguration.class)
 @ConditionalOnClass(MeterBinder.class)
 @ConditionalOnBean(Member.class)

@@ -48,6 +48,8 @@ import org.springframework.util.unit.DataSize;
  * @param retainAge Age at which the entries of a raw log are deleted, at least 1 s. Default: no limit.
  * @param peers The cluster's members, each as HOST or HOST:PORT, the same list on every instance. The member resumes,
  *     joins, replaces its lost predecessor or, if no peer has data, bootstraps. Use it instead of join and found.
+ * @apiNote Application API.
+ * @since 0.1
  */
 @ConfigurationProperties("pando")
 public record PandoProperties(
@@ -175,6 +177,7 @@ public record PandoProperties(
      * @param password The store's password.
      * @param alias Alias of the private key, if the key store has several.
      * @param keyPassword The private key's password. Default: the store's.
+     * @since 0.2
      */
     public record Store(
             @Nullable Path path,

@@ -6,6 +6,9 @@ import dev.pando.RaftOptions;
  * A bean that customizes the member's options before it starts, for example to register the application's own state
  * machine or to set an option that has no property. Each customizer is called once, in
  * {@link org.springframework.core.annotation.Order} order.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 @FunctionalInterface
 public interface RaftOptionsCustomizer {

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param via the {@code host:port} addresses to join through; empty for the member that bootstraps the cluster
  * @param isReplica whether the member joins as a non-voting read replica
  * @param replaced the member that this one replaces because its disk was lost; null if none
+ * @hidden Internal.
+ * @since 0.1
  */
 public record Admission(
         List<String> via, boolean isReplica, @Nullable MemberId replaced) {

@@ -65,6 +65,9 @@ import org.jspecify.annotations.Nullable;
  * replayed. It then holds the host's lock.
  *
  * <p>Not thread-safe. The stores that it opens document their own threading rules.
+ *
+ * @hidden Internal.
+ * @since 0.1
  */
 public final class DataDirectory implements AutoCloseable {
     private final Disk disk;

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param admission how the member joins its cluster
  * @param mayRejoin whether the member is {@link State#REMOVED} because it left by itself, with the option to join again
  *     as a new member in the same directory
+ * @hidden Internal.
+ * @since 0.1
  */
 public record Identity(
         MemberId member, ClusterId cluster, State state, String advertised, Admission admission, boolean mayRejoin) {

@@ -10,6 +10,8 @@ import java.util.List;
  *
  * @param files the result for the catalog and for the journal
  * @param replicas the result for each replica, as it will be after the journal is replayed
+ * @hidden Internal.
+ * @since 0.2
  */
 public record HostVerification(List<SurveyedFile> files, List<Replica> replicas) {
     public HostVerification {

@@ -24,6 +24,9 @@ import java.util.Optional;
  * Inspects the data directory of a stopped member, even if it is corrupt or the member fails to start. Only
  * {@link #repair} changes the directory. A host's replica is seen as it will be after the host's journal is replayed.
  * Not thread-safe.
+ *
+ * @hidden Internal.
+ * @since 0.1
  */
 public final class OfflineDirectory implements AutoCloseable {
     private static final String COPY_SUFFIX = ".before-repair";

@@ -22,7 +22,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.helpers.MessageFormatter;
 
-/** Verifies the data directory of a stopped host. Changes nothing. Runs on the calling thread. */
+/**
+ * Verifies the data directory of a stopped host. Changes nothing. Runs on the calling thread.
+ *
+ * @hidden Internal.
+ * @since 0.2
+ */
 public final class OfflineHost {
     private OfflineHost() {}
 

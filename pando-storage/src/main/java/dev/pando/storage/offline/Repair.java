@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param lastIndex the last log index after recovery
  * @param commitIndex the highest index known to be committed
  * @param copy the copy of the directory taken beforehand; null if nothing was changed
+ * @hidden Internal.
+ * @since 0.1
  */
 public record Repair(
         List<Finding> cuts,

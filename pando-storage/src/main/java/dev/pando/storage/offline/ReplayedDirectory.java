@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives offline tools an up-to-date view of a data directory. For a host's replica, it locks the host and replays the
  * host's journal, without which a stale log would look intact. Any other directory is passed through. Not thread-safe.
+ *
+ * @hidden Internal.
+ * @since 0.2
  */
 public final class ReplayedDirectory implements AutoCloseable {
     private final Disk disk;

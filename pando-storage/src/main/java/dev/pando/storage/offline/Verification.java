@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param files the result for each file
  * @param start what would happen if the member were started now
+ * @hidden Internal.
+ * @since 0.1
  */
 public record Verification(List<SurveyedFile> files, TrialStart start) {
     public Verification {

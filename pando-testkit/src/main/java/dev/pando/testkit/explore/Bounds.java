@@ -24,6 +24,8 @@ package dev.pando.testkit.explore;
  *     operation does nothing else until the operation completes or the member crashes
  * @param preVote whether members run a pre-vote before campaigning
  * @param maxStates the number of states at which the exploration stops
+ * @hidden Internal.
+ * @since 0.1
  */
 public record Bounds(
         Start start,

@@ -1,6 +1,11 @@
 package dev.pando.testkit.explore;
 
-/** Receives progress reports from an exploration. */
+/**
+ * Receives progress reports from an exploration.
+ *
+ * @hidden Internal.
+ * @since 0.1
+ */
 @FunctionalInterface
 public interface ExplorationListener {
     /** A listener that ignores all reports. */

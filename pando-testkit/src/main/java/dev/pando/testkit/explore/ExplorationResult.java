@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param isExhaustive whether every state within the bounds was explored
  * @param violation the violated property, or null if there is none
  * @param trace a shortest path to the violation, one line per step; empty if there is no violation
+ * @hidden Internal.
+ * @since 0.1
  */
 public record ExplorationResult(
         Bounds bounds,

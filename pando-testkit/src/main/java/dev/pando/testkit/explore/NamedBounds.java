@@ -1,6 +1,11 @@
 package dev.pando.testkit.explore;
 
-/** Predefined {@link Bounds} for the model checker, each small enough to be explored exhaustively. */
+/**
+ * Predefined {@link Bounds} for the model checker, each small enough to be explored exhaustively.
+ *
+ * @hidden Internal.
+ * @since 0.1
+ */
 public enum NamedBounds {
     /** Three voters, one term, one entry. Messages can be reordered and duplicated. */
     REPETITION(start(Start.FORMED, Network.REPEATING, 3).terms(1).entries(1)),

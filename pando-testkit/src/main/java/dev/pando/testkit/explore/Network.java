@@ -1,6 +1,11 @@
 package dev.pando.testkit.explore;
 
-/** The delivery guarantees of the explored network. In every mode, any message may be lost. */
+/**
+ * The delivery guarantees of the explored network. In every mode, any message may be lost.
+ *
+ * @hidden Internal.
+ * @since 0.1
+ */
 public enum Network {
     /** Messages between two members arrive in the order sent. A message that is overtaken is lost. */
     ORDERED,

@@ -3,6 +3,9 @@ package dev.pando.testkit.explore;
 /**
  * The initial state of an exploration. Each is a state that a cluster can reach; starting there saves the cost of
  * exploring the steps that lead to it.
+ *
+ * @hidden Internal.
+ * @since 0.1
  */
 public enum Start {
     /** All members are voters, and their logs contain only the committed configuration. There has been no leader. */

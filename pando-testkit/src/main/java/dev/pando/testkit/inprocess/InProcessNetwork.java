@@ -15,6 +15,9 @@ import java.util.concurrent.locks.ReentrantLock;
  * A network of named hosts in one JVM, which opens no sockets and can be partitioned. Packets are encoded as they are
  * for TCP, so the two ends share no objects. The network itself holds no resources: each transport ends its threads
  * when it is closed. Thread-safe.
+ *
+ * @apiNote Application API.
+ * @since 0.2
  */
 public final class InProcessNetwork {
     /** Guards the state of the network, its transports and their connections. Never held while a handler runs. */

@@ -13,6 +13,8 @@ import java.util.List;
  * @param unplaced the calls that had been invoked by then but are not in {@code prefix}, usually including
  *     {@code stuck}
  * @param sentence a human-readable summary
+ * @apiNote Application API.
+ * @since 0.1
  */
 public record Counterexample(String key, List<Call> prefix, Call stuck, List<Call> unplaced, String sentence) {
     public Counterexample {

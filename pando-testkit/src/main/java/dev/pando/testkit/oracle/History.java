@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A client is one session: the unit that guarantees the order of its own writes. It may have several calls pending
  * at once. A new session counts as a new client.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class History {
     /** Indexed by call id. */

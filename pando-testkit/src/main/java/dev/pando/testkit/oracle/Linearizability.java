@@ -22,6 +22,9 @@ import java.util.Map;
  *
  * <p>The algorithm is that of Wing and Gong (1993), with the improvements of Lowe, "Testing for linearizability"
  * (2017).
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class Linearizability {
     /** The name of this check in a {@link dev.pando.testkit.Violation}. */

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Compare-and-sets appear in the log like writes. One that did not match may be absent; if present, it must appear
  * once and in order. {@link Linearizability} checks which of them could have matched.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class LogOrder {
     private final List<CommittedWrite> log;

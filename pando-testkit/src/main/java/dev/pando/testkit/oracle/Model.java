@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
  * The sequential specification of one key, used by the {@link Linearizability} search. A model is stateless.
  *
  * @param <S> the state of a key: immutable, with {@code equals} and {@code hashCode}
+ * @apiNote Application API.
+ * @since 0.1
  */
 public interface Model<S> {
     /** Returns the state before any operation. */

@@ -3,6 +3,9 @@ package dev.pando.testkit.oracle;
 /**
  * An operation that a client invokes. Each operation affects one key, so keys can be checked separately. A new
  * operation needs a record here, a rule in a {@link Model}, and possibly a new {@link Result}.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public sealed interface Operation {
     /** The value of a key that has never been written. Operations must not write this value. */

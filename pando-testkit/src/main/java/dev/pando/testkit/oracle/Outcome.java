@@ -3,6 +3,9 @@ package dev.pando.testkit.oracle;
 /**
  * How a {@link Call} ended, as far as its client knows: it completed, it failed, or it may or may not have taken
  * effect.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public sealed interface Outcome {
     /** The call has not taken effect and never will. */

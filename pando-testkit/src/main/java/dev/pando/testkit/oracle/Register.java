@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The model of a register: a key holds the value of its last write or successful compare-and-set. Relies on each value
  * being written only once, which {@link History} enforces.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class Register implements Model<Long> {
     /** Creates the model. It is stateless, so one instance serves all keys. */

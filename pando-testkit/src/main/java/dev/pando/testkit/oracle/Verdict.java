@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param visited the total number of configurations visited
  * @param undecided the keys whose search reached its limit, about which nothing is known
  * @param counterexample the counterexample, or null unless the answer is {@link Answer#VIOLATION}
+ * @apiNote Application API.
+ * @since 0.1
  */
 public record Verdict(
         Answer answer,

@@ -5,7 +5,12 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Converts between fault kinds and their command-line names, such as {@code crash-in-write}. */
+/**
+ * Converts between fault kinds and their command-line names, such as {@code crash-in-write}.
+ *
+ * @hidden Internal.
+ * @since 0.1
+ */
 public final class FaultNames {
     private FaultNames() {}
 

@@ -14,7 +14,12 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
 
-/** Builds the {@code pando sim} arguments that reproduce a run. Options with default values are omitted. */
+/**
+ * Builds the {@code pando sim} arguments that reproduce a run. Options with default values are omitted.
+ *
+ * @hidden Internal.
+ * @since 0.1
+ */
 public final class Replay {
     /** The option value for an empty list. */
     public static final String NONE = "none";

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Shrinks a failing run by reducing its duration, members, operations and faults while the same check still fails.
  * Candidates are tried in a fixed order, so the same failure always shrinks to the same run. The returned run has been
  * executed and has failed. The shrinker reads no clock; the caller decides how long it may continue.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class Shrinker {
     private static final long NANOS = 1_000_000_000L;

@@ -3,6 +3,9 @@ package dev.pando.testkit.trace;
 /**
  * Receives all events of a simulation run in time order. Machines (simulated hosts) are numbered from 0. Times are
  * virtual, in nanoseconds since the start of the run.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public interface Trace {
     /** A trace that ignores all events. */

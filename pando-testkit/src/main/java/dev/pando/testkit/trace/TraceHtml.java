@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes a recording as a space-time diagram in a self-contained HTML file that works offline in any browser. It
  * combines the page and scripts, which are resources next to this class, with the header and the data.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class TraceHtml {
     /** In dependency order: each script may use those before it. */

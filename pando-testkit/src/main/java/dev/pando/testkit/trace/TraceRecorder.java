@@ -9,6 +9,9 @@ import java.util.List;
  * Records trace events in bounded memory. A violation ends its run, so the latest events are the ones that explain it.
  * Beyond the limit, the oldest messages and instantaneous events (marks) are discarded, while machines, role changes
  * and events with a duration (spans) are kept. Use it only on the thread that runs the simulation.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class TraceRecorder implements Trace {
     /** Holds about 200,000 messages in about 50 MB. A minute of virtual time produces a quarter of that. */

@@ -14,6 +14,9 @@ import java.util.Map;
  * Writes trace events as UTF-8 text, one line per event: the time in milliseconds, the machine and a description. Equal
  * traces produce identical bytes, so {@code diff} shows where two runs diverge. Events can come from a live run or from
  * a {@link Recording}.
+ *
+ * @apiNote Application API.
+ * @since 0.1
  */
 public final class TraceText implements Trace {
     private static final int TIME_WIDTH = 13;

@@ -18,6 +18,9 @@ import java.util.Arrays;
  *
  * <p>When decoding throws {@link ProtocolException}, close the connection with the reason {@code PROTOCOL}. Stateless
  * and thread-safe.
+ *
+ * @apiNote Extension point.
+ * @since 0.2
  */
 public final class WireFormat {
     /** The maximum size of an encoded hello or verdict. */

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Clients get a descriptor only while the reserve stays free: {@value #RESERVE_BASE} descriptors and
  * {@value #RESERVE_PER_MEMBER} more per member, but at most half the limit. The limit and the number of open
  * descriptors are measured, at most once per second, so the application's own files count too.
+ *
+ * @hidden Internal.
+ * @since 0.2
  */
 public final class DescriptorBudget {
     private static final int RESERVE_BASE = 128;

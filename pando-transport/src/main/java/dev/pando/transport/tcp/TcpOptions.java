@@ -7,7 +7,12 @@ import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Immutable settings of the TCP transport. The defaults suit a LAN. */
+/**
+ * Immutable settings of the TCP transport. The defaults suit a LAN.
+ *
+ * @hidden Internal.
+ * @since 0.1
+ */
 public final class TcpOptions {
     private final Builder values;
 

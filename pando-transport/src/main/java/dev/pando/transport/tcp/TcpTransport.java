@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
  * <p>A side that has sent nothing for {@link TcpOptions#keepaliveInterval} sends a keepalive, and one that receives
  * nothing for {@link TcpOptions#peerTimeout} closes the connection. A crashed or partitioned peer is thus detected in
  * seconds, and recovery from a partition does not wait for TCP retransmissions, which can be minutes apart.
+ *
+ * @hidden Internal.
+ * @since 0.1
  */
 public final class TcpTransport implements Transport {
     private static final Logger LOG = LoggerFactory.getLogger(TcpTransport.class);
