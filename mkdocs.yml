@@ -24,6 +24,7 @@ nav:
   - Operations:
       - operations/running.md
       - operations/deployment.md
+      - operations/upgrading.md
       - operations/groups.md
       - operations/security.md
       - operations/monitoring.md
