@@ -24,6 +24,9 @@ import java.util.function.Supplier;
  * <p>The client leaves a member that is unresponsive or cut off from the leader within two election timeouts. It stays
  * connected while idle and follows membership changes, so it outlives the members that it was given.
  *
+ * <p>The timeouts that the methods state are minimums. Once the client has connected, those of 10 s last at least five
+ * of the cluster's election timeouts, and longer ones at least ten. A timeout that the caller passes is never extended.
+ *
  * <p>One thread runs the continuations of the client's futures. They may call blocking methods, which delays the other
  * continuations, but {@code join} and {@code get} on an incomplete future of the client throw
  * {@link IllegalStateException} there. So does a call that blocks the thread that the connected member, if it is in
@@ -60,7 +63,7 @@ public interface PandoClient extends AutoCloseable {
 
     /**
      * Like {@link #connect(List)}, with the given timeout. The first member that responds determines the cluster; the
-     * client then ignores members of other clusters.
+     * client then ignores members of other clusters. A member that is still starting or joining is retried.
      *
      * @throws IllegalArgumentException if an address is malformed
      * @throws NoLeaderException also before the timeout, if every address rejects the client permanently

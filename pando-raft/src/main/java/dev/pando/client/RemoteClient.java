@@ -22,6 +22,7 @@ import dev.pando.client.append.ClientAppend;
 import dev.pando.client.append.ClientAppendLimiter;
 import dev.pando.client.append.ClientCommand;
 import dev.pando.client.append.ClientPayload;
+import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.client.request.ClientQuery;
@@ -59,14 +60,10 @@ import org.slf4j.LoggerFactory;
  * thread for synchronous methods. Its threads and transport come from {@link ClientResources}. Thread-safe.
  */
 public final class RemoteClient implements PandoClient {
-    /** The default timeout of blocking appends, commands and queries. */
-    static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
-
     private static final Logger LOG = LoggerFactory.getLogger(RemoteClient.class);
 
     private static final int MAX_PENDING = 1024;
     private static final long MAX_PENDING_BYTES = 16 << 20;
-    private static final long STATUS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long SHUTDOWN_TIMEOUT_MS = 5_000;
 
     private final ClientResources resources;
@@ -121,7 +118,7 @@ public final class RemoteClient implements PandoClient {
     @Override
     public Appended append(byte[] payload) {
         ClientPayload append = ClientPayload.blocking(payload);
-        return submit(append, append.result(), REQUEST_TIMEOUT_NANOS);
+        return submit(append, append.result(), callTimeoutNanos());
     }
 
     @Override
@@ -206,6 +203,11 @@ public final class RemoteClient implements PandoClient {
         return isClosed.get() ? CompletableFuture.failedFuture(closed()) : engine.query(query);
     }
 
+    /** Returns the default timeout of blocking appends, commands and queries. */
+    long callTimeoutNanos() {
+        return addresses.timeoutNanos(ClientTimeout.CALL);
+    }
+
     ClientGuards guards() {
         return guards;
     }
@@ -224,7 +226,8 @@ public final class RemoteClient implements PandoClient {
     @Override
     public Status status() {
         checkOpen();
-        return StatusPackets.status(await(engine.status(STATUS_TIMEOUT_NANOS), "the member's status"));
+        return StatusPackets.status(
+                await(engine.status(addresses.timeoutNanos(ClientTimeout.STATUS)), "the member's status"));
     }
 
     @Override
@@ -232,7 +235,7 @@ public final class RemoteClient implements PandoClient {
         guards.tails.check();
         Objects.requireNonNull(out, "out");
         ClusterId cluster = status().cluster();
-        long last = await(engine.readIndex(STATUS_TIMEOUT_NANOS), "the commit index");
+        long last = await(engine.readIndex(addresses.timeoutNanos(ClientTimeout.STATUS)), "the commit index");
         return BackupDownload.write(out, cluster, last, engine.export(), () -> tail(1, true));
     }
 

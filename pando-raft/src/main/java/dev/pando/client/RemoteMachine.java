@@ -23,7 +23,12 @@ final class RemoteMachine<C, R> extends RemoteQueries<C, R> implements Machine<C
         super(
                 type,
                 false,
-                new Channel(client::read, client::readAsync, client.callbacks(), client.guards().machineFutures));
+                new Channel(
+                        client::read,
+                        client::callTimeoutNanos,
+                        client::readAsync,
+                        client.callbacks(),
+                        client.guards().machineFutures));
         this.type = type;
         this.target = new ClientCommand.Target<>(type);
         this.client = client;
@@ -36,7 +41,7 @@ final class RemoteMachine<C, R> extends RemoteQueries<C, R> implements Machine<C
 
     @Override
     public R submit(C command) {
-        return submit(command, RemoteClient.REQUEST_TIMEOUT_NANOS);
+        return submit(command, client.callTimeoutNanos());
     }
 
     @Override

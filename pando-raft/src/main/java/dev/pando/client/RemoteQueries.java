@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /** A {@link Queries} handle that reads from a cluster's state machine through a client. Thread-safe. */
 class RemoteQueries<Q, A> implements Queries<Q, A> {
@@ -28,11 +29,13 @@ class RemoteQueries<Q, A> implements Queries<Q, A> {
      * How queries reach a client.
      *
      * @param blocking sends a query and waits for its outcome
+     * @param timeoutNanos supplies the default timeout of a blocking read
      * @param async sends a query
      * @param executor decodes the results of asynchronous queries and completes their futures
      */
     record Channel(
             Function<ClientQuery, QueryOutcome> blocking,
+            LongSupplier timeoutNanos,
             Function<ClientQuery, CompletableFuture<QueryOutcome>> async,
             Executor executor,
             BlockingGuard guard) {}
@@ -56,7 +59,7 @@ class RemoteQueries<Q, A> implements Queries<Q, A> {
 
     @Override
     public final A read(Q query, Consistency consistency) {
-        return read(query, consistency, Duration.ofNanos(RemoteClient.REQUEST_TIMEOUT_NANOS));
+        return read(query, consistency, Duration.ofNanos(channel.timeoutNanos().getAsLong()));
     }
 
     @Override

@@ -81,6 +81,7 @@ public final class ThreadlessClient {
                             throw new IllegalStateException(
                                     "A simulated client cannot block. Use the asynchronous method.");
                         },
+                        () -> 0,
                         engine::query,
                         Runnable::run,
                         BlockingGuard.NONE));

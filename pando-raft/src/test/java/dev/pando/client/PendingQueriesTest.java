@@ -32,7 +32,7 @@ final class PendingQueriesTest {
     private final ClientEngine client = world.connected(world.a);
 
     private final RemoteQueries<String, String> queries = new RemoteQueries<>(
-            ECHO, false, new RemoteQueries.Channel(null, client::query, Runnable::run, BlockingGuard.NONE));
+            ECHO, false, new RemoteQueries.Channel(null, null, client::query, Runnable::run, BlockingGuard.NONE));
 
     private CompletableFuture<String> read(String query) {
         return queries.readAsync(query, Consistency.LINEARIZABLE);

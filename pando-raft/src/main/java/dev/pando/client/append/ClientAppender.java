@@ -5,6 +5,7 @@ import dev.pando.MachineHaltedException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
+import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.CommandOutcome;
@@ -41,9 +42,6 @@ public final class ClientAppender {
 
     private static final long QUEUE_FULL_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long HALTED_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
-    /** How long a rejected session waits for the responses that would settle the appends in doubt. */
-    private static final long LATE_RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final String RESULT_LOST =
             "The command took effect once, but its result is no longer cached or is too large to send to a client.";
@@ -465,7 +463,7 @@ public final class ClientAppender {
         if (!rejections.isInDoubt()) {
             replaceSession();
         } else if (settleTimer == null) {
-            settleTimer = loop.schedule(LATE_RESPONSE_TIMEOUT_NANOS, () -> {
+            settleTimer = loop.schedule(link.timeoutNanos(ClientTimeout.LATE_RESPONSE), () -> {
                 replaceSession();
                 completer.flush();
             });

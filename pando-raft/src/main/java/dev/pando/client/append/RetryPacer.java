@@ -1,5 +1,6 @@
 package dev.pando.client.append;
 
+import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.internal.EventLoop;
 import dev.pando.transport.Backoff;
@@ -16,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 final class RetryPacer {
     private static final long INITIAL_RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(8);
-    private static final long FAILOVER_AFTER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final EventLoop loop;
     private final FailoverConnection link;
@@ -63,7 +63,7 @@ final class RetryPacer {
     }
 
     boolean isStalled() {
-        return link.isOverdue(progressNanos, FAILOVER_AFTER_NANOS);
+        return link.isOverdue(progressNanos, link.timeoutNanos(ClientTimeout.APPEND_FAILOVER));
     }
 
     /** Records the end of an idle period, which does not count as a stall. */

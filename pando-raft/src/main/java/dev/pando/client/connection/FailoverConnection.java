@@ -39,7 +39,6 @@ public final class FailoverConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(FailoverConnection.class);
     private static final long MAX_INITIAL_CONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long MAX_CONNECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     /** Leaves a call with the default timeout of 30 s time to complete on another member. */
     private static final long MAX_FAILOVER_DELAY_NANOS = TimeUnit.SECONDS.toNanos(20);
@@ -161,6 +160,10 @@ public final class FailoverConnection {
      */
     public @Nullable Peer lastUsed() {
         return lastUsed;
+    }
+
+    public long timeoutNanos(ClientTimeout timeout) {
+        return addresses.timeoutNanos(timeout);
     }
 
     /**
@@ -328,9 +331,9 @@ public final class FailoverConnection {
     }
 
     /** Returns 1.5 election timeouts, doubled for each round in which all addresses have failed. */
-    private static long connectTimeoutNanos(long electionTimeoutNanos, long rounds) {
+    private long connectTimeoutNanos(long electionTimeoutNanos, long rounds) {
         long initialNanos = Math.min(MAX_INITIAL_CONNECT_TIMEOUT_NANOS, electionTimeoutNanos * 3 / 2);
-        return Math.min(MAX_CONNECT_TIMEOUT_NANOS, initialNanos << Math.min(rounds, 8));
+        return Math.min(timeoutNanos(ClientTimeout.HANDSHAKE), initialNanos << Math.min(rounds, 8));
     }
 
     /** One connection, from dialling until it closes. Callbacks from transport threads are passed to the loop. */
@@ -422,14 +425,15 @@ public final class FailoverConnection {
             ClusterId known = addresses.cluster();
             ClusterId found = welcome.cluster();
             if (found.equals(ClusterId.UNKNOWN)) {
-                reject("The member at " + address + " does not belong to any cluster yet.");
+                // The member is still joining, so a later attempt may succeed.
+                reject(Verdict.Code.CLOSED, "The member at " + address + " does not belong to any cluster yet.");
                 return;
             }
             if (!known.equals(ClusterId.UNKNOWN) && !known.equals(found)) {
-                reject("The member at " + address + " belongs to cluster " + found + ", not to " + known + ".");
+                reject(null, "The member at " + address + " belongs to cluster " + found + ", not to " + known + ".");
                 return;
             }
-            addresses.setCluster(found);
+            addresses.learn(welcome);
             peer = new Peer(address, welcome.member(), welcome.maxEntryBytes(), welcome.level());
             addresses.identify(address, welcome.member());
             if (!isIdle()) {
@@ -442,9 +446,9 @@ public final class FailoverConnection {
             owner.onConnected();
         }
 
-        private void reject(String why) {
+        private void reject(Verdict.@Nullable Code code, String why) {
             connection().close();
-            onClosed(this, new CloseReason(CloseReason.Kind.REFUSED, why));
+            onClosed(this, new CloseReason(CloseReason.Kind.REFUSED, why, code));
         }
 
         private void onPacket(Packet packet) {

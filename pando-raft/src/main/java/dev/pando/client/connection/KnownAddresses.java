@@ -55,6 +55,9 @@ public final class KnownAddresses {
 
     private volatile boolean hasFoundHost;
 
+    /** The election timeout that a member stated last; 0 until then. Members of release 0.1 state none. */
+    private volatile int electionTimeoutMs;
+
     /** The tasks that wait for the lookup in flight; empty if there is none. */
     private final Set<Runnable> lookupWaiters = new LinkedHashSet<>();
 
@@ -202,8 +205,16 @@ public final class KnownAddresses {
         return cluster;
     }
 
-    void setCluster(ClusterId id) {
-        cluster = id;
+    /** Returns the length of a timeout in this cluster. Thread-safe. */
+    public long timeoutNanos(ClientTimeout timeout) {
+        return timeout.nanos(electionTimeoutMs);
+    }
+
+    void learn(Verdict.Welcome welcome) {
+        cluster = welcome.cluster();
+        if (welcome.electionTimeoutMs() != 0) {
+            electionTimeoutMs = welcome.electionTimeoutMs();
+        }
     }
 
     void learn(Packet.StatusReply status) {

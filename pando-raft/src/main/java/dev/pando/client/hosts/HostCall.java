@@ -2,6 +2,7 @@ package dev.pando.client.hosts;
 
 import dev.pando.NoLeaderException;
 import dev.pando.OutcomeUnknownException;
+import dev.pando.client.connection.ClientTimeout;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.internal.EventLoop;
 import dev.pando.transport.Connection;
@@ -14,6 +15,7 @@ import dev.pando.transport.Verdict;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -22,14 +24,12 @@ import org.jspecify.annotations.Nullable;
  * restarted and so no longer recognizes an operation's id. Runs on the client's loop.
  */
 final class HostCall<P extends HostPacket, T> implements ConnectionHandler {
-    /** Limits the wait for a channel, and for the response to anything but an operation. */
-    private static final long TIMEOUT_SECONDS = 5;
-
     private static final int MAX_ATTEMPTS = 4;
     private static final long BACK_OFF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Transport transport;
     private final EventLoop loop;
+    private final AtomicInteger electionTimeoutMs;
     private final String address;
     private final HostPacket request;
     private final Class<P> responseType;
@@ -43,10 +43,14 @@ final class HostCall<P extends HostPacket, T> implements ConnectionHandler {
     /** The handshake of the channel on which the request was last sent; null until then. */
     private Verdict.@Nullable Welcome sentTo;
 
-    /** @param convert turns the response into the result, or throws the exception that it reports */
+    /**
+     * @param electionTimeoutMs the value that a host stated last, or 0; shared with other calls
+     * @param convert turns the response into the result, or throws the exception that it reports
+     */
     HostCall(
             Transport transport,
             EventLoop loop,
+            AtomicInteger electionTimeoutMs,
             String address,
             HostPacket request,
             Class<P> responseType,
@@ -54,6 +58,7 @@ final class HostCall<P extends HostPacket, T> implements ConnectionHandler {
             CompletableFuture<T> result) {
         this.transport = transport;
         this.loop = loop;
+        this.electionTimeoutMs = electionTimeoutMs;
         this.address = address;
         this.request = request;
         this.responseType = responseType;
@@ -64,9 +69,7 @@ final class HostCall<P extends HostPacket, T> implements ConnectionHandler {
     void connect() {
         if (!result.isDone()) {
             attempts++;
-            timeout = loop.schedule(
-                    TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS),
-                    () -> fail("no response within " + TIMEOUT_SECONDS + " s"));
+            restartTimeout();
             channel = transport.connect(address, Hello.client(ClusterId.UNKNOWN), this);
         }
     }
@@ -96,6 +99,10 @@ final class HostCall<P extends HostPacket, T> implements ConnectionHandler {
     }
 
     private void send(Connection opened, Verdict.Welcome welcome) {
+        if (welcome.electionTimeoutMs() != 0) {
+            electionTimeoutMs.set(welcome.electionTimeoutMs());
+            restartTimeout();
+        }
         if (isOperation()) {
             if (sentTo != null && sentTo.incarnation() != welcome.incarnation()) {
                 fail("it has restarted");
@@ -158,6 +165,13 @@ final class HostCall<P extends HostPacket, T> implements ConnectionHandler {
         if (open != null) {
             open.close();
         }
+    }
+
+    private void restartTimeout() {
+        cancelTimeout();
+        long nanos = ClientTimeout.HOST_RESPONSE.nanos(electionTimeoutMs.get());
+        timeout =
+                loop.schedule(nanos, () -> fail("no response within " + TimeUnit.NANOSECONDS.toSeconds(nanos) + " s"));
     }
 
     private void cancelTimeout() {

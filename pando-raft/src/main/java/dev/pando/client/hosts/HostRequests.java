@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ public final class HostRequests {
     private final Transport transport;
     private final EventLoop loop;
     private final BlockingGuard guard;
+    private final AtomicInteger electionTimeoutMs = new AtomicInteger();
 
     // Guarded by this.
     private final Map<Long, CompletableFuture<?>> pending = new TreeMap<>();
@@ -112,7 +114,8 @@ public final class HostRequests {
     private <P extends HostPacket, T> CompletableFuture<T> send(
             String address, HostPacket request, Class<P> responseType, Function<P, T> convert) {
         CompletableFuture<T> result = track();
-        HostCall<P, T> call = new HostCall<>(transport, loop, address, request, responseType, convert, result);
+        HostCall<P, T> call =
+                new HostCall<>(transport, loop, electionTimeoutMs, address, request, responseType, convert, result);
         loop.execute(call::connect);
         return result;
     }

@@ -3,6 +3,7 @@ package dev.pando.client.request;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
+import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.internal.EventLoop;
@@ -25,9 +26,7 @@ import org.jspecify.annotations.Nullable;
  * success. Runs on the client's event loop.
  */
 public final class LeaveRequest implements ConnectionHandler {
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(90);
     private static final long REQUEST_ID = 1;
-    private static final long ROSTER_CHECK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final EventLoop loop;
     private final Transport transport;
@@ -63,10 +62,11 @@ public final class LeaveRequest implements ConnectionHandler {
         this.member = member;
         this.result = result;
         this.backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1), random);
+        long timeoutNanos = addresses.timeoutNanos(ClientTimeout.LEAVE);
         this.timeout = loop.schedule(
-                TIMEOUT_NANOS,
+                timeoutNanos,
                 () -> fail("The member at " + member.address() + " has not left within "
-                        + TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NANOS) + " s." + lastError));
+                        + TimeUnit.NANOSECONDS.toSeconds(timeoutNanos) + " s." + lastError));
     }
 
     public void connect() {
@@ -154,7 +154,8 @@ public final class LeaveRequest implements ConnectionHandler {
 
     /** Checks the roster after the connection was lost with the request sent, since the member may have left. */
     private void checkRoster() {
-        requests.status(ROSTER_CHECK_TIMEOUT_NANOS, this::onStatus, failure -> reconnectLater());
+        requests.status(
+                addresses.timeoutNanos(ClientTimeout.ROSTER_CHECK), this::onStatus, failure -> reconnectLater());
     }
 
     private void onStatus(Packet.StatusReply status) {

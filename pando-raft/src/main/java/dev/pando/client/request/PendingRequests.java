@@ -5,6 +5,7 @@ import dev.pando.NoLeaderException;
 import dev.pando.RaftException;
 import dev.pando.admin.AdminOperation;
 import dev.pando.admin.AdminRetryState;
+import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.internal.EventLoop;
@@ -27,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * event loop and reports results there, so callbacks and dependent actions must not block.
  */
 public final class PendingRequests {
-    private static final long ADMIN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
-
     private final FailoverConnection connection;
     private final Request.Context context;
     private final KnownAddresses addresses;
@@ -76,7 +75,7 @@ public final class PendingRequests {
     }
 
     public void admin(AdminOperation operation, CompletableFuture<@Nullable Void> result) {
-        new AdminRequest(operation, result).start(ADMIN_TIMEOUT_NANOS);
+        new AdminRequest(operation, result).start(addresses.timeoutNanos(ClientTimeout.CALL));
     }
 
     public void onConnected() {

@@ -1,5 +1,6 @@
 package dev.pando.client.request;
 
+import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.internal.EventLoop;
 import java.util.concurrent.TimeUnit;
@@ -11,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * members. Runs on the client's event loop.
  */
 final class QueryWatchdog {
-    private static final long INITIAL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
-    private static final long MAX_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(48);
+    private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final int MAX_DOUBLINGS = 4;
 
     private final EventLoop loop;
     private final FailoverConnection connection;
@@ -21,8 +22,8 @@ final class QueryWatchdog {
     /** When the wait for the connected member began, or when its last response arrived. */
     private long sinceNanos;
 
-    /** How long to wait for a member before failing over. Doubles each time, since a state machine may be slow. */
-    private long timeoutNanos = INITIAL_TIMEOUT_NANOS;
+    /** How often the timeout has doubled. Each failover doubles it, since a state machine may be slow. */
+    private int doublings;
 
     /** Fires periodically while queries are pending. */
     private EventLoop.@Nullable Timer timer;
@@ -37,7 +38,7 @@ final class QueryWatchdog {
             sinceNanos = loop.nanoTime();
         }
         if (timer == null) {
-            timer = loop.schedule(INITIAL_TIMEOUT_NANOS, this::check);
+            timer = loop.schedule(CHECK_INTERVAL_NANOS, this::check);
         }
     }
 
@@ -51,7 +52,7 @@ final class QueryWatchdog {
 
     void onResponse() {
         sinceNanos = loop.nanoTime();
-        timeoutNanos = INITIAL_TIMEOUT_NANOS;
+        doublings = 0;
     }
 
     void close() {
@@ -65,10 +66,10 @@ final class QueryWatchdog {
         if (pendingQueries == 0) {
             return;
         }
-        if (connection.isOverdue(sinceNanos, timeoutNanos)) {
-            timeoutNanos = Math.min(MAX_TIMEOUT_NANOS, 2 * timeoutNanos);
+        if (connection.isOverdue(sinceNanos, connection.timeoutNanos(ClientTimeout.QUERY_FAILOVER) << doublings)) {
+            doublings = Math.min(MAX_DOUBLINGS, doublings + 1);
             connection.failOver("The member did not respond to a state machine query.");
         }
-        timer = loop.schedule(INITIAL_TIMEOUT_NANOS, this::check);
+        timer = loop.schedule(CHECK_INTERVAL_NANOS, this::check);
     }
 }

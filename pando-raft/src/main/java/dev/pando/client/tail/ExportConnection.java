@@ -4,6 +4,7 @@ import dev.pando.ClosedException;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
+import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.core.membership.ProtocolLevel;
@@ -25,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  * {@link #call} and {@link #close} are thread-safe.
  */
 public final class ExportConnection implements FailoverConnection.Owner {
-    /** How long a call may go without a response, across failovers. */
-    private static final long TIMEOUT_SECONDS = 30;
-
     private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final EventLoop loop;
@@ -141,7 +139,7 @@ public final class ExportConnection implements FailoverConnection.Owner {
 
     private void checkTimeoutLater() {
         timer = loop.schedule(TimeUnit.SECONDS.toNanos(1), () -> {
-            long timeoutNanos = TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+            long timeoutNanos = addresses.timeoutNanos(ClientTimeout.CALL);
             long now = loop.nanoTime();
             // Opening a connection is not progress: a member that rejects the call is reconnected to again and again.
             boolean isTransferring = connection.hasTransferredWithin(Math.min(timeoutNanos, now - connectedNanos));
@@ -149,8 +147,9 @@ public final class ExportConnection implements FailoverConnection.Owner {
                 checkTimeoutLater();
             } else {
                 String errors = addresses.errors();
-                close(new NoLeaderException("No member sent its snapshot or entries for " + TIMEOUT_SECONDS + " s."
-                        + errors + (errors.contains(rejection) ? "" : rejection)));
+                close(new NoLeaderException(
+                        "No member sent its snapshot or entries for " + TimeUnit.NANOSECONDS.toSeconds(timeoutNanos)
+                                + " s." + errors + (errors.contains(rejection) ? "" : rejection)));
             }
         });
     }

@@ -44,7 +44,8 @@ final class AdminServer implements Transport.Acceptor {
                 resources.directory.id(),
                 resources.options.maxEntryBytes(),
                 resources.environment.random(),
-                0);
+                0,
+                resources.options.electionTimeoutMs());
         this.loop = resources.loop(LoopKind.RAFT, "pando-host-admin");
         this.listingLoop = resources.loop(LoopKind.NOTIFIER, "pando-host-listing");
         this.reports = new ReplicaReports(resources, host.replicas);

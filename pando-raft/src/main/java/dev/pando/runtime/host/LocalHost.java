@@ -32,8 +32,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The in-process {@link Host}. It adds blocking calls, and completes futures on the delivery pool. Thread-safe. */
 public final class LocalHost implements Host {
-    /** How long {@link #close} waits, beyond the time that members may take to leave. The disk may be stalled. */
+    /** How long {@link #close} waits, beyond {@link #CLOSE_ELECTION_TIMEOUTS}. The disk may be stalled. */
     private static final long CLOSE_TIMEOUT_MS = 120_000;
+
+    /** Two for an ephemeral member to leave, and one to transfer leadership. */
+    private static final long CLOSE_ELECTION_TIMEOUTS = 3;
 
     private final HostRuntime runtime;
     private final EventLoop delivery;
@@ -183,7 +186,7 @@ public final class LocalHost implements Host {
         runtime.close();
         Interrupts.runUninterruptibly(() -> Futures.await(
                 closed.handle((done, cause) -> true),
-                CLOSE_TIMEOUT_MS,
+                CLOSE_TIMEOUT_MS + CLOSE_ELECTION_TIMEOUTS * runtime.resources.options.electionTimeoutMs(),
                 () -> new OutcomeUnknownException("The host did not stop in time; a disk write or a state machine may"
                         + " be hanging. Shutdown continues in the background."),
                 cause -> new InterruptedOperationException("The thread was interrupted.", cause)));

@@ -58,7 +58,10 @@ public final class LocalMember implements Member {
     /** Long enough for one failed leadership transfer and a second, successful one. */
     private static final int TRANSFER_ELECTION_TIMEOUTS = 6;
 
-    /** Keeps a short join timeout from reporting an ordinary shutdown as a hanging disk. */
+    /**
+     * Keeps a short join timeout from reporting an ordinary shutdown as a hanging disk. The leadership transfer gets one
+     * election timeout in addition.
+     */
     private static final long MIN_STOP_TIMEOUT_MS = 10_000;
 
     private final NodeContext node;
@@ -530,7 +533,7 @@ public final class LocalMember implements Member {
     private void awaitStop() {
         Interrupts.runUninterruptibly(() -> await(
                 closed.handle((done, cause) -> null),
-                Math.max(timeoutMs, MIN_STOP_TIMEOUT_MS),
+                Math.max(timeoutMs, MIN_STOP_TIMEOUT_MS + node.config().electionTimeoutMs()),
                 "The member did not stop in time; a disk write may be hanging. Shutdown continues in the background."));
     }
 

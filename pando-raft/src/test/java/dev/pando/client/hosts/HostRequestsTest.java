@@ -82,6 +82,20 @@ final class HostRequestsTest {
         assertThatThrownBy(() -> pending.getNow(null)).hasCauseInstanceOf(ClosedException.class);
     }
 
+    @Test
+    void timeoutFollowsTheElectionTimeoutThatAHostStated() {
+        CompletableFuture<?> sentRequest = requests.locate("h:1", "g");
+        pass(0);
+        ScriptedChannel channel = channels.get(0);
+        channel.handler.opened(channel, new Verdict.Welcome(2, ClusterId.UNKNOWN, new MemberId(1, 1), 1, 1, 0, 20_000));
+        CompletableFuture<?> withoutChannel = requests.locate("h:1", "g");
+
+        pass(39);
+        assertThat(List.of(sentRequest, withoutChannel)).noneMatch(CompletableFuture::isDone);
+        pass(2);
+        assertThat(List.of(sentRequest, withoutChannel)).allMatch(CompletableFuture::isCompletedExceptionally);
+    }
+
     private final class ScriptedTransport implements Transport {
         @Override
         public Listening listen(String address, Acceptor acceptor) {

@@ -254,6 +254,7 @@ final class IncomingConnection implements HandshakeSlots.Pending {
             return;
         }
         hello = received;
+        connection.onWelcome((Verdict.Welcome) verdict);
         state = State.WELCOMING;
         socket.write(Handshake.encode(verdict));
     }

@@ -273,6 +273,7 @@ final class OutgoingConnection {
             // Members agree on the limit; a client has none of its own and uses the member's.
             int maxEntryBytes =
                     Math.max(welcome.maxEntryBytes(), context.options().maxEntryBytes());
+            connection.onWelcome(welcome);
             connection.open(socket, accepted.tls(), accepted.in(), FrameBound.open(maxEntryBytes));
             TransportTimer.Task watch =
                     watch().whileOpen(electionTimeout(welcome.electionTimeoutMs()), connection, accepted.in());

@@ -4,6 +4,7 @@ import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Packet;
+import dev.pando.transport.Verdict;
 import dev.pando.transport.codec.FrameCodec;
 import dev.pando.transport.codec.FrameInput;
 import dev.pando.transport.codec.WireFormatException;
@@ -63,6 +64,9 @@ final class TcpConnection implements Connection {
     /** Whether a packet was queued since the last {@link #takeHasSent}. */
     private volatile boolean hasSent;
 
+    /** The accepting side's election timeout, or 0 if it states none. Set before the connection opens. */
+    private volatile int electionTimeoutMs;
+
     TcpConnection(TransportContext context, String remoteAddress) {
         this.context = context;
         this.remoteAddress = remoteAddress;
@@ -92,6 +96,14 @@ final class TcpConnection implements Connection {
     /** Sets or removes an action that the thread runs which ends the connection. The action must not block. */
     void onEnd(@Nullable Runnable action) {
         onEnd = action;
+    }
+
+    void onWelcome(Verdict.Welcome welcome) {
+        electionTimeoutMs = welcome.electionTimeoutMs();
+    }
+
+    Duration peerTimeout() {
+        return context.options().peerTimeout(electionTimeoutMs);
     }
 
     SendQueue queue() {
@@ -204,7 +216,7 @@ final class TcpConnection implements Connection {
         if (opened == null) {
             return;
         }
-        Duration timeout = context.options().peerTimeout();
+        Duration timeout = peerTimeout();
         long blockedNanos = opened.driver.blockedNanos();
         if (opened.driver.silentNanos() > timeout.toNanos()) {
             end(

@@ -88,9 +88,18 @@ public final class TcpOptions {
         return values.keepaliveInterval;
     }
 
-    /** How long a peer may send nothing, or read nothing, before the connection counts as lost. Default: 10 s. */
+    /**
+     * How long a peer may send nothing, or read nothing, before the connection counts as lost. Default: 10 s, which each
+     * connection extends to twice the election timeout in its handshake.
+     */
     public Duration peerTimeout() {
         return values.peerTimeout;
+    }
+
+    /** Returns one connection's peer timeout. By default, a pause that causes no election closes no connection. */
+    Duration peerTimeout(int electionTimeoutMs) {
+        Duration extended = Duration.ofMillis(2L * electionTimeoutMs);
+        return values.isPeerTimeoutSet || extended.compareTo(values.peerTimeout) < 0 ? values.peerTimeout : extended;
     }
 
     /**
@@ -122,6 +131,7 @@ public final class TcpOptions {
         private long sendQueueBytes; // 0 for the default
         private Duration keepaliveInterval = Duration.ofSeconds(2);
         private Duration peerTimeout = Duration.ofSeconds(10);
+        private boolean isPeerTimeoutSet;
         private Duration closeTimeout = Duration.ofSeconds(1);
         private @Nullable TlsOptions tls;
         private @Nullable String ownHost;
@@ -145,6 +155,7 @@ public final class TcpOptions {
             copy.sendQueueBytes = sendQueueBytes;
             copy.keepaliveInterval = keepaliveInterval;
             copy.peerTimeout = peerTimeout;
+            copy.isPeerTimeoutSet = isPeerTimeoutSet;
             copy.closeTimeout = closeTimeout;
             copy.tls = tls;
             copy.ownHost = ownHost;
@@ -208,6 +219,7 @@ public final class TcpOptions {
         /** See {@link TcpOptions#peerTimeout}. */
         public Builder peerTimeout(Duration timeout) {
             this.peerTimeout = checkDuration("peerTimeout", timeout);
+            this.isPeerTimeoutSet = true;
             return this;
         }
 

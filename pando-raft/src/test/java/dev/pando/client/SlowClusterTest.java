@@ -1,0 +1,92 @@
+package dev.pando.client;
+
+import static dev.pando.client.ClientWorld.seconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Codec;
+import dev.pando.Consistency;
+import dev.pando.MachineType;
+import dev.pando.NoLeaderException;
+import dev.pando.OutcomeUnknownException;
+import dev.pando.admin.AdminOperation;
+import dev.pando.client.connection.FailoverConnection;
+import dev.pando.client.request.ClientQuery;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.transport.Packet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A client of members that are slow to join or have a long election timeout, on virtual time. */
+final class SlowClusterTest {
+    private final ClientWorld world = new ClientWorld();
+
+    /** Returns a client whose member responds only to pings. */
+    private ClientEngine clientOfStalledMember(int electionTimeoutMs) {
+        world.cluster.members().forEach(member -> member.stateElectionTimeout(electionTimeoutMs));
+        ClientEngine client = world.connected(world.a);
+        world.await(world.append(client, "first"));
+        world.a.script((connection, packet) -> !(packet instanceof Packet.Status));
+        return client;
+    }
+
+    private void assertFailsOverAfter(int seconds, ClientEngine client, CompletableFuture<?> call) {
+        world.pass(seconds(seconds) - 1);
+        assertThat(client.member()).isEqualTo(world.a.id());
+        world.pass(seconds(9));
+        assertThat(call).isCompleted();
+    }
+
+    @Test
+    void connectWaitsForAMemberThatIsStillJoining() {
+        world.a.greetAs(ClusterId.UNKNOWN);
+        CompletableFuture<FailoverConnection.Peer> connected =
+                world.engine("a:1").connect(seconds(10));
+        world.pass(seconds(5));
+
+        world.a.greetAs(world.cluster.id());
+
+        assertThat(world.await(connected).id()).isEqualTo(world.a.id());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 5", "100, 5", "20000, 100"})
+    void stalledAppendFailsOverAfterFiveElectionTimeouts(int electionTimeoutMs, int seconds) {
+        ClientEngine client = clientOfStalledMember(electionTimeoutMs);
+
+        assertFailsOverAfter(seconds, client, world.append(client, "second"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 3", "100, 3", "20000, 60"})
+    void stalledQueryFailsOverAfterThreeElectionTimeouts(int electionTimeoutMs, int seconds) {
+        ClientEngine client = clientOfStalledMember(electionTimeoutMs);
+        MachineType<String, String> echo = new MachineType<>("echo", Codec.strings(), Codec.strings());
+        ClientQuery query = new ClientQuery(echo, new byte[1], false, Consistency.LINEARIZABLE, false, Long.MAX_VALUE);
+
+        assertFailsOverAfter(seconds, client, client.query(query));
+    }
+
+    @Test
+    void adminOperationsAndDownloadsWaitForTenElectionTimeouts() {
+        ClientEngine client = clientOfStalledMember(20_000);
+        CompletableFuture<?> transfer = client.runAdmin(AdminOperation.transfer(null));
+        CompletableFuture<?> leave = client.leave();
+        CompletableFuture<?> download = client.export().call(id -> new Packet.ExportOpen(id, true), 0);
+
+        world.pass(seconds(199));
+
+        assertThat(List.of(transfer, leave, download)).noneMatch(CompletableFuture::isDone);
+        assertThat(world.failure(transfer))
+                .isInstanceOf(OutcomeUnknownException.class)
+                .hasMessageContaining("200 s");
+        assertThat(world.failure(leave))
+                .isInstanceOf(OutcomeUnknownException.class)
+                .hasMessageContaining("200 s");
+        assertThat(world.failure(download))
+                .isInstanceOf(NoLeaderException.class)
+                .hasMessageContaining("200 s");
+    }
+}
