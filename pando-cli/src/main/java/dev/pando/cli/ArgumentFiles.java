@@ -1,5 +1,6 @@
 package dev.pando.cli;
 
+import dev.pando.cli.options.PathConverter;
 import dev.pando.transport.tls.TextFiles;
 import java.io.File;
 import java.io.FileInputStream;
@@ -39,7 +40,7 @@ final class ArgumentFiles {
      * Returns the expanded arguments. A leading {@code @@} stands for {@code @}, and an argument that names no readable
      * file stays as it is.
      *
-     * @throws IOException if reading fails or the files are too large; the message is for the user
+     * @throws IOException if reading fails, the files are too large or one is {@code -}; the message is for the user
      */
     static String[] expand(String... arguments) throws IOException {
         return new ArgumentFiles(false).addAll(arguments);
@@ -70,6 +71,10 @@ final class ArgumentFiles {
     }
 
     private void add(String word) throws IOException {
+        if (word.equals("@" + PathConverter.STANDARD_STREAM)) {
+            throw new IOException("@-: arguments cannot be read from standard input. Give a file, or write @@- for"
+                    + " the text @-. `append` and `put` read their data from standard input with a plain -.");
+        }
         boolean isEscaped = word.startsWith("@@");
         File file = word.length() > 1 && word.startsWith("@") && !isEscaped ? new File(word.substring(1)) : null;
         if (file == null || !file.canRead()) {

@@ -42,6 +42,9 @@ final class CommandsReference {
         | Duration | `100ms`, `1.5s`, `1h30m`, `2d` |
         | Count | `10000`, `10,000`, `10k` |
 
+        `-` never names a file or directory. It means standard input for `append`, the value of `put` and `demo --input`.
+        As any other path, also in a variable or a configuration file, it is a usage error. Write `./-` for a file of that name.
+
         Results go to standard output and everything else to standard error. Only a terminal gets colours (unless
         `NO_COLOR` is set), progress bars, and escapes in place of control characters.
 

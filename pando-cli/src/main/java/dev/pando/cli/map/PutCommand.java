@@ -1,6 +1,7 @@
 package dev.pando.cli.map;
 
 import dev.pando.cli.options.DurationConverter;
+import dev.pando.cli.options.PathConverter;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.recipes.MapUpdate;
@@ -23,8 +24,6 @@ import picocli.CommandLine.Parameters;
                     + " current one."
         })
 public final class PutCommand extends MapCommand {
-    private static final String STANDARD_INPUT = "-";
-
     @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
     private String key = "";
 
@@ -90,7 +89,7 @@ public final class PutCommand extends MapCommand {
     }
 
     private byte[] bytes() throws IOException {
-        if (value != null && (access.isInShell() || !value.equals(STANDARD_INPUT))) {
+        if (value != null && (access.isInShell() || !value.equals(PathConverter.STANDARD_STREAM))) {
             return value.getBytes(StandardCharsets.UTF_8);
         }
         int maxBytes = access.maxEntryBytes();

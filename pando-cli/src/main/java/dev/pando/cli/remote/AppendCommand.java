@@ -26,8 +26,6 @@ import picocli.CommandLine.Parameters;
                     + " empty entry, and the last line needs no newline. An empty file appends and prints nothing."
         })
 public final class AppendCommand implements Callable<Integer> {
-    private static final String STANDARD_INPUT = "-";
-
     private final CliContext environment;
 
     @Mixin
@@ -36,9 +34,9 @@ public final class AppendCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE",
-            defaultValue = STANDARD_INPUT,
+            defaultValue = PathConverter.STANDARD_STREAM,
             description = "The input file. Default, or -: standard input.")
-    private String file = STANDARD_INPUT;
+    private String file = PathConverter.STANDARD_STREAM;
 
     public AppendCommand(CliContext environment) {
         this.environment = environment;
@@ -46,13 +44,12 @@ public final class AppendCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        boolean standardInput = file.equals(STANDARD_INPUT);
-        Path path = PathConverter.parse(file);
-        if (!standardInput && Files.isDirectory(path)) {
+        Path path = file.equals(PathConverter.STANDARD_STREAM) ? null : PathConverter.parse(file);
+        if (path != null && Files.isDirectory(path)) {
             throw new CommandException(file + " is a directory; give a file, or - for standard input");
         }
-        long total = standardInput || !Files.isRegularFile(path) ? -1 : Files.size(path);
-        try (InputStream in = standardInput ? environment.in() : Files.newInputStream(path);
+        long total = path == null || !Files.isRegularFile(path) ? -1 : Files.size(path);
+        try (InputStream in = path == null ? environment.in() : Files.newInputStream(path);
                 PandoClient connected = client.connect(environment.library());
                 Progress progress = Progress.of(environment, "append", total, " MB", 1_000_000)) {
             LineAppender appender = new LineAppender(connected, progress::stepTo);

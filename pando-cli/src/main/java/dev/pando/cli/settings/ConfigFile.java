@@ -50,7 +50,12 @@ final class ConfigFile {
      * @throws IllegalArgumentException if the file is unreadable or invalid; the message is for the user
      */
     static Map<String, Setting> read(Setting name, SettingKeys keys) {
-        Path file = PathConverter.parse(name.path());
+        Path file;
+        try {
+            file = PathConverter.parse(name.path());
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(name.origin() + ": " + e.getMessage(), e);
+        }
         return new ConfigFile(file, keys, textOf(file, name.origin())).parse();
     }
 

@@ -1,5 +1,6 @@
 package dev.pando.cli.settings;
 
+import dev.pando.cli.options.PathConverter;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,6 +45,9 @@ record Setting(String text, String origin, @Nullable Path directory) {
 
     String path() {
         String path = plain();
+        if (path.equals(PathConverter.STANDARD_STREAM)) {
+            return path; // resolving it would turn it into a file name
+        }
         if (path.equals("~") || path.startsWith("~/") || path.startsWith("~" + File.separator)) {
             return System.getProperty("user.home") + path.substring(1);
         }

@@ -54,7 +54,6 @@ import picocli.CommandLine.Spec;
                     + " seconds, ok."
         })
 public final class DemoCommand implements Callable<Integer> {
-    private static final String STANDARD_INPUT = "-";
     private static final int MAX_ROUNDS = 10_000;
     private static final int DEFAULT_SHARDS = 12;
 
@@ -249,7 +248,7 @@ public final class DemoCommand implements Callable<Integer> {
                 GeneratedLines.write(own, lines, seed);
                 return Input.of(own, maxEntryBytes);
             }
-            if (file.equals(STANDARD_INPUT)) {
+            if (file.equals(PathConverter.STANDARD_STREAM)) {
                 return Input.spool(environment.in(), own, maxEntryBytes);
             }
             Path path = PathConverter.parse(file);
