@@ -59,8 +59,8 @@ public interface Codec<T> {
 
     /**
      * Returns the {@linkplain Status#protocolLevel protocol level} from which all members can decode a command; 1 by
-     * default. While the cluster is below that level, submitting the command fails with {@link NotDoneException}. Only
-     * state machines that are released with Pando need this.
+     * default. Unless the cluster has committed that level, submitting the command fails with {@link NotDoneException}.
+     * Only state machines that are released with Pando need this.
      */
     default int requiredProtocolLevel(T command) {
         return 1;

@@ -28,7 +28,7 @@ final class LogEventIds {
 
     /** Checks whether the protocol level has risen. Called for each new stream. */
     void refresh() {
-        if (!namesCluster && member.status().protocolLevel() >= NAMED_LEVEL) {
+        if (!namesCluster && member.committedProtocolLevel() >= NAMED_LEVEL) {
             namesCluster = true;
         }
     }

@@ -21,7 +21,6 @@ import dev.pando.client.tail.ExportConnection;
 import dev.pando.client.tail.TailStream;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.AppendBatcher;
 import dev.pando.internal.BufferedListener;
 import dev.pando.internal.EventLoop;
@@ -121,10 +120,7 @@ final class ClientEngine implements FailoverConnection.Owner {
                 completer,
                 sessionTtlMs,
                 !addresses.isOfGroup(),
-                onLevel -> requests.status(
-                        Long.MAX_VALUE,
-                        status -> onLevel.accept(status.level()),
-                        failure -> onLevel.accept(ProtocolLevel.LOWEST)));
+                requests::committedLevel);
         this.affinity =
                 addresses.isOfGroup() ? new LeaderAffinity(loop, transport, connection, appender, requests) : null;
         addresses.onLookupFailure(this::abandonCalls);

@@ -8,6 +8,7 @@ import dev.pando.admin.AdminRetryState;
 import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.QueryOutcome;
 import dev.pando.transport.Packet;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,35 @@ public final class PendingRequests {
                         onStatus,
                         onError)
                 .start(timeoutNanos);
+    }
+
+    /**
+     * Requests the committed protocol level, without a timeout; reports the lowest level on failure. A status does not
+     * settle the level while its configuration is uncommitted, so it is requested again once a leader has a quorum.
+     */
+    public void committedLevel(IntConsumer onLevel) {
+        status(
+                Long.MAX_VALUE,
+                status -> {
+                    if (status.configurationIndex() > 0 && status.configurationIndex() <= status.commitIndex()) {
+                        onLevel.accept(status.level());
+                    } else {
+                        committedLevelAfterQuorum(onLevel);
+                    }
+                },
+                failure -> onLevel.accept(ProtocolLevel.LOWEST));
+    }
+
+    private void committedLevelAfterQuorum(IntConsumer onLevel) {
+        CompletableFuture<Long> confirmed = new CompletableFuture<>();
+        readIndex(Long.MAX_VALUE, confirmed);
+        CompletableFuture<?> unused = confirmed.whenComplete((index, failure) -> {
+            if (failure == null) {
+                committedLevel(onLevel);
+            } else {
+                onLevel.accept(ProtocolLevel.LOWEST);
+            }
+        });
     }
 
     /** Requests a commit index that covers every append acknowledged before this call (ReadIndex, §6.4). */

@@ -13,6 +13,7 @@ import dev.pando.internal.AppendBatcher;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.internal.InflightWindow;
+import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.transport.Packet;
@@ -53,6 +54,9 @@ public final class MemberSession {
     /** Appends that are numbered but not yet applied. They are applied in order, so the window has no gaps. */
     private final InflightWindow<PendingAppend<?>> window = new InflightWindow<>(MAX_PACKET_BYTES, this::hasCapacity);
 
+    /** Whether {@link #unsent} waits for a pending protocol level, without which one of its appends is invalid. */
+    private boolean awaitsLevel;
+
     private long session;
     private boolean open;
 
@@ -76,6 +80,25 @@ public final class MemberSession {
     public interface Precheck {
         /** Returns why the payload must not be sent, or null if it may. */
         @Nullable String problemWith(int machine, byte[] payload);
+
+        /** Returns whether a problem may end with a protocol level that has yet to be committed or truncated. */
+        default boolean isLevelPending() {
+            return false;
+        }
+
+        static Precheck of(CommandValidator validator) {
+            return new Precheck() {
+                @Override
+                public @Nullable String problemWith(int machine, byte[] payload) {
+                    return validator.checkBeforeSending(machine, payload);
+                }
+
+                @Override
+                public boolean isLevelPending() {
+                    return validator.isLevelPending();
+                }
+            };
+        }
     }
 
     /**
@@ -131,15 +154,20 @@ public final class MemberSession {
             complete(failures(appends, new ClosedException(rejectionMessage)));
             return;
         }
+        enqueue(appends);
+        sendPending();
+    }
+
+    private void enqueue(List<PendingAppend<?>> appends) {
         for (PendingAppend<?> append : appends) {
             String problem = precheck.problemWith(append.machine(), append.payload());
-            if (problem == null) {
+            if (problem == null || precheck.isLevelPending()) {
+                awaitsLevel |= problem != null;
                 unsent.add(append);
             } else if (append.withdraw()) {
                 complete(List.of(() -> append.fail(new NotDoneException(problem))));
             }
         }
-        sendPending();
     }
 
     /** Rejects new appends. Earlier ones still complete. */
@@ -330,6 +358,12 @@ public final class MemberSession {
     }
 
     private void sendPending() {
+        if (awaitsLevel && !precheck.isLevelPending()) {
+            awaitsLevel = false;
+            List<PendingAppend<?>> held = List.copyOf(unsent);
+            unsent.clear();
+            enqueue(held);
+        }
         if (isIdle() || closeCause != null) {
             return;
         }
@@ -357,7 +391,7 @@ public final class MemberSession {
     }
 
     private boolean hasCapacity() {
-        return window.size() < MAX_IN_FLIGHT && window.bytes() < MAX_IN_FLIGHT_BYTES;
+        return !awaitsLevel && window.size() < MAX_IN_FLIGHT && window.bytes() < MAX_IN_FLIGHT_BYTES;
     }
 
     private void loseSession(String detail) {

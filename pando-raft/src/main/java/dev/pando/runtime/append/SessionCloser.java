@@ -32,13 +32,13 @@ final class SessionCloser {
         this.node = node;
     }
 
-    static boolean isSupported(NodeContext node) {
+    private boolean isSupported() {
         return node.configuration().level() >= ProtocolLevel.MACHINE_CATALOG;
     }
 
     /** Returns why the session was not closed, or null if the entry was proposed. */
     @Nullable Refusal close(SessionTable table, Session session) {
-        if (!isSupported(node)) {
+        if (!isSupported()) {
             return UNSUPPORTED;
         }
         if (node.propose(SessionTable.closing(session.id())) == 0) {
@@ -53,7 +53,7 @@ final class SessionCloser {
      * level 1, the table itself evicts the least recently used session.
      */
     @Nullable Refusal makeSpace(SessionTable table) {
-        if (!table.isFull() || !isSupported(node)) {
+        if (!table.isFull() || !isSupported()) {
             return null;
         }
         Session victim = EvictionPolicy.victim(table, node.core().lastTimeMs());

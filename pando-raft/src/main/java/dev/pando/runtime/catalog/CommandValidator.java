@@ -212,13 +212,18 @@ public final class CommandValidator {
      * @return why the payload must not be sent, or null if it may
      */
     public @Nullable String checkBeforeSending(int machine, byte[] payload) {
-        if (canReplace(machine, null)) {
+        if (node.committedLevel() >= ProtocolLevel.MACHINE_CATALOG && canReplace(machine, null)) {
             return null;
         }
         Refusal rejection = checkMachine(machine, null, node.self());
         return rejection != null && rejection.code() == Refusal.Code.INVALID
                 ? rejection.detail()
-                : checkPayload(machine, payload, node.configuration().level());
+                : checkPayload(machine, payload, node.committedLevel());
+    }
+
+    /** Returns whether the log holds a protocol level that is not known to be committed. */
+    public boolean isLevelPending() {
+        return node.configuration().level() > node.committedLevel();
     }
 
     /** Records that the leader has appended checked payloads. */

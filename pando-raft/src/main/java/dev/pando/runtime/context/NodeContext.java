@@ -52,6 +52,14 @@ public interface NodeContext {
     /** The configuration in effect, which may be uncommitted. */
     Configuration configuration();
 
+    /**
+     * The protocol level that no later leader can undo. It gates whatever may be sent to another leader. What a leader
+     * appends may use the level of {@link #configuration}, because it is truncated together with that level.
+     */
+    default int committedLevel() {
+        return core().committedConfiguration().configuration().level();
+    }
+
     boolean isLeader();
 
     long term();

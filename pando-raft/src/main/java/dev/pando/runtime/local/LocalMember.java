@@ -290,7 +290,7 @@ public final class LocalMember implements Member {
     @Nullable NotDoneException checkCommand(MachineType<?, ?> type, byte[] command) {
         String problem = components.level.committed() >= ProtocolLevel.MACHINE_CATALOG
                 ? null
-                : components.validator.checkPayload(type.id(), command, components.level.current());
+                : components.validator.checkPayload(type.id(), command, components.level.committed());
         return problem == null ? null : new NotDoneException(problem);
     }
 

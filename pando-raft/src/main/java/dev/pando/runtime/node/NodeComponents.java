@@ -171,7 +171,7 @@ public final class NodeComponents {
                 loops.callbacks,
                 resources.environment()::random,
                 config.electionTicks(),
-                validator::checkBeforeSending,
+                MemberSession.Precheck.of(validator),
                 this::openOwnSession,
                 this::appendOwn,
                 this::awaitResults);

@@ -88,11 +88,11 @@ public final class StatusPublisher {
      * thread.
      */
     public Status status() {
-        return status(true);
+        return status(true, components.level.current());
     }
 
     /** @param isComplete false to leave out the metrics and events, which take much longer than the rest */
-    private Status status(boolean isComplete) {
+    private Status status(boolean isComplete, int level) {
         LoopState seen = loopState;
         long applied = appliedIndex; // read in this order, so that applied <= committed <= last
         long committed = commitIndex;
@@ -109,7 +109,7 @@ public final class StatusPublisher {
                 last,
                 seen.obstacle.isEmpty(),
                 seen.rosterIndex,
-                components.level.current(),
+                level,
                 isQuiescent() ? withCurrentContact(seen) : seen.members,
                 Optional.ofNullable(components.machines).map(StateMachineRunner::status),
                 seen.obstacle,
@@ -265,7 +265,7 @@ public final class StatusPublisher {
         MemberId leader = node.core().leader();
         return StatusPackets.packet(
                 requestId,
-                status(requestId != StatusPoller.PING_ID),
+                status(requestId != StatusPoller.PING_ID, node.committedLevel()), // clients gate commands by it
                 leader != null && components.peers.isOutboundBusy(leader));
     }
 

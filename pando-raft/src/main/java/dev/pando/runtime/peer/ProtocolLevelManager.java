@@ -31,7 +31,7 @@ public final class ProtocolLevelManager {
         this.peers = peers;
         this.highest = highest;
         this.current = node.configuration().level();
-        this.committed = node.core().committedConfiguration().configuration().level();
+        this.committed = node.committedLevel();
     }
 
     /** The level of the configuration in effect. Any thread; other threads may see a change late. */
@@ -56,7 +56,7 @@ public final class ProtocolLevelManager {
     /** Called when a configuration takes effect or commits, before any further message is sent. */
     public void onConfigurationChange() {
         current = node.configuration().level();
-        committed = node.core().committedConfiguration().configuration().level();
+        committed = node.committedLevel();
         if (current > highest) { // unexpected: peers neither admit nor send to a member below the level
             node.fail(new InvalidDataException(
                     "The cluster is at protocol level " + current + ", but this member supports only level " + highest

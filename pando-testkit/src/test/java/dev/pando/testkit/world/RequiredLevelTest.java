@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Codec;
 import dev.pando.MachineType;
+import dev.pando.Member;
 import dev.pando.NotDoneException;
 import dev.pando.client.ThreadlessClient;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A command that needs protocol level 2 never reaches a member at level 1, and delays or reorders no other. */
@@ -37,7 +40,11 @@ final class RequiredLevelTest {
             },
             Codec.longs());
 
+    /** The state machine as a version at level 1 has it: its leader admits any command. */
+    private static final MachineType<Long, Long> UNGATED = new MachineType<>("sum", Codec.longs(), Codec.longs());
+
     private final SimulatedCluster cluster = new SimulatedCluster(1);
+    private List<Machine> voters = List.of();
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -66,6 +73,72 @@ final class RequiredLevelTest {
         CompletableFuture<Long> allowed = submit.apply(NEW_COMMAND);
         CompletableFuture<Long> next = submit.apply(4L);
         assertThat(List.of(cluster.await(allowed), cluster.await(next))).containsExactly(1_003L, 1_007L);
+    }
+
+    private enum Caller {
+        MEMBER,
+        CLIENT,
+        CLIENT_SESSION
+    }
+
+    @ParameterizedTest
+    @EnumSource(Caller.class)
+    void aCommandIsNotSentAtALevelThatIsLaterTruncated(Caller caller) {
+        Function<Long, CompletableFuture<Long>> submit = isolateLeaderAsItRaisesTheLevel(caller);
+        List<Machine> others = voters.subList(1, 3);
+
+        CompletableFuture<Long> early = submit.apply(NEW_COMMAND);
+        CompletableFuture<Long> after = submit.apply(2L);
+        cluster.runFor(100);
+        others.forEach(Machine::kill);
+        for (Machine other : others) {
+            other.setHighestLevel(1);
+            cluster.restart(other, options -> options.machine(UNGATED, SumMachine::new));
+        }
+        cluster.runFor(5_000);
+        cluster.network().healAll();
+
+        assertThat(cluster.failureOf(early))
+                .isInstanceOf(NotDoneException.class)
+                .hasMessageContaining("needs protocol level 2");
+        assertThat(cluster.await(after)).isEqualTo(3L);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MEMBER", "CLIENT"})
+    void aCommandWaitsInOrderForAPendingLevelToCommit(Caller caller) {
+        Function<Long, CompletableFuture<Long>> submit = isolateLeaderAsItRaisesTheLevel(caller);
+
+        CompletableFuture<Long> early = submit.apply(NEW_COMMAND);
+        CompletableFuture<Long> after = submit.apply(2L);
+        cluster.runFor(100);
+        cluster.network().healAll();
+
+        assertThat(List.of(cluster.await(early), cluster.await(after))).containsExactly(1_001L, 1_003L);
+    }
+
+    /** Returns a function that submits through the isolated leader, and has already submitted the command 1. */
+    private Function<Long, CompletableFuture<Long>> isolateLeaderAsItRaisesTheLevel(Caller caller) {
+        voters = cluster.grow(3, 1, options -> options.segmentBytes(64 << 10).machine(TYPE, SumMachine::new));
+        Machine raiser = voters.get(0);
+        upgrade(raiser);
+        upgrade(voters.get(1));
+        cluster.runFor(5_000);
+        Member leader = SimulatedCluster.member(raiser);
+        cluster.await(leader.transferLeadershipAsync(leader.self().id()));
+        ThreadlessClient client = AwaitTest.clientOf(cluster, raiser);
+        Function<Long, CompletableFuture<Long>> submit =
+                switch (caller) {
+                    case MEMBER -> leader.machine(TYPE)::submitAsync;
+                    case CLIENT -> command -> client.submit(TYPE, command);
+                    case CLIENT_SESSION ->
+                        cluster.await(leader.openClientSession(Duration.ofMinutes(10))).machine(TYPE, 1)::submitAsync;
+                };
+        cluster.await(submit.apply(1L));
+        cluster.whenConfigurationIsAppended(raiser, () -> cluster.cutOff(raiser, voters.subList(1, 3)));
+        upgrade(voters.get(2));
+        cluster.runUntil(() -> leader.status().protocolLevel() == 2, 10_000, "an uncommitted level change");
+        return submit;
     }
 
     private void upgrade(Machine member) {
