@@ -219,8 +219,9 @@ public final class RaftOptions {
      * @param listen the address to listen on, as for {@link #start}
      * @param backup a file written by {@link PandoClient#backup}; it is read in full before anything is written
      * @throws StartException if the address is unusable
-     * @throws InvalidDataException if the file is not a backup, is corrupt or is truncated, or if the data directory
-     *     already holds a member or is unusable. If writing to the directory failed, empty it before retrying
+     * @throws InvalidDataException if the file is not a backup, is corrupt, is truncated or has an entry above
+     *     {@link #maxEntryBytes}, or if the data directory already holds a member or is unusable. If writing to the
+     *     directory failed, empty it before retrying
      */
     public Member restore(String listen, Path backup) {
         return restore(listen, backup, 0);

@@ -24,6 +24,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
@@ -206,9 +207,15 @@ public final class BackupReader implements AutoCloseable {
      * @throws BackupException if the backup is invalid; the message gives the problem and its position
      */
     public static Summary check(Source source) throws IOException {
+        return check(source, entry -> {});
+    }
+
+    /** Like {@link #check(Source)}, and shows each entry to an observer. */
+    public static Summary check(Source source, Consumer<LogEntry> observer) throws IOException {
         try (BackupReader reader = open(source)) {
             LogEntry entry = reader.next();
             while (entry != null) {
+                observer.accept(entry);
                 entry = reader.next();
             }
             return new Summary(

@@ -71,8 +71,8 @@ final class ContainmentMutants {
                     "A member resumes with state machines that contradict its data.",
                     RAFT.edit(
                             "runtime/bootstrap/MemberBootstrap",
-                            "found -> checkMachines(found, path, backup != null)",
-                            "found -> {}")),
+                            "checkMachines(found, path, backup != null);",
+                            "")),
             Mutant.of(
                     "join-does-not-check-machines",
                     "A server that cannot run the cluster's state machines is admitted.",

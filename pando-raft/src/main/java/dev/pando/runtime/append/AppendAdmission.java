@@ -83,12 +83,15 @@ final class AppendAdmission {
             return;
         }
         Session session = sessionOf(append, refresh(table));
+        Refusal alone = seedGate.rejection();
         if (session == null) {
             rejectUnknownSession(append, reject);
         } else if (!Objects.equals(session.owner(), sender)) {
             reject.accept(rejection(append, invalid("The session belongs to another member or client."), 0));
         } else if (isRenewal(append)) {
             renew(append, session, reject);
+        } else if (alone != null) { // the session was restored from a backup
+            reject.accept(rejection(append, alone, 0));
         } else {
             admit(append, session, reject);
         }
@@ -228,9 +231,9 @@ final class AppendAdmission {
             reject.accept(invalid("Member " + owner.brief() + " does not belong to the cluster."));
             return;
         }
-        String notFormed = seedGate.obstacle();
+        Refusal notFormed = seedGate.rejection();
         if (notFormed != null) {
-            reject.accept(busy(notFormed));
+            reject.accept(notFormed);
             return;
         }
         Refusal noSpace = owner == null ? closer.makeSpace(table) : null;
@@ -262,7 +265,8 @@ final class AppendAdmission {
                 rejectUnknownSession(request, reject);
                 return;
             }
-            Refusal refusal = closer.close(table, open);
+            Refusal alone = seedGate.rejection();
+            Refusal refusal = alone != null ? alone : closer.close(table, open);
             if (refusal != null) {
                 reject.accept(rejection(request, refusal, 0));
             }

@@ -39,6 +39,7 @@ public final class BackupRestorer {
     private final DataDirectory directory;
     private final BackupReader.Source source;
     private final BackupReader.Summary summary;
+    private final EntryLimitCheck sizes = new EntryLimitCheck();
 
     /** The number of indexes to skip after the backup's last one. */
     private long advanceBy;
@@ -56,7 +57,7 @@ public final class BackupRestorer {
     public BackupRestorer(DataDirectory directory, BackupReader.Source source, int highestLevel) throws IOException {
         this.directory = directory;
         this.source = source;
-        this.summary = BackupReader.check(source);
+        this.summary = BackupReader.check(source, sizes::record);
         if (summary.level() > highestLevel) {
             throw new InvalidDataException(source.name() + " is from a cluster that had reached protocol level "
                     + summary.level() + ", but this member supports at most level " + highestLevel
@@ -81,13 +82,25 @@ public final class BackupRestorer {
     }
 
     /**
+     * Checks the entries that will be restored. Call it after {@link #advancing}, which replaces them by a snapshot.
+     *
+     * @throws InvalidDataException if one exceeds the limit
+     */
+    BackupRestorer limitedTo(int maxEntryBytes) {
+        if (replay == null) {
+            sizes.checkBackup(source.name(), maxEntryBytes);
+        }
+        return this;
+    }
+
+    /**
      * Writes the member's data.
      *
      * @throws InvalidDataException if the directory already contains a member's data
      */
     public void run(MemberId member, ClusterId cluster, String advertised) throws IOException {
         requireEmptyDirectory();
-        Identity identity = new Identity(member, cluster, Identity.State.RESTORING, advertised, Admission.NONE);
+        Identity identity = new Identity(member, cluster, Identity.State.RESTORING, advertised, Admission.NONE).withLoneSeed(true);
         directory.save(identity);
         LogStore store = directory.openGroup(NodeConfig.GROUP);
         HardState term = new HardState(summary.lastTerm() + 1, member);

@@ -88,7 +88,7 @@ final class IdentityResolver {
                         new ClusterId(environment.random(), environment.random()),
                         Identity.State.FOUNDING,
                         advertised,
-                        Admission.NONE);
+                        Admission.NONE).withLoneSeed(options.peers().size() > 1);
             case JOIN ->
                 new Identity(id, ClusterId.UNKNOWN, Identity.State.JOINING, advertised, admission(via, Admission.NONE));
         };

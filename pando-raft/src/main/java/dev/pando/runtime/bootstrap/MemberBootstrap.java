@@ -200,10 +200,14 @@ public final class MemberBootstrap {
             }
             DataDirectory directory = open(path, intent, loops.preallocator);
             cleanup.push(() -> DataDirectories.close(directory, log));
-            Identity identity =
+            Identity resolved =
                     new IdentityResolver(environment, options, log).identify(directory, intent, advertised, via);
+            Identity identity = EntryLimitCheck.withLimit(resolved, config.maxEntryBytes());
             log.setMember(identity.member());
-            LogStore store = directory.openGroup(NodeConfig.GROUP, found -> checkMachines(found, path, backup != null));
+            LogStore store = directory.openGroup(NodeConfig.GROUP, found -> {
+                checkMachines(found, path, backup != null);
+                EntryLimitCheck.checkLog(found, resolved, config.maxEntryBytes(), path);
+            });
             log.setTerm(store.recoveredHardState().term());
             if (!identity.equals(directory.identity().orElseThrow())) {
                 directory.save(identity); // saved last, so that an unusable log leaves the directory unchanged
@@ -278,7 +282,7 @@ public final class MemberBootstrap {
             MemberId member = new MemberId(environment.random(), environment.random());
             ClusterId cluster = new ClusterId(environment.random(), environment.random());
             new BackupRestorer(directory, backup, config.highestLevel())
-                    .advancing(advanceBy, options)
+                    .advancing(advanceBy, options).limitedTo(config.maxEntryBytes())
                     .run(member, cluster, advertised);
         }
     }

@@ -9,6 +9,7 @@ import dev.pando.core.membership.Server;
 import dev.pando.internal.MachineIds;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.SeedWriteGate;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class CatalogManager {
     private final MachineRegistry registry;
     private final MemberRegistrations members;
     private final LogUsage usage;
+    private final SeedWriteGate seedGate;
 
     /** The applied index when this leader first considered the level in {@link #derivingTerm}. */
     private long derivingIndex;
@@ -34,11 +36,12 @@ public final class CatalogManager {
 
     private String lastWarning = "";
 
-    public CatalogManager(NodeContext node, MachineRegistry registry, MemberRegistrations members, LogUsage usage) {
+    public CatalogManager(NodeContext node, MachineRegistry registry, MemberRegistrations members, LogUsage usage, SeedWriteGate seedGate) {
         this.node = node;
         this.registry = registry;
         this.members = members;
         this.usage = usage;
+        this.seedGate = seedGate;
     }
 
     public void tick() {
@@ -185,7 +188,7 @@ public final class CatalogManager {
     /** Returns why a state machine cannot be retired, or null if it can be or already is. */
     public Packet.@Nullable Refusal checkRetirement(String name) {
         if (node.configuration().machine(name).isPresent()) {
-            return null;
+            return seedGate.rejection();
         }
         String why = hasCatalog()
                 ? "The cluster has no such state machine. "

@@ -58,6 +58,17 @@ public final class IdentityStore {
         }
     }
 
+    boolean isLoneSeed() {
+        return identity.isLoneSeed();
+    }
+
+    /** Records that the seed's cluster has had another voter. If the disk is full, the next call tries again. */
+    void formed() {
+        if (identity.isLoneSeed()) {
+            save(identity.withLoneSeed(false), () -> {}, full -> identity = identity.withLoneSeed(true));
+        }
+    }
+
     /** Records that the log has a durable entry, provided that the member belongs to the configuration. */
     public void established(boolean belongs) {
         if (belongs && !identity.hasHistory()) {

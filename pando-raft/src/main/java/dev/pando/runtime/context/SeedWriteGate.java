@@ -4,6 +4,7 @@ import dev.pando.core.StoredLog;
 import dev.pando.core.StoredLog.ConfigurationAt;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
+import dev.pando.transport.Packet.Refusal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,41 +15,51 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SeedWriteGate {
     private final NodeContext node;
+    private final IdentityStore identity;
 
-    /** Whether this member has been in a configuration with another voter or a replica, or may have been. */
+    /** Whether this member has been in a configuration with another voter, or may have been. */
     private boolean hasFormed;
 
-    public SeedWriteGate(NodeContext node, StoredLog log) {
+    public SeedWriteGate(NodeContext node, IdentityStore identity, StoredLog log) {
         this.node = node;
-        MemberId self = node.self();
+        this.identity = identity;
         List<ConfigurationAt> stored = log.configurations();
-        // Compaction keeps the ids of removed members, but not their roles.
-        boolean mayHaveShrunk = !log.snapshot().removed().isEmpty()
+        // Compaction keeps the ids of removed members, but neither their roles nor their cluster.
+        boolean mayHaveShrunk = !identity.isLoneSeed()
+                && !log.snapshot().removed().isEmpty()
                 && !stored.isEmpty()
-                && stored.get(0).configuration().contains(self);
-        hasFormed = mayHaveShrunk || stored.stream().anyMatch(at -> hasOtherCopy(at.configuration(), self));
+                && stored.get(0).configuration().contains(node.self());
+        hasFormed = mayHaveShrunk || stored.stream().anyMatch(at -> isFormed(at.configuration()));
     }
 
     /** Handles a committed configuration. */
     public void applied(Configuration configuration) {
-        hasFormed |= hasOtherCopy(configuration, node.self());
+        hasFormed |= isFormed(configuration);
+        if (hasFormed) {
+            identity.formed();
+        }
     }
 
-    /** A restored log also holds the configurations of the backup's cluster, which do not contain this member. */
-    private static boolean hasOtherCopy(Configuration configuration, MemberId self) {
+    /**
+     * A restored log also holds the configurations of the backup's cluster, which do not contain this member. Unless
+     * the identity rules it out, a read replica may be a demoted voter.
+     */
+    private boolean isFormed(Configuration configuration) {
+        MemberId self = node.self();
         return configuration.contains(self)
-                && (!configuration.replicas().isEmpty()
-                        || configuration.voters().stream()
-                                .anyMatch(voter -> !voter.id().equals(self)));
+                && ((!identity.isLoneSeed() && !configuration.replicas().isEmpty())
+                        || configuration.voters().stream().anyMatch(voter -> !voter.id().equals(self)));
     }
 
-    /** Returns why this leader opens no session; null if it does. A cluster that has shrunk to one voter does. */
+    /** Returns the rejection for a write; null if there is no {@link #obstacle}. */
+    public @Nullable Refusal rejection() {
+        String obstacle = obstacle();
+        return obstacle == null ? null : new Refusal(Refusal.Code.BUSY, null, obstacle);
+    }
+
+    /** Returns why this leader accepts no write; null if it does. A cluster that has shrunk to one voter does. */
     public @Nullable String obstacle() {
-        Configuration configuration = node.configuration();
-        boolean isSeed = !hasFormed
-                && node.config().options().peers().size() > 1
-                && configuration.voters().size() == 1
-                && configuration.replicas().isEmpty();
+        boolean isSeed = !hasFormed && node.config().options().peers().size() > 1 && !isFormed(node.configuration());
         return isSeed
                 ? "The cluster accepts writes once a second of its peers has joined. Start the other peers."
                 : null;

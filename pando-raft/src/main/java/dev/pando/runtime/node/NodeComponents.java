@@ -118,9 +118,9 @@ public final class NodeComponents {
         CommitPipeline pipeline = new CommitPipeline(node, resources, this);
         registry = new MachineRegistry(config.options().machines());
         usage = new LogUsage(store.snapshots(), this::machines);
-        seedGate = new SeedWriteGate(node, store.recoveredLog());
+        seedGate = new SeedWriteGate(node, resources.identity(), store.recoveredLog());
         registrations = new MemberRegistrations(node, registry);
-        catalog = new CatalogManager(node, registry, registrations, usage);
+        catalog = new CatalogManager(node, registry, registrations, usage, seedGate);
         validator = new CommandValidator(node, registry, registrations, usage);
         monitor = new NodeMonitor(node, resources);
         dispatcher = new EntryDispatcher(

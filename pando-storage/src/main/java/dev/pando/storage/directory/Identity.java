@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
  * @param admission how the member joins its cluster
  * @param mayRejoin whether the member is {@link State#REMOVED} because it left by itself, with the option to join again
  *     as a new member in the same directory
+ * @param isLoneSeed whether the member is known to have bootstrapped or restored a cluster that never had another voter
+ * @param raisedEntryLimit the maximum entry size of the member's latest start, in bytes; 0 unless it was above the default
  * @hidden Internal.
  * @since 0.1
  */
 public record Identity(
-        MemberId member, ClusterId cluster, State state, String advertised, Admission admission, boolean mayRejoin) {
+        MemberId member, ClusterId cluster, State state, String advertised, Admission admission, boolean mayRejoin, boolean isLoneSeed, int raisedEntryLimit) {
 
     /** A member's lifecycle state. */
     public enum State {
@@ -40,6 +42,11 @@ public record Identity(
     public Identity {
         checkLine(advertised);
         mayRejoin = mayRejoin && state == State.REMOVED;
+    }
+
+    /** Creates the identity of a member that is not a lone seed, and has no raised entry limit. */
+    public Identity(MemberId member, ClusterId cluster, State state, String advertised, Admission admission, boolean mayRejoin) {
+        this(member, cluster, state, advertised, admission, mayRejoin, false, 0);
     }
 
     /** Creates the identity of a member that may not rejoin. */
@@ -81,27 +88,45 @@ public record Identity(
 
     /** Returns a copy with another state. */
     public Identity withState(State newState) {
-        return new Identity(member, cluster, newState, advertised, admission, mayRejoin);
+        return new Identity(member, cluster, newState, advertised, admission, mayRejoin, isLoneSeed, raisedEntryLimit);
     }
 
     /** Returns a copy for a member that has left or was removed. */
     public Identity asRemoved(boolean mayJoinAgain) {
-        return new Identity(member, cluster, State.REMOVED, advertised, admission, mayJoinAgain);
+        return new Identity(member, cluster, State.REMOVED, advertised, admission, mayJoinAgain, isLoneSeed, raisedEntryLimit);
     }
 
     /** Returns a copy with the ID of the cluster that the member is joining. */
     public Identity withCluster(ClusterId newCluster) {
-        return new Identity(member, newCluster, state, advertised, admission, mayRejoin);
+        return new Identity(member, newCluster, state, advertised, admission, mayRejoin, isLoneSeed, raisedEntryLimit);
     }
 
     /** Returns a copy with another advertised address. */
     public Identity withAdvertised(String address) {
-        return new Identity(member, cluster, state, address, admission, mayRejoin);
+        return new Identity(member, cluster, state, address, admission, mayRejoin, isLoneSeed, raisedEntryLimit);
     }
 
     /** Returns a copy with another admission. */
     public Identity withAdmission(Admission other) {
-        return new Identity(member, cluster, state, advertised, other, mayRejoin);
+        return new Identity(member, cluster, state, advertised, other, mayRejoin, isLoneSeed, raisedEntryLimit);
+    }
+
+    /**
+     * Returns a copy with another {@link #isLoneSeed}.
+     *
+     * @since 0.3
+     */
+    public Identity withLoneSeed(boolean isAlone) {
+        return new Identity(member, cluster, state, advertised, admission, mayRejoin, isAlone, raisedEntryLimit);
+    }
+
+    /**
+     * Returns a copy with another {@link #raisedEntryLimit}.
+     *
+     * @since 0.3
+     */
+    public Identity withRaisedEntryLimit(int bytes) {
+        return new Identity(member, cluster, state, advertised, admission, mayRejoin, isLoneSeed, bytes);
     }
 
     static void checkLine(String address) {

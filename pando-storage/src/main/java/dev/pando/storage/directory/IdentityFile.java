@@ -25,6 +25,10 @@ final class IdentityFile {
     /** A line that older versions ignore, so for them the member is simply removed. */
     private static final String MAY_REJOIN = "rejoin allowed";
 
+    // Older versions ignore these lines too.
+    private static final String LONE_SEED = "seed alone";
+    private static final String ENTRY_LIMIT = "max-entry";
+
     private IdentityFile() {}
 
     /** Returns whether an identity file, intact or not, is that of a member with a custom log store. */
@@ -56,6 +60,12 @@ final class IdentityFile {
         if (identity.mayRejoin()) {
             text.append(MAY_REJOIN).append('\n');
         }
+        if (identity.isLoneSeed()) {
+            text.append(LONE_SEED).append('\n');
+        }
+        if (identity.raisedEntryLimit() != 0) {
+            text.append(ENTRY_LIMIT + " ").append(identity.raisedEntryLimit()).append('\n');
+        }
         return ChecksummedText.encode(text.toString());
     }
 
@@ -83,13 +93,14 @@ final class IdentityFile {
     }
 
     private static Identity parse(ChecksummedText text) {
+        String entryLimit = text.optional(ENTRY_LIMIT);
         return new Identity(
                 MemberId.parse(text.required("member")),
                 ClusterId.parse(text.required("cluster")),
                 Identity.State.valueOf(text.required("state")),
                 text.required("advertised"),
                 new Admission(text.values("via"), isReplica(text), replaced(text)),
-                text.lines().contains(MAY_REJOIN));
+                text.lines().contains(MAY_REJOIN), text.lines().contains(LONE_SEED), entryLimit == null ? 0 : Integer.parseInt(entryLimit));
     }
 
     private static boolean isReplica(ChecksummedText text) {
