@@ -151,8 +151,8 @@ public final class RaftOptions {
      * <ul>
      *   <li>If the data directory holds a member, resumes it.
      *   <li>Otherwise joins the peers' cluster. If a member was at this address and has lost its data, replaces it.
-     *   <li>If every peer is running and has no data, one of them bootstraps the cluster and the others join it. The new
-     *       cluster accepts writes once it has two voters.
+     *   <li>If every peer is running and has no data, and no running cluster dials one within 2.5 election timeouts,
+     *       one of them bootstraps the cluster and the others join it. It accepts writes once it has two voters.
      * </ul>
      *
      * <p>The member's address is the {@linkplain #advertise(String) advertised} one, or else the peer whose host is this

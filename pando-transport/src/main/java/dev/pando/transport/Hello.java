@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param electionTimeoutMs the sender's election timeout, on which members must agree; 0 for a client
  * @param incarnation a random number generated at process start, which distinguishes two processes that claim the same
  *     member id; 0 for a client
+ * @param address the address at which the sender accepts connections; empty if it does not state one
  * @apiNote Extension point.
  * @since 0.1
  */
@@ -28,10 +29,17 @@ public record Hello(
         @Nullable MemberId expected,
         int maxEntryBytes,
         int electionTimeoutMs,
-        long incarnation) {
+        long incarnation,
+        String address) {
 
     /** The highest protocol level that this version supports. */
     public static final int LEVEL = ProtocolLevel.HIGHEST;
+
+    /** Creates a hello that does not state the sender's address. */
+    public Hello(int minLevel, int maxLevel, ClusterId cluster, @Nullable MemberId sender, @Nullable MemberId expected,
+            int maxEntryBytes, int electionTimeoutMs, long incarnation) {
+        this(minLevel, maxLevel, cluster, sender, expected, maxEntryBytes, electionTimeoutMs, incarnation, "");
+    }
 
     /** Returns whether the sender is a member or about to become one. Clients send no settings to agree on. */
     public boolean isOfMember() {

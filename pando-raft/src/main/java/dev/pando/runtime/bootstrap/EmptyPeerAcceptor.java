@@ -11,6 +11,7 @@ import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,7 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
     private final String address;
     private final long incarnation;
     private final @Nullable Path otherData;
+    private final Consumer<Hello> onDialled;
 
     /** Null until the data directory is known to be empty, and again once discovery has ended. */
     private volatile @Nullable String waitingFor;
@@ -36,13 +38,15 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
     /** A connection from a member of a cluster, which may be unlisted and have data. */
     private record Claim(ClusterId cluster, long atNanos) {}
 
+    /** @param onDialled receives the handshake of each cluster member that connects */
     EmptyPeerAcceptor(
             EventLoop loop,
             NodeConfig config,
             BootstrapPlan plan,
             String address,
             long incarnation,
-            @Nullable Path otherData) {
+            @Nullable Path otherData, Consumer<Hello> onDialled) {
+        this.onDialled = onDialled;
         this.otherData = otherData;
         this.loop = loop;
         this.config = config;
@@ -56,6 +60,11 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
         waitingFor = explanation;
     }
 
+    /** Records that a member of a cluster is running. */
+    void claimedBy(ClusterId cluster) {
+        claim = new Claim(cluster, loop.nanoTime());
+    }
+
     /** Explains which existing data keeps this peer from counting as empty; null if there is none. */
     @Nullable String describeClaim() {
         if (otherData != null) {
@@ -65,13 +74,14 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
         return latest == null
                         || loop.nanoTime() - latest.atNanos > CLAIM_ELECTION_TIMEOUTS * config.electionTimeoutNanos()
                 ? null
-                : "Another host has data of cluster " + latest.cluster + " and still connects to " + address
+                : "Another host has data of cluster " + latest.cluster + " and is in contact with " + address
                         + ". If that cluster has lost its majority, recover it on that host.";
     }
 
+    /** Accepts every level, so that {@link #greet} also sees a cluster that is too new for this member to join. */
     @Override
     public int highestLevel() {
-        return config.highestLevel();
+        return Integer.MAX_VALUE;
     }
 
     @Override
@@ -83,7 +93,8 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
                             + ". List and advertise each member under one address.");
         }
         if (hello.sender() != null) {
-            claim = new Claim(hello.cluster(), loop.nanoTime());
+            claimedBy(hello.cluster());
+            onDialled.accept(hello);
         }
         String explanation = waitingFor;
         if (explanation == null) {
@@ -99,7 +110,7 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
         MemberId id = plan.emptyId(address);
         return claimed != null
                 ? new Verdict.Refusal(Verdict.Code.CLOSED, claimed)
-                : new Verdict.Welcome(highestLevel(), ClusterId.UNKNOWN, id, 0, incarnation, 0);
+                : new Verdict.Welcome(config.highestLevel(), ClusterId.UNKNOWN, id, 0, incarnation, 0);
     }
 
     @Override

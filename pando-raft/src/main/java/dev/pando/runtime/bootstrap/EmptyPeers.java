@@ -30,10 +30,12 @@ final class EmptyPeers {
         return ++clock;
     }
 
-    void respondedEmpty(String peer, long incarnation, long requestedAt) {
+    /** Returns whether this is the first of consecutive responses from one process. */
+    boolean respondedEmpty(String peer, long incarnation, long requestedAt) {
         Interval before = empty.get(peer);
         long from = before != null && before.incarnation == incarnation ? before.from : now();
         empty.put(peer, new Interval(incarnation, from, requestedAt));
+        return before == null || from != before.from;
     }
 
     /** Records any other outcome, including no response. */

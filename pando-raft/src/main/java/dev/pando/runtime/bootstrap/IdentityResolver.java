@@ -16,6 +16,7 @@ import dev.pando.storage.directory.Identity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,8 +98,12 @@ final class IdentityResolver {
     /** Keeps the options of the earlier join attempt unless the current options override them. */
     private Admission admission(List<String> via, Admission before) {
         MemberId replaced = options.replaces();
+        // A list of peers lacks the unlisted members that the earlier attempt had discovered.
+        List<String> contacts = options.peers().isEmpty()
+                ? via
+                : Stream.concat(via.stream(), before.via().stream()).distinct().toList();
         return new Admission(
-                via, options.isReadReplica() || before.isReplica(), replaced == null ? before.replaced() : replaced);
+                contacts, options.isReadReplica() || before.isReplica(), replaced == null ? before.replaced() : replaced);
     }
 
     /**

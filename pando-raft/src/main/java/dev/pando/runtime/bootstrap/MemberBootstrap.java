@@ -134,9 +134,9 @@ public final class MemberBootstrap {
      * @param otherData another peer's data directory that this process may have been meant to use. It then only joins
      * @return completes with {@link Intent#RESUME} at once if the member has data; otherwise see {@link PeerDiscovery}
      */
-    public CompletableFuture<Intent> discover(String listen, boolean restores, @Nullable Path otherData) {
+    public CompletableFuture<Discovered> discover(String listen, boolean restores, @Nullable Path otherData) {
         return releasingOnFailure(() -> {
-            CompletableFuture<Intent> decision = new CompletableFuture<>();
+            CompletableFuture<Discovered> decision = new CompletableFuture<>();
             EventLoop loop = environment.loop(LoopKind.DISK, "pando-discovery", decision::completeExceptionally);
             cleanup.push(loop::close);
             String address = ListenAddresses.toAdvertise(
@@ -148,7 +148,7 @@ public final class MemberBootstrap {
             DataDirectory directory = open(dataDir(listening::port), Intent.JOIN, loop);
             cleanup.push(() -> DataDirectories.close(directory, log));
             if (directory.identity().isPresent()) {
-                decision.complete(Intent.RESUME);
+                decision.complete(new Discovered(Intent.RESUME, PeerList.others(options, address)));
             } else {
                 loop.execute(discovery::start);
             }

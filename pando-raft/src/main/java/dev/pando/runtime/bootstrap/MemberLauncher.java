@@ -13,10 +13,13 @@ import dev.pando.internal.Failures;
 import dev.pando.internal.Futures;
 import dev.pando.internal.Interrupts;
 import dev.pando.internal.Timeouts;
+import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.InMemoryDisk;
+import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.PooledEnvironment;
 import dev.pando.runtime.env.SystemEnvironment;
+import dev.pando.runtime.env.TransportCleanup;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.repair.StartupRepair;
 import dev.pando.storage.Disk;
@@ -31,44 +34,50 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts members with real threads, disk and network, and waits until they are ready. If a member's log is corrupt, it
- * is first repaired from other members. Runs on the caller's thread.
+ * is first repaired from other members. An instance serves one start, on the caller's thread.
  */
-public final class MemberLauncher {
-    /** How long to wait for a cancelled repair to stop. The wait is bounded because the disk may be stalled. */
+public final class MemberLauncher implements AutoCloseable {
+    /** The shortest wait for a cancelled repair to stop. The wait is bounded because the disk may be stalled. */
     private static final long REPAIR_STOP_TIMEOUT_MS = 10_000;
 
     private static final String CONTINUE_JOIN =
             " Join again with the same data directory to continue from the current progress.";
 
-    private MemberLauncher() {}
+    private final RaftOptions options;
+    private final String listen;
+
+    /** Null before the first phase of the start, and once a member owns it. */
+    private @Nullable StartupTransport transport;
+
+    MemberLauncher(RaftOptions options, String listen) {
+        this.options = options;
+        this.listen = Objects.requireNonNull(listen, "listen");
+    }
 
     /** Implements {@link RaftOptions#start}, {@link RaftOptions#join} and {@link RaftOptions#resume}. */
     public static Member start(MemberBootstrap.Intent intent, RaftOptions options, String listen, List<String> via) {
         if (intent == MemberBootstrap.Intent.JOIN) {
             requireValidAddress(via);
         }
-        return start(intent, options, listen, via, Timeouts.toMillis(options.joinTimeout()));
+        try (MemberLauncher launcher = new MemberLauncher(options, listen)) {
+            return launcher.start(intent, via, Timeouts.toMillis(options.joinTimeout()));
+        }
     }
 
-    /** Starts a member of {@link RaftOptions#run}, which waits for its peers without a timeout. */
-    static Member startAmongPeers(MemberBootstrap.Intent intent, RaftOptions options, String listen, List<String> via) {
-        return start(intent, options, listen, via, Long.MAX_VALUE);
-    }
-
-    private static Member start(
-            MemberBootstrap.Intent intent, RaftOptions options, String listen, List<String> via, long timeoutMs) {
+    Member start(MemberBootstrap.Intent intent, List<String> via, long timeoutMs) {
         Function<MemberBootstrap, MemberBootstrap.Started> begin = startup -> startup.start(intent, listen, via);
         try {
-            return launch(intent, options, listen, timeoutMs, begin);
+            return launch(intent, timeoutMs, begin);
         } catch (InvalidDataException e) {
             if (!MemberBootstrap.isRepairable(e)) {
                 throw e;
             }
-            repairLog(options, listen, via, e);
-            return launch(intent, options, listen, timeoutMs, begin);
+            repairLog(via, e);
+            return launch(intent, timeoutMs, begin);
         }
     }
 
@@ -89,10 +98,13 @@ public final class MemberLauncher {
     /** Starts the first member of a new cluster from a backup. */
     public static Member restore(RaftOptions options, String listen, BackupReader.Source backup, long advanceBy) {
         checkAdvance(advanceBy);
-        return launch(
-                MemberBootstrap.Intent.START,
-                options,
-                listen,
+        try (MemberLauncher launcher = new MemberLauncher(options, listen)) {
+            return launcher.restore(backup, advanceBy);
+        }
+    }
+
+    Member restore(BackupReader.Source backup, long advanceBy) {
+        return launch(MemberBootstrap.Intent.START,
                 Timeouts.toMillis(options.joinTimeout()),
                 startup -> startup.restore(listen, backup, advanceBy));
     }
@@ -105,11 +117,10 @@ public final class MemberLauncher {
     }
 
     /** Repairs the member's log from the other members' copies, and waits until the repair is complete. */
-    private static void repairLog(
-            RaftOptions options, String listen, List<String> via, InvalidDataException corruption) {
+    private void repairLog(List<String> via, InvalidDataException corruption) {
         StartupRepair repair;
         try {
-            repair = new MemberBootstrap(environment(options, listen), options).repair(listen, via);
+            repair = nextPhase().repair(listen, via);
         } catch (RaftException e) {
             if (Thread.currentThread().isInterrupted()) {
                 throw interrupted(e);
@@ -129,7 +140,8 @@ public final class MemberLauncher {
                     MemberLauncher::interrupted);
         } finally {
             repair.close();
-            endOf(repair, REPAIR_STOP_TIMEOUT_MS).join(); // even if interrupted: frees the port and directory
+            long stopMs = Math.max(REPAIR_STOP_TIMEOUT_MS, LaunchFailures.abandonTimeoutMs(options));
+            endOf(repair, stopMs).join(); // even if interrupted: frees the port and directory
         }
     }
 
@@ -156,9 +168,23 @@ public final class MemberLauncher {
                 cause);
     }
 
-    static Environment environment(RaftOptions options, String listen) {
+    /** Returns the bootstrap for the next phase of this start. All phases share one transport and port. */
+    MemberBootstrap nextPhase() {
         ThreadFactory threads = threads(options);
-        return new SystemEnvironment(threads, disk(options), transport(options, listen, threads));
+        if (transport == null) {
+            transport = new StartupTransport(transport(options, listen, threads));
+        }
+        return new MemberBootstrap(new SystemEnvironment(threads, disk(options), transport), options);
+    }
+
+    /** Leaves the port to the member, or frees it if none is running. */
+    @Override
+    public void close() {
+        StartupTransport last = transport;
+        transport = null;
+        if (last != null) {
+            TransportCleanup.run(() -> Interrupts.runUninterruptibly(last::unpin), new MemberLogger(NodeConfig.GROUP));
+        }
     }
 
     /** Returns the environment of a host, with real thread pools, disk and network. */
@@ -176,21 +202,17 @@ public final class MemberLauncher {
         return options.isEphemeral() ? new InMemoryDisk() : options.disk();
     }
 
-    private static Member launch(
-            MemberBootstrap.Intent intent,
-            RaftOptions options,
-            String listen,
-            long timeoutMs,
+    private Member launch(MemberBootstrap.Intent intent, long timeoutMs,
             Function<MemberBootstrap, MemberBootstrap.Started> begin) {
-        Objects.requireNonNull(listen, "listen");
         Interrupts.check("the member was started");
         MemberBootstrap.Started started;
         try {
-            started = begin.apply(new MemberBootstrap(environment(options, listen), options));
+            started = begin.apply(nextPhase());
         } catch (RaftException e) {
             // An interrupt closes the file channel in use, which says nothing about the data or the disk.
             throw Thread.currentThread().isInterrupted() ? interrupted(e) : e;
         }
+        close();
         try {
             return awaitReady(intent, timeoutMs, started);
         } catch (RaftException e) {

@@ -1,6 +1,8 @@
 package dev.pando.runtime.bootstrap;
 
+import dev.pando.core.membership.ClusterId;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.UnknownAddress;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.env.Environment;
@@ -12,13 +14,18 @@ import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 
 /**
  * Polls the peers of a member that has no data, until it knows whether to join or to bootstrap. Runs on its own event
@@ -27,11 +34,21 @@ import org.jspecify.annotations.Nullable;
  * <p>The member joins once a peer reports a leader. Only the peer whose address sorts first may bootstrap, and only if
  * all others were {@linkplain EmptyPeers empty at once}. No listed peer had data at that moment, and none can get any
  * except from this cluster.
+ *
+ * <p>A cluster may also live on in unlisted members. They are polled too, once they dial this member or appear in a
+ * status. Every peer must have been empty for long enough to be dialled before the cluster is bootstrapped.
  */
 final class PeerDiscovery {
     /** A follower may take one election timeout to find that its leader does not respond. */
     private static final int PROBE_ELECTION_TIMEOUTS = 3;
 
+    /**
+     * A member backs off for at most one election timeout, and every other attempt goes to the peer's own address. The
+     * remaining half is for the connections.
+     */
+    private static final double REDIAL_ELECTION_TIMEOUTS = 2.5;
+
+    private static final int MAX_UNLISTED = 100;
     private static final long MIN_PROBE_NANOS = Duration.ofSeconds(3).toNanos();
     private static final Duration MIN_BACKOFF = Duration.ofMillis(20);
     private static final Duration MAX_BACKOFF = Duration.ofMillis(500);
@@ -50,10 +67,27 @@ final class PeerDiscovery {
     private final List<String> others;
     private final EmptyPeers emptyPeers;
     private final EmptyPeerAcceptor acceptor;
-    private final CompletableFuture<Intent> decision;
+    private final CompletableFuture<Discovered> decision;
 
     /** Why each peer does not count as empty. */
     private final SortedMap<String, String> obstacles = new TreeMap<>();
+
+    /** When each empty peer will have listened for {@link #redialNanos}. Removed once a later request confirms it. */
+    private final Map<String, Long> listeningUntilNanos = new HashMap<>();
+
+    /** The cluster that each listed peer last reported. */
+    private final Map<String, ClusterId> listedClusters = new HashMap<>();
+
+    /** The unlisted addresses that are being polled, and the cluster that is expected at each. */
+    private final Map<String, ClusterId> unlisted = new HashMap<>();
+
+    /** The latest probe of each address. */
+    private final SortedMap<String, StatusProbe> probes = new TreeMap<>();
+
+    private boolean isStarted;
+
+    /** Whether this member has listened for {@link #redialNanos}. */
+    private boolean hasListened;
 
     private String lastReport = "";
     private int skippedReports;
@@ -70,7 +104,7 @@ final class PeerDiscovery {
             BootstrapPlan plan,
             String address,
             @Nullable Path otherData,
-            CompletableFuture<Intent> decision) {
+            CompletableFuture<Discovered> decision) {
         this.loop = loop;
         this.environment = environment;
         this.config = config;
@@ -81,7 +115,7 @@ final class PeerDiscovery {
         this.incarnation = environment.random();
         this.others = PeerList.others(config.options(), address);
         this.emptyPeers = new EmptyPeers(others);
-        this.acceptor = new EmptyPeerAcceptor(loop, config, plan, address, incarnation, otherData);
+        this.acceptor = new EmptyPeerAcceptor(loop, config, plan, address, incarnation, otherData, hello -> loop.execute(() -> learn(hello.address(), hello.cluster())));
     }
 
     Transport.Acceptor acceptor() {
@@ -91,11 +125,36 @@ final class PeerDiscovery {
     /** Starts polling. The data directory must be locked and hold no member. */
     void start() {
         others.forEach(peer -> obstacles.put(peer, "There was no response yet."));
-        for (String peer : others) {
-            poll(peer, new Backoff(MIN_BACKOFF, MAX_BACKOFF, new SplittableRandom(environment.random())));
-        }
+        isStarted = true;
+        others.forEach(this::startPolling);
+        loop.schedule(redialNanos(), () -> {
+            hasListened = true;
+            decideOrWait();
+        });
         loop.schedule(REPORT_NANOS, this::report);
         decideOrWait();
+    }
+
+    /** The time within which a running member dials a peer that it has lost. */
+    private long redialNanos() {
+        return (long) (REDIAL_ELECTION_TIMEOUTS * config.options().electionTimeoutMs() * 1_000_000);
+    }
+
+    private void learn(String member, ClusterId cluster) {
+        if (isStarted && isUnlisted(member) && unlisted.size() < MAX_UNLISTED && unlisted.put(member, cluster) == null) {
+            startPolling(member);
+        }
+    }
+
+    private boolean isUnlisted(String member) {
+        return !member.isEmpty()
+                && !UnknownAddress.is(member)
+                && !member.equalsIgnoreCase(address)
+                && others.stream().noneMatch(member::equalsIgnoreCase);
+    }
+
+    private void startPolling(String peer) {
+        poll(peer, new Backoff(MIN_BACKOFF, MAX_BACKOFF, new SplittableRandom(environment.random())));
     }
 
     private void poll(String peer, Backoff backoff) {
@@ -103,31 +162,69 @@ final class PeerDiscovery {
             return;
         }
         long requestedAt = emptyPeers.now();
+        boolean hasPeerListened = nanosLeftToListen(peer) == 0;
         long timeoutNanos = Math.max(MIN_PROBE_NANOS, PROBE_ELECTION_TIMEOUTS * config.electionTimeoutNanos());
-        new StatusProbe(loop, environment.transport(), peer, incarnation, timeoutNanos, result -> {
-            if (!decision.isDone()) {
-                responded(peer, requestedAt, result);
-                loop.schedule(backoff.nextDelayNanos(), () -> poll(peer, backoff));
+        probes.put(peer, new StatusProbe(loop, environment.transport(), peer, incarnation, timeoutNanos, result -> {
+            Packet.StatusReply status = result.status();
+            if (others.contains(peer)) {
+                listedResponded(peer, requestedAt, hasPeerListened, result);
+            } else if (status != null && status.cluster().equals(unlisted.get(peer))) {
+                acceptor.claimedBy(status.cluster());
+            } else {
+                unlisted.remove(peer);
+                probes.remove(peer);
+                return;
             }
-        });
+            if (status != null) {
+                follow(peer, status);
+            }
+            decideOrWait();
+            loop.schedule(Math.min(backoff.nextDelayNanos(), nanosLeftToListen(peer)), () -> poll(peer, backoff));
+        }));
     }
 
-    private void responded(String peer, long requestedAt, StatusProbe.Result result) {
-        Packet.StatusReply status = result.status();
-        if (status != null && status.leader() != null) {
-            log.info("This member has no data, and joins cluster {} through {}.", status.cluster(), peer);
-            decide(Intent.JOIN);
-            return;
-        }
+    /** Returns {@code Long.MAX_VALUE} if the peer is not empty, or is known to have listened for long enough. */
+    private long nanosLeftToListen(String peer) {
+        Long untilNanos = listeningUntilNanos.get(peer);
+        return untilNanos == null ? Long.MAX_VALUE : Math.max(0, untilNanos - loop.nanoTime());
+    }
+
+    private void listedResponded(String peer, long requestedAt, boolean hasPeerListened, StatusProbe.Result result) {
         Verdict.Welcome welcome = result.welcome();
+        listedClusters.put(peer, welcome == null ? ClusterId.UNKNOWN : welcome.cluster());
         if (welcome != null && welcome.member().equals(plan.emptyId(peer))) {
-            emptyPeers.respondedEmpty(peer, welcome.incarnation(), requestedAt);
+            if (emptyPeers.respondedEmpty(peer, welcome.incarnation(), requestedAt)) {
+                listeningUntilNanos.put(peer, loop.nanoTime() + redialNanos());
+            } else if (hasPeerListened) {
+                listeningUntilNanos.remove(peer);
+            }
             obstacles.remove(peer);
         } else {
             emptyPeers.forget(peer);
+            listeningUntilNanos.remove(peer);
             obstacles.put(peer, whyNotEmpty(peer, result));
         }
-        decideOrWait();
+    }
+
+    /** Joins the cluster that a status describes, or else looks for its leader among its other members. */
+    private void follow(String source, Packet.StatusReply status) {
+        List<String> members = status.members().stream().map(Packet.MemberStatus::address).toList();
+        if (status.leader() == null || !(others.contains(source) || isOnlyCluster(status.cluster()))) {
+            members.forEach(member -> learn(member, status.cluster()));
+            return;
+        }
+        log.info("This member has no data, and joins cluster {} through {}.", status.cluster(), source);
+        Set<String> via = new LinkedHashSet<>(List.of(source));
+        via.addAll(others);
+        members.stream().filter(this::isUnlisted).forEach(via::add);
+        decide(Intent.JOIN, List.copyOf(via));
+    }
+
+    /** The listed peers' cluster takes precedence over another one, which may have used this address earlier. */
+    private boolean isOnlyCluster(ClusterId cluster) {
+        return others.stream()
+                .map(listedClusters::get)
+                .allMatch(listed -> cluster.equals(listed) || ClusterId.UNKNOWN.equals(listed));
     }
 
     private String whyNotEmpty(String peer, StatusProbe.Result result) {
@@ -142,18 +239,23 @@ final class PeerDiscovery {
     }
 
     private void decideOrWait() {
+        if (decision.isDone()) {
+            return;
+        }
+        boolean haveAllListened = hasListened && listeningUntilNanos.isEmpty();
         boolean isFirst = config.options().peers().get(0).equalsIgnoreCase(address);
-        if (isFirst && emptyPeers.wereAllEmptyAtOnce() && acceptor.describeClaim() == null) {
+        if (isFirst && haveAllListened && emptyPeers.wereAllEmptyAtOnce() && acceptor.describeClaim() == null) {
             log.info("No peer has data. This member bootstraps the cluster.");
-            decide(Intent.START);
+            decide(Intent.START, others);
         } else {
             acceptor.setWaitingFor(explanation());
         }
     }
 
-    private void decide(Intent intent) {
+    private void decide(Intent intent, List<String> via) {
         acceptor.setWaitingFor(null);
-        decision.complete(intent);
+        probes.values().forEach(StatusProbe::cancel);
+        decision.complete(new Discovered(intent, via));
     }
 
     private String explanation() {
@@ -162,7 +264,7 @@ final class PeerDiscovery {
             return claimed != null
                     ? claimed
                     : "All peers have responded as empty, and "
-                            + config.options().peers().get(0) + " is to bootstrap.";
+                            + config.options().peers().get(0) + " is to bootstrap unless a running cluster dials one of them.";
         }
         return (claimed == null ? "" : claimed + " ")
                 + "It waits until a peer has a leader, or all peers run without data. "
@@ -172,12 +274,14 @@ final class PeerDiscovery {
     }
 
     private void report() {
+        decideOrWait(); // a claim may have expired
         if (decision.isDone()) {
             return;
         }
         String explanation = explanation();
         if (!explanation.equals(lastReport) || ++skippedReports == REPEAT_REPORTS) {
-            log.warn("The member at {} has no data. {}", address, explanation);
+            boolean isBlocked = !obstacles.isEmpty() || acceptor.describeClaim() != null;
+            log.log(isBlocked ? Level.WARN : Level.INFO, null, "The member at {} has no data. {}", address, explanation);
             lastReport = explanation;
             skippedReports = 0;
         }

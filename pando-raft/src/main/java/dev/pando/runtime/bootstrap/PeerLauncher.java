@@ -83,12 +83,17 @@ public final class PeerLauncher {
             throw new StartException("The read replica at " + own.advertised() + " is listed among the peers, which"
                     + " are the voters. Remove it from the list, and give its address with advertise() (--advertise).");
         }
-        Intent intent = discover(own.listen(), options, restore != null, otherData);
+        try (MemberLauncher launcher = new MemberLauncher(options, own.listen())) {
+            return start(launcher, discover(launcher, own.listen(), restore != null, otherData), restore);
+        }
+    }
+
+    private static Member start(MemberLauncher launcher, Discovered discovered, @Nullable Restore restore) {
+        Intent intent = discovered.intent();
         if (restore != null && intent == Intent.START) {
             MemberLogger log = new MemberLogger(NodeConfig.GROUP);
             log.info("Verifying and restoring the backup {}.", restore.backup());
-            Member restored = MemberLauncher.restore(
-                    options, own.listen(), BackupReader.Source.of(restore.backup()), restore.advanceBy());
+            Member restored = launcher.restore(BackupReader.Source.of(restore.backup()), restore.advanceBy());
             log.setMember(restored.self().id());
             log.info("The backup {} is restored.", restore.backup());
             return restored;
@@ -100,18 +105,13 @@ public final class PeerLauncher {
                                     + " data directories of all peers.",
                             restore.backup());
         }
-        return MemberLauncher.startAmongPeers(startIntent(intent, others), options, own.listen(), others);
+        return launcher.start(discovered.startIntent(), discovered.via(), Long.MAX_VALUE);
     }
 
-    /** A member with data starts as for a join, which completes an unfinished one and finds peers that have moved. */
-    public static Intent startIntent(Intent discovered, List<String> others) {
-        return discovered == Intent.RESUME && !others.isEmpty() ? Intent.JOIN : discovered;
-    }
-
-    private static Intent discover(String listen, RaftOptions options, boolean restores, @Nullable Path otherData) {
+    private static Discovered discover(MemberLauncher launcher, String listen, boolean restores, @Nullable Path otherData) {
         Interrupts.check("the member was started");
-        MemberBootstrap bootstrap = new MemberBootstrap(MemberLauncher.environment(options, listen), options);
-        CompletableFuture<Intent> decision;
+        MemberBootstrap bootstrap = launcher.nextPhase();
+        CompletableFuture<Discovered> decision;
         try {
             decision = bootstrap.discover(listen, restores, otherData);
         } catch (RaftException e) {

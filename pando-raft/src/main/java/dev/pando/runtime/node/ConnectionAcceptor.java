@@ -174,8 +174,9 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
     @Override
     public ConnectionHandler accepted(Connection inbound, Hello hello) {
         RaftNode target = node;
-        if (target == null) {
-            throw new IllegalStateException("A connection was accepted before a node was attached.");
+        if (target == null) { // welcomed during the discovery or repair that had the port before
+            inbound.close();
+            return new IgnoringHandler();
         }
         boolean isLevelOne = Math.min(hello.maxLevel(), highestLevel) == ProtocolLevel.LOWEST;
         Connection connection = isLevelOne ? new LevelOneConnection(inbound) : inbound;
@@ -220,5 +221,16 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
                 share.add(Resource.CHANNELS, -1);
             }
         });
+    }
+
+    private static final class IgnoringHandler implements ConnectionHandler {
+        @Override
+        public void opened(Connection connection, Verdict.Welcome welcome) {}
+
+        @Override
+        public void received(Connection from, long group, Packet packet) {}
+
+        @Override
+        public void closed(Connection connection, CloseReason reason) {}
     }
 }

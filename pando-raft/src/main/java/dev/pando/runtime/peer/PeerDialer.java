@@ -52,7 +52,8 @@ public final class PeerDialer {
                 expected,
                 node.config().maxEntryBytes(),
                 node.config().electionTimeoutMs(),
-                resources.incarnation());
+                resources.incarnation(),
+                resources.environment().groupName() == null ? node.advertised() : ""); // hosts discover no peers
     }
 
     /** Checks whether the server's process is at its address. The result arrives on the node's loop. */

@@ -47,6 +47,7 @@ public final class StartupRepair {
     private final Hello hello;
     private final long timeoutNanos;
     private final long maxBufferedBytes;
+    private final StartupRepairAcceptor acceptor;
     private final Transport.Listening listening;
     private final CompletableFuture<Void> completion = new CompletableFuture<>();
 
@@ -96,6 +97,7 @@ public final class StartupRepair {
         this.hello = hello;
         this.timeoutNanos = timeoutNanos;
         this.maxBufferedBytes = maxBufferedBytes(environment);
+        this.acceptor = acceptor;
         this.listening = listening;
         loop.execute(() -> {
             acceptor.attach(repair);
@@ -144,6 +146,7 @@ public final class StartupRepair {
             recovery.close();
         }
         TransportCleanup.run(listening::close, log);
+        TransportCleanup.run(acceptor::close, log);
         TransportCleanup.run(environment::close, log);
         closeRepair();
         DataDirectories.close(directory, log);

@@ -15,6 +15,8 @@ import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
 import java.io.IOException;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,8 @@ public final class StartupRepairAcceptor implements Transport.Acceptor {
     private final Identity identity;
     private final long incarnation;
     private final int highestLevel;
+    private final Queue<Connection> connections = new ConcurrentLinkedQueue<>();
+    private volatile boolean isClosed;
     private @Nullable LogRepair repair;
 
     public StartupRepairAcceptor(EventLoop loop, Identity identity, long incarnation, int highestLevel) {
@@ -39,6 +43,12 @@ public final class StartupRepairAcceptor implements Transport.Acceptor {
     /** Sets the log to serve entries from. Called on the event loop. */
     void attach(LogRepair opened) {
         repair = opened;
+    }
+
+    /** Ends the accepted connections and rejects new ones, since the port may stay bound for the member. */
+    void close() {
+        isClosed = true;
+        connections.forEach(Connection::close);
     }
 
     @Override
@@ -55,7 +65,7 @@ public final class StartupRepairAcceptor implements Transport.Acceptor {
         if (hello.incarnation() == incarnation) {
             return new Verdict.Refusal(Verdict.Code.ITSELF, "A member cannot connect to itself.");
         }
-        if (!isRepairing) {
+        if (!isRepairing || isClosed) {
             return new Verdict.Refusal(
                     Verdict.Code.CLOSED,
                     "Member " + member.brief() + " is still starting: its log is being repaired. Retry later.");
@@ -65,6 +75,10 @@ public final class StartupRepairAcceptor implements Transport.Acceptor {
 
     @Override
     public ConnectionHandler accepted(Connection connection, Hello hello) {
+        connections.add(connection);
+        if (isClosed) {
+            connection.close();
+        }
         return LoopHandlers.on(loop, new ConnectionHandler() {
             @Override
             public void opened(Connection opened, Verdict.Welcome welcome) {
@@ -82,7 +96,7 @@ public final class StartupRepairAcceptor implements Transport.Acceptor {
 
             @Override
             public void closed(Connection old, CloseReason reason) {
-                // There is no per-connection state to release.
+                connections.remove(connection);
             }
         });
     }

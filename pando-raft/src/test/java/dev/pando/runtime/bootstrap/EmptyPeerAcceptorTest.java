@@ -18,7 +18,7 @@ final class EmptyPeerAcceptorTest {
     private final BootstrapPlan plan = BootstrapPlan.of(config, false);
 
     private Verdict greet(Hello hello, Path otherData) {
-        EmptyPeerAcceptor acceptor = new EmptyPeerAcceptor(null, config, plan, "a:1", 1, otherData);
+        EmptyPeerAcceptor acceptor = new EmptyPeerAcceptor(null, config, plan, "a:1", 1, otherData, member -> {});
         acceptor.setWaitingFor("It waits for b:1.");
         return acceptor.greet(hello);
     }

@@ -7,9 +7,8 @@ import dev.pando.StartException;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.EventLoop;
+import dev.pando.runtime.bootstrap.Discovered;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
-import dev.pando.runtime.bootstrap.PeerLauncher;
-import dev.pando.runtime.bootstrap.PeerList;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.local.LocalMember;
@@ -311,22 +310,21 @@ public final class Machine {
         SimulatedProcess begun = begin(CoreObserver.NONE);
         begun.setStartupOnly();
         RaftOptions options = options(Admission.NONE);
-        List<String> others = PeerList.others(options, address());
-        CompletableFuture<MemberBootstrap.Intent> decision;
+        CompletableFuture<Discovered> decision;
         try {
             decision = new MemberBootstrap(begun, options).discover(address(), false, null);
         } catch (RaftException e) {
             decision = CompletableFuture.failedFuture(e);
         }
         CompletableFuture<?> unused =
-                decision.whenComplete((intent, failure) -> world.time().schedule(pace.delayNanos(), () -> {
+                decision.whenComplete((found, failure) -> world.time().schedule(pace.delayNanos(), () -> {
                     if (process == begun && disk.isDead()) {
                         endIfDiskIsDead();
                     } else if (process == begun) {
                         kill();
                         RaftException thrown = failure != null
                                 ? new StartException("Discovery failed.", failure)
-                                : start(PeerLauncher.startIntent(intent, others), others);
+                                : start(found.startIntent(), found.via());
                         if (thrown != null) {
                             failed.accept(thrown);
                         }

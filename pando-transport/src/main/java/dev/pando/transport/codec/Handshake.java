@@ -46,6 +46,9 @@ public final class Handshake {
             out.u32(hello.maxEntryBytes());
             out.u32(hello.electionTimeoutMs());
             out.u64(hello.incarnation());
+            if (!hello.address().isEmpty()) {
+                out.text(hello.address());
+            }
         });
     }
 
@@ -104,7 +107,8 @@ public final class Handshake {
                 in.optionalMember(),
                 maxEntryBytes(in),
                 in.u31(),
-                in.i64());
+                in.i64(),
+ in.remaining() < Short.BYTES ? "" : in.text());
         if (hello.minLevel() > hello.maxLevel()) {
             throw new WireFormatException("The hello's lowest protocol level is above its highest.");
         }

@@ -1,0 +1,143 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Empty listed peers whose cluster has a majority on unlisted members. */
+final class UnlistedMembersTest {
+    private final List<Machine> unlisted = new ArrayList<>();
+    private SupervisedPeers peers;
+    private SimulatedCluster cluster;
+    private Machine first;
+
+    private void form(int listed, long seed) {
+        peers = new SupervisedPeers(listed, seed);
+        cluster = peers.cluster;
+        first = peers.machines.get(0);
+        peers.runAllUntilFormed();
+        for (int i = 0; i <= listed; i++) {
+            Machine machine = cluster.machine(peers);
+            cluster.up(machine, Intent.JOIN, first);
+            unlisted.add(machine);
+        }
+    }
+
+    private void assertRejoins(Machine machine) {
+        cluster.runUntil(machine::isReady, 60_000, "the listed peer is a voter");
+        peers.check();
+        assertThat(peers.clusters).hasSize(1);
+        assertThat(member(machine).roster().voters()).contains(member(machine).self());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0", "1, 700", "1, 6000", "1, 30000", "2, 6000", "3, 0", "3, 9000"})
+    void emptyPeersJoinTheClusterThatDialsThem(int listed, long downMs) {
+        form(listed, downMs);
+        peers.machines.forEach(peers::wipe);
+        cluster.runFor(downMs);
+
+        peers.machines.forEach(peers::run);
+
+        peers.machines.forEach(this::assertRejoins);
+    }
+
+    @Test
+    void theFirstPeerWaitsUntilALatePeerCouldBeDialled() {
+        form(2, 1);
+        Machine late = peers.machines.get(1);
+        peers.machines.forEach(peers::wipe);
+        cluster.resetConnections(first, unlisted);
+        cluster.resetConnections(late, unlisted);
+        peers.run(first);
+        cluster.runFor(10_000);
+
+        peers.run(late);
+        cluster.runFor(1_200);
+        unlisted.forEach(other -> cluster.network().resetConnections(late.host(), other.host(), false));
+
+        assertRejoins(late);
+    }
+
+    @Test
+    void aPeerThatIsNotDialledFindsTheLeaderThroughAnIsolatedPeer() {
+        form(2, 1);
+        Machine isolated = peers.machines.get(1);
+        cluster.await(member(first).leaveAsync());
+        peers.wipe(first);
+        cluster.cutOff(isolated, unlisted);
+        for (Machine other : unlisted) {
+            cluster.restart(other, options -> options); // forgets the address that it joined through
+        }
+        cluster.runFor(20_000);
+
+        peers.run(first);
+
+        assertRejoins(first);
+    }
+
+    @Test
+    void anInterruptedJoinContinuesThroughTheUnlistedMembers() {
+        form(2, 1);
+        peers.machines.forEach(peers::wipe);
+        peers.run(first);
+        cluster.runUntil(() -> first.member() != null, 60_000, "the join begins");
+
+        first.kill();
+        peers.run(first);
+
+        assertRejoins(first);
+    }
+
+    @Test
+    void aSinglePeerBootstrapsOnceTheClusterThatDialledItIsGone() {
+        form(1, 1);
+        peers.wipe(first);
+        peers.wipe(unlisted.get(0));
+        cluster.runFor(5_000);
+        first.setHighestLevel(1); // too old for that cluster's handshake
+        peers.run(first);
+        cluster.runFor(30_000);
+        assertThat(peers.hasData(first)).isFalse();
+
+        peers.wipe(unlisted.get(1));
+
+        peers.runAllUntilFormed();
+    }
+
+    @Test
+    void theListedPeersClusterTakesPrecedenceOverAnotherThatDials() {
+        form(2, 1);
+        peers.machines.forEach(peers::wipe);
+        Machine listed = cluster.machine();
+        cluster.up(listed, Intent.START);
+        Machine empty = cluster.machine();
+        empty.swapAddresses(first);
+        empty.tune(options -> options.peers(empty.address(), listed.address()));
+        cluster.runFor(5_000);
+
+        listed.pauseFor(2_500_000_000L);
+        empty.run(failure -> {
+            throw failure;
+        });
+
+        cluster.runUntil(empty::isReady, 60_000, "the empty peer is a voter");
+        assertThat(member(empty).status().cluster()).isEqualTo(member(listed).status().cluster());
+    }
+
+    @Test
+    void aFirstStartTakesLessThanThreeElectionTimeouts() {
+        SupervisedPeers fresh = new SupervisedPeers(3, 1);
+        fresh.machines.forEach(fresh::run);
+
+        fresh.cluster.runFor(2_800);
+
+        assertThat(fresh.hasData(fresh.machines.get(0))).isTrue();
+    }
+}
