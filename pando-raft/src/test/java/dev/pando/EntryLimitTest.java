@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +64,18 @@ final class EntryLimitTest {
                 PandoClient client = PandoClient.connect(second.self().address());
                 Listener tail = client.tail(index)) {
             assertThat(tail.next().payload()).hasSize(bytes);
+        }
+    }
+
+    @Test
+    void aHostRejectsABackupAboveTheGroupsLimitAndKeepsNothing() throws IOException {
+        Path backup = backupWithEntryOf(10);
+        try (Host host = options("host", 1 << 20).host(ANY_PORT, group -> Raft.options().maxEntryBytes(9));
+                PandoClient client = PandoClient.connect(host.address())) {
+            assertThatThrownBy(() -> client.groups().restore(Map.of("g", backup), 1, 0))
+                    .isInstanceOf(InvalidDataException.class)
+                    .hasMessageContaining("has 10 bytes, but this member's limit is 9 bytes.");
+            assertThat(host.groups()).isEmpty();
         }
     }
 }

@@ -28,5 +28,5 @@ final class PeerListMutants {
             Mutant.of(
                     "seed-accepts-writes-alone",
                     "The seed acknowledges writes that a second bootstrap loses with its disk.",
-                    RAFT.edit("runtime/append/AppendAdmission", "notFormed != null", "false")));
+                    RAFT.edit("runtime/context/SeedWriteGate", "return obstacle == null ?", "return true ?")));
 }

@@ -157,4 +157,15 @@ final class HandshakeTest {
     void theLargestFrameBoundIsAPositiveNumber() {
         assertThat(FrameBound.open(64 << 20)).isEqualTo((72 << 20) + 52);
     }
+
+    @Test
+    void aHelloEndsWithTheSendersAddressIfItStatesOne() throws WireFormatException {
+        Hello with = new Hello(1, 2, OFFER.cluster(), null, null, 3, 4, 5, "a:1");
+        byte[] without = content(Handshake.encode(new Hello(1, 2, OFFER.cluster(), null, null, 3, 4, 5)));
+
+        byte[] encoded = content(Handshake.encode(with));
+
+        assertThat(encoded).hasSize(without.length + 5).startsWith(without).endsWith('a', ':', '1');
+        assertThat(Handshake.decodeHello(encoded)).isEqualTo(with);
+    }
 }

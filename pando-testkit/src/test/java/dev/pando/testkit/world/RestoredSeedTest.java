@@ -1,0 +1,117 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.ClientSession;
+import dev.pando.Entry;
+import dev.pando.RaftOptions;
+import dev.pando.backup.BackupReader;
+import dev.pando.backup.BackupWriter;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.runtime.bootstrap.BackupRestorer;
+import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
+import dev.pando.storage.LogOptions;
+import dev.pando.storage.directory.DataDirectory;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A seed that is restored with a list of peers acknowledges no write until it has had a second voter. */
+final class RestoredSeedTest {
+    private static final int SEGMENT_BYTES = 64 << 10;
+
+    private final SimulatedCluster cluster = new SimulatedCluster(1);
+    private final Machine seed = cluster.machine();
+    private final Machine second = cluster.machine();
+    private ClientSession restoredSession;
+
+    private static RaftOptions withSum(RaftOptions options) {
+        return options.segmentBytes(SEGMENT_BYTES).machine(SumMachine.TYPE, SumMachine::new);
+    }
+
+    @BeforeEach
+    void restore(@TempDir Path folder) throws IOException {
+        Machine original = cluster.grow(1, ProtocolLevel.HIGHEST, RestoredSeedTest::withSum).get(0);
+        String session = cluster.await(member(original).openClientSession(Duration.ofMinutes(10))).id();
+        Path backup = folder.resolve("backup");
+        try (OutputStream out = Files.newOutputStream(backup)) {
+            BackupWriter writer = new BackupWriter(out, member(original).status().cluster());
+            for (Entry entry : cluster.readAll(original)) {
+                writer.write(entry.encoded());
+            }
+            writer.finish();
+        }
+        original.kill();
+        LogOptions log = LogOptions.defaults().withSegmentBytes(SEGMENT_BYTES);
+        try (DataDirectory directory = DataDirectory.open(seed.disk(), Path.of("/" + seed), log)) {
+            new BackupRestorer(directory, BackupReader.Source.of(backup), ProtocolLevel.HIGHEST)
+                    .run(new MemberId(7, 8), new ClusterId(9, 10), seed.address());
+        }
+        second.tune(RestoredSeedTest::withSum);
+        restartSeed();
+        restoredSession = member(seed).clientSession(session);
+    }
+
+    private void restartSeed() {
+        cluster.restart(seed, options -> withSum(options).peers(seed.address(), second.address()));
+        cluster.runFor(3_000);
+    }
+
+    private void assertWaitsForSecondVoter(CompletableFuture<?> write) {
+        cluster.runFor(3_000);
+        assertThat(write).isNotDone();
+        cluster.up(second, Intent.JOIN, seed);
+        cluster.await(write);
+    }
+
+    @Test
+    void aCommandInARestoredSessionWaits() {
+        assertWaitsForSecondVoter(restoredSession.machine(SumMachine.TYPE, 1).submitAsync(1L));
+    }
+
+    @Test
+    void endingARestoredSessionWaits() {
+        assertWaitsForSecondVoter(restoredSession.end());
+    }
+
+    @Test
+    void retiringAStateMachineWaits() {
+        assertWaitsForSecondVoter(member(seed).retireAsync("sum"));
+    }
+
+    @Test
+    void aCommandWaitsAfterACompactionAndARestart() {
+        cluster.await(member(seed).compactAsync());
+        restartSeed();
+
+        assertWaitsForSecondVoter(SumMachine.on(seed).submitAsync(1L));
+    }
+
+    @Test
+    void aReadReplicaIsNoSecondVoter() {
+        Machine replica = cluster.machine();
+        replica.tune(options -> withSum(options).readReplica());
+        cluster.up(replica, Intent.JOIN, seed);
+
+        assertWaitsForSecondVoter(SumMachine.on(seed).submitAsync(1L));
+    }
+
+    @Test
+    void aClusterThatShrankToItsSeedAcceptsWritesAfterACompactionAndARestart() {
+        cluster.up(second, Intent.JOIN, seed);
+        cluster.await(member(second).leaveAsync());
+        cluster.await(member(seed).compactAsync());
+        restartSeed();
+
+        assertThat(cluster.await(SumMachine.on(seed).submitAsync(1L))).isEqualTo(1L);
+    }
+}
