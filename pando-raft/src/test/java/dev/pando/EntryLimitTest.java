@@ -21,7 +21,10 @@ final class EntryLimitTest {
     Path folder;
 
     private RaftOptions options(String directory, int maxEntryBytes) {
-        return Raft.options().dataDir(folder.resolve(directory)).segmentBytes(64 << 10).maxEntryBytes(maxEntryBytes);
+        return Raft.options()
+                .dataDir(folder.resolve(directory))
+                .segmentBytes(64 << 10)
+                .maxEntryBytes(maxEntryBytes);
     }
 
     private Path backupWithEntryOf(int bytes) throws IOException {
@@ -54,15 +57,17 @@ final class EntryLimitTest {
             index = member.log().append(new byte[bytes]).index();
         }
 
-        assertThatThrownBy(() -> options("first", (1 << 20) - 1).resume(ANY_PORT).close())
+        assertThatThrownBy(
+                        () -> options("first", (1 << 20) - 1).resume(ANY_PORT).close())
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageStartingWith("Entry " + index + " of the log in ")
                 .hasMessageEndingWith("until that entry is compacted. The data is unchanged.");
 
         try (Member first = options("first", 1 << 20).resume(ANY_PORT);
-                Member second = options("second", 1 << 20).join(ANY_PORT, first.self().address());
+                Member second =
+                        options("second", 1 << 20).join(ANY_PORT, first.self().address());
                 PandoClient client = PandoClient.connect(second.self().address());
-                Listener tail = client.tail(index)) {
+                Listener tail = client.tail(index, true)) {
             assertThat(tail.next().payload()).hasSize(bytes);
         }
     }
@@ -70,7 +75,8 @@ final class EntryLimitTest {
     @Test
     void aHostRejectsABackupAboveTheGroupsLimitAndKeepsNothing() throws IOException {
         Path backup = backupWithEntryOf(10);
-        try (Host host = options("host", 1 << 20).host(ANY_PORT, group -> Raft.options().maxEntryBytes(9));
+        try (Host host = options("host", 1 << 20)
+                        .host(ANY_PORT, group -> Raft.options().maxEntryBytes(9));
                 PandoClient client = PandoClient.connect(host.address())) {
             assertThatThrownBy(() -> client.groups().restore(Map.of("g", backup), 1, 0))
                     .isInstanceOf(InvalidDataException.class)

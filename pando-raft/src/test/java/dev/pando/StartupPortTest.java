@@ -29,7 +29,8 @@ final class StartupPortTest {
 
     @Test
     void discoveryRepairAndTheMemberShareOneListener() throws IOException {
-        RaftOptions base = Raft.options().electionTimeout(Duration.ofMillis(200)).segmentBytes(64 << 10);
+        RaftOptions base =
+                Raft.options().electionTimeout(Duration.ofMillis(200)).segmentBytes(64 << 10);
         RaftOptions options = base.dataDir(folder);
         try (Member other = base.ephemeral().start("127.0.0.1:0")) {
             Peer self;
@@ -37,7 +38,8 @@ final class StartupPortTest {
                 self = joined.self();
             }
             try (Stream<Path> files = Files.walk(folder)) {
-                Files.delete(files.filter(file -> file.endsWith("vote")).findFirst().orElseThrow());
+                Files.delete(
+                        files.filter(file -> file.endsWith("vote")).findFirst().orElseThrow());
             }
 
             try (Member repaired = options.transport(RecordingTransport::new)

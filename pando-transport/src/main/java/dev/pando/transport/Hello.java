@@ -36,8 +36,15 @@ public record Hello(
     public static final int LEVEL = ProtocolLevel.HIGHEST;
 
     /** Creates a hello that does not state the sender's address. */
-    public Hello(int minLevel, int maxLevel, ClusterId cluster, @Nullable MemberId sender, @Nullable MemberId expected,
-            int maxEntryBytes, int electionTimeoutMs, long incarnation) {
+    public Hello(
+            int minLevel,
+            int maxLevel,
+            ClusterId cluster,
+            @Nullable MemberId sender,
+            @Nullable MemberId expected,
+            int maxEntryBytes,
+            int electionTimeoutMs,
+            long incarnation) {
         this(minLevel, maxLevel, cluster, sender, expected, maxEntryBytes, electionTimeoutMs, incarnation, "");
     }
 

@@ -100,7 +100,8 @@ public final class BackupRestorer {
      */
     public void run(MemberId member, ClusterId cluster, String advertised) throws IOException {
         requireEmptyDirectory();
-        Identity identity = new Identity(member, cluster, Identity.State.RESTORING, advertised, Admission.NONE).withLoneSeed(true);
+        Identity identity =
+                new Identity(member, cluster, Identity.State.RESTORING, advertised, Admission.NONE).withLoneSeed(true);
         directory.save(identity);
         LogStore store = directory.openGroup(NodeConfig.GROUP);
         HardState term = new HardState(summary.lastTerm() + 1, member);

@@ -45,7 +45,8 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
             BootstrapPlan plan,
             String address,
             long incarnation,
-            @Nullable Path otherData, Consumer<Hello> onDialled) {
+            @Nullable Path otherData,
+            Consumer<Hello> onDialled) {
         this.onDialled = onDialled;
         this.otherData = otherData;
         this.loop = loop;

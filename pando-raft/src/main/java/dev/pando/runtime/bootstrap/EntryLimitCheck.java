@@ -72,6 +72,7 @@ final class EntryLimitCheck {
 
     private String describe(String where, int maxEntryBytes) {
         return "Entry " + largestIndex + " of " + where + " has " + largestBytes + " bytes, but this member's limit is "
-                + maxEntryBytes + " bytes. Set maxEntryBytes (--max-entry) to at least " + largestBytes + " on all members";
+                + maxEntryBytes + " bytes. Set maxEntryBytes (--max-entry) to at least " + largestBytes
+                + " on all members";
     }
 }

@@ -85,11 +85,12 @@ final class IdentityResolver {
                         + " create a new cluster, or join to enter an existing one.");
             case START ->
                 new Identity(
-                        id,
-                        new ClusterId(environment.random(), environment.random()),
-                        Identity.State.FOUNDING,
-                        advertised,
-                        Admission.NONE).withLoneSeed(options.peers().size() > 1);
+                                id,
+                                new ClusterId(environment.random(), environment.random()),
+                                Identity.State.FOUNDING,
+                                advertised,
+                                Admission.NONE)
+                        .withLoneSeed(options.peers().size() > 1);
             case JOIN ->
                 new Identity(id, ClusterId.UNKNOWN, Identity.State.JOINING, advertised, admission(via, Admission.NONE));
         };
@@ -103,7 +104,9 @@ final class IdentityResolver {
                 ? via
                 : Stream.concat(via.stream(), before.via().stream()).distinct().toList();
         return new Admission(
-                contacts, options.isReadReplica() || before.isReplica(), replaced == null ? before.replaced() : replaced);
+                contacts,
+                options.isReadReplica() || before.isReplica(),
+                replaced == null ? before.replaced() : replaced);
     }
 
     /**

@@ -282,7 +282,8 @@ public final class MemberBootstrap {
             MemberId member = new MemberId(environment.random(), environment.random());
             ClusterId cluster = new ClusterId(environment.random(), environment.random());
             new BackupRestorer(directory, backup, config.highestLevel())
-                    .advancing(advanceBy, options).limitedTo(config.maxEntryBytes())
+                    .advancing(advanceBy, options)
+                    .limitedTo(config.maxEntryBytes())
                     .run(member, cluster, advertised);
         }
     }

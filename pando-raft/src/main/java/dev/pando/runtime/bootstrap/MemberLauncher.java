@@ -104,7 +104,8 @@ public final class MemberLauncher implements AutoCloseable {
     }
 
     Member restore(BackupReader.Source backup, long advanceBy) {
-        return launch(MemberBootstrap.Intent.START,
+        return launch(
+                MemberBootstrap.Intent.START,
                 Timeouts.toMillis(options.joinTimeout()),
                 startup -> startup.restore(listen, backup, advanceBy));
     }
@@ -202,8 +203,8 @@ public final class MemberLauncher implements AutoCloseable {
         return options.isEphemeral() ? new InMemoryDisk() : options.disk();
     }
 
-    private Member launch(MemberBootstrap.Intent intent, long timeoutMs,
-            Function<MemberBootstrap, MemberBootstrap.Started> begin) {
+    private Member launch(
+            MemberBootstrap.Intent intent, long timeoutMs, Function<MemberBootstrap, MemberBootstrap.Started> begin) {
         Interrupts.check("the member was started");
         MemberBootstrap.Started started;
         try {

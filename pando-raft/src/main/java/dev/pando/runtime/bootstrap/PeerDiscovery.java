@@ -115,7 +115,14 @@ final class PeerDiscovery {
         this.incarnation = environment.random();
         this.others = PeerList.others(config.options(), address);
         this.emptyPeers = new EmptyPeers(others);
-        this.acceptor = new EmptyPeerAcceptor(loop, config, plan, address, incarnation, otherData, hello -> loop.execute(() -> learn(hello.address(), hello.cluster())));
+        this.acceptor = new EmptyPeerAcceptor(
+                loop,
+                config,
+                plan,
+                address,
+                incarnation,
+                otherData,
+                hello -> loop.execute(() -> learn(hello.address(), hello.cluster())));
     }
 
     Transport.Acceptor acceptor() {
@@ -141,7 +148,10 @@ final class PeerDiscovery {
     }
 
     private void learn(String member, ClusterId cluster) {
-        if (isStarted && isUnlisted(member) && unlisted.size() < MAX_UNLISTED && unlisted.put(member, cluster) == null) {
+        if (isStarted
+                && isUnlisted(member)
+                && unlisted.size() < MAX_UNLISTED
+                && unlisted.put(member, cluster) == null) {
             startPolling(member);
         }
     }
@@ -208,8 +218,9 @@ final class PeerDiscovery {
 
     /** Joins the cluster that a status describes, or else looks for its leader among its other members. */
     private void follow(String source, Packet.StatusReply status) {
-        List<String> members = status.members().stream().map(Packet.MemberStatus::address).toList();
-        if (status.leader() == null || !(others.contains(source) || isOnlyCluster(status.cluster()))) {
+        List<String> members =
+                status.members().stream().map(Packet.MemberStatus::address).toList();
+        if (status.leader() == null || !(others.contains(source) || mayJoinThroughUnlisted(status.cluster()))) {
             members.forEach(member -> learn(member, status.cluster()));
             return;
         }
@@ -220,11 +231,15 @@ final class PeerDiscovery {
         decide(Intent.JOIN, List.copyOf(via));
     }
 
-    /** The listed peers' cluster takes precedence over another one, which may have used this address earlier. */
-    private boolean isOnlyCluster(ClusterId cluster) {
-        return others.stream()
-                .map(listedClusters::get)
-                .allMatch(listed -> cluster.equals(listed) || ClusterId.UNKNOWN.equals(listed));
+    /**
+     * An unlisted member may at first report a leader that was lost with the listed peers. And the listed peers' cluster
+     * takes precedence over another one, which may have used this address earlier.
+     */
+    private boolean mayJoinThroughUnlisted(ClusterId cluster) {
+        return hasListened
+                && others.stream()
+                        .map(listedClusters::get)
+                        .allMatch(listed -> cluster.equals(listed) || ClusterId.UNKNOWN.equals(listed));
     }
 
     private String whyNotEmpty(String peer, StatusProbe.Result result) {
@@ -264,7 +279,8 @@ final class PeerDiscovery {
             return claimed != null
                     ? claimed
                     : "All peers have responded as empty, and "
-                            + config.options().peers().get(0) + " is to bootstrap unless a running cluster dials one of them.";
+                            + config.options().peers().get(0)
+                            + " is to bootstrap unless a running cluster dials one of them.";
         }
         return (claimed == null ? "" : claimed + " ")
                 + "It waits until a peer has a leader, or all peers run without data. "
@@ -281,7 +297,12 @@ final class PeerDiscovery {
         String explanation = explanation();
         if (!explanation.equals(lastReport) || ++skippedReports == REPEAT_REPORTS) {
             boolean isBlocked = !obstacles.isEmpty() || acceptor.describeClaim() != null;
-            log.log(isBlocked ? Level.WARN : Level.INFO, null, "The member at {} has no data. {}", address, explanation);
+            log.log(
+                    isBlocked ? Level.WARN : Level.INFO,
+                    null,
+                    "The member at {} has no data. {}",
+                    address,
+                    explanation);
             lastReport = explanation;
             skippedReports = 0;
         }

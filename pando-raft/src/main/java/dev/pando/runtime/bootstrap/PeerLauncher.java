@@ -108,7 +108,8 @@ public final class PeerLauncher {
         return launcher.start(discovered.startIntent(), discovered.via(), Long.MAX_VALUE);
     }
 
-    private static Discovered discover(MemberLauncher launcher, String listen, boolean restores, @Nullable Path otherData) {
+    private static Discovered discover(
+            MemberLauncher launcher, String listen, boolean restores, @Nullable Path otherData) {
         Interrupts.check("the member was started");
         MemberBootstrap bootstrap = launcher.nextPhase();
         CompletableFuture<Discovered> decision;

@@ -36,7 +36,12 @@ public final class CatalogManager {
 
     private String lastWarning = "";
 
-    public CatalogManager(NodeContext node, MachineRegistry registry, MemberRegistrations members, LogUsage usage, SeedWriteGate seedGate) {
+    public CatalogManager(
+            NodeContext node,
+            MachineRegistry registry,
+            MemberRegistrations members,
+            LogUsage usage,
+            SeedWriteGate seedGate) {
         this.node = node;
         this.registry = registry;
         this.members = members;

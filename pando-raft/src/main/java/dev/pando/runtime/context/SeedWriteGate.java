@@ -48,7 +48,8 @@ public final class SeedWriteGate {
         MemberId self = node.self();
         return configuration.contains(self)
                 && ((!identity.isLoneSeed() && !configuration.replicas().isEmpty())
-                        || configuration.voters().stream().anyMatch(voter -> !voter.id().equals(self)));
+                        || configuration.voters().stream()
+                                .anyMatch(voter -> !voter.id().equals(self)));
     }
 
     /** Returns the rejection for a write; null if there is no {@link #obstacle}. */

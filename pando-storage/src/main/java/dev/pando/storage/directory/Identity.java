@@ -21,7 +21,14 @@ import org.jspecify.annotations.Nullable;
  * @since 0.1
  */
 public record Identity(
-        MemberId member, ClusterId cluster, State state, String advertised, Admission admission, boolean mayRejoin, boolean isLoneSeed, int raisedEntryLimit) {
+        MemberId member,
+        ClusterId cluster,
+        State state,
+        String advertised,
+        Admission admission,
+        boolean mayRejoin,
+        boolean isLoneSeed,
+        int raisedEntryLimit) {
 
     /** A member's lifecycle state. */
     public enum State {
@@ -45,7 +52,13 @@ public record Identity(
     }
 
     /** Creates the identity of a member that is not a lone seed, and has no raised entry limit. */
-    public Identity(MemberId member, ClusterId cluster, State state, String advertised, Admission admission, boolean mayRejoin) {
+    public Identity(
+            MemberId member,
+            ClusterId cluster,
+            State state,
+            String advertised,
+            Admission admission,
+            boolean mayRejoin) {
         this(member, cluster, state, advertised, admission, mayRejoin, false, 0);
     }
 
@@ -93,7 +106,8 @@ public record Identity(
 
     /** Returns a copy for a member that has left or was removed. */
     public Identity asRemoved(boolean mayJoinAgain) {
-        return new Identity(member, cluster, State.REMOVED, advertised, admission, mayJoinAgain, isLoneSeed, raisedEntryLimit);
+        return new Identity(
+                member, cluster, State.REMOVED, advertised, admission, mayJoinAgain, isLoneSeed, raisedEntryLimit);
     }
 
     /** Returns a copy with the ID of the cluster that the member is joining. */

@@ -100,7 +100,9 @@ final class IdentityFile {
                 Identity.State.valueOf(text.required("state")),
                 text.required("advertised"),
                 new Admission(text.values("via"), isReplica(text), replaced(text)),
-                text.lines().contains(MAY_REJOIN), text.lines().contains(LONE_SEED), entryLimit == null ? 0 : Integer.parseInt(entryLimit));
+                text.lines().contains(MAY_REJOIN),
+                text.lines().contains(LONE_SEED),
+                entryLimit == null ? 0 : Integer.parseInt(entryLimit));
     }
 
     private static boolean isReplica(ChecksummedText text) {

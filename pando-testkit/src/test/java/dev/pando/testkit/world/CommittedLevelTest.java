@@ -29,7 +29,8 @@ final class CommittedLevelTest {
         restart(machines.get(2), 2);
         cluster.runUntil(() -> member(raiser).status().protocolLevel() == 2, 10_000, "an uncommitted level change");
         assertThat(member(raiser).committedProtocolLevel()).isEqualTo(1);
-        assertThat(cluster.await(member(raiser).clusterStatus()).protocolLevel()).isEqualTo(1);
+        assertThat(cluster.await(member(raiser).clusterStatus()).protocolLevel())
+                .isEqualTo(1);
 
         cluster.network().healAll();
         cluster.runFor(10_000);

@@ -132,7 +132,8 @@ final class RequiredLevelTest {
                     case MEMBER -> leader.machine(TYPE)::submitAsync;
                     case CLIENT -> command -> client.submit(TYPE, command);
                     case CLIENT_SESSION ->
-                        cluster.await(leader.openClientSession(Duration.ofMinutes(10))).machine(TYPE, 1)::submitAsync;
+                        cluster.await(leader.openClientSession(Duration.ofMinutes(10)))
+                                .machine(TYPE, 1)::submitAsync;
                 };
         cluster.await(submit.apply(1L));
         cluster.whenConfigurationIsAppended(raiser, () -> cluster.cutOff(raiser, voters.subList(1, 3)));

@@ -40,11 +40,14 @@ final class RestoredSeedTest {
 
     @BeforeEach
     void restore(@TempDir Path folder) throws IOException {
-        Machine original = cluster.grow(1, ProtocolLevel.HIGHEST, RestoredSeedTest::withSum).get(0);
-        String session = cluster.await(member(original).openClientSession(Duration.ofMinutes(10))).id();
+        Machine original = cluster.grow(1, ProtocolLevel.HIGHEST, RestoredSeedTest::withSum)
+                .get(0);
+        String session = cluster.await(member(original).openClientSession(Duration.ofMinutes(10)))
+                .id();
         Path backup = folder.resolve("backup");
         try (OutputStream out = Files.newOutputStream(backup)) {
-            BackupWriter writer = new BackupWriter(out, member(original).status().cluster());
+            BackupWriter writer =
+                    new BackupWriter(out, member(original).status().cluster());
             for (Entry entry : cluster.readAll(original)) {
                 writer.write(entry.encoded());
             }

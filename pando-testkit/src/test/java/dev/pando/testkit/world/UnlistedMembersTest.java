@@ -122,13 +122,14 @@ final class UnlistedMembersTest {
         empty.tune(options -> options.peers(empty.address(), listed.address()));
         cluster.runFor(5_000);
 
-        listed.pauseFor(2_500_000_000L);
+        listed.pauseFor(2_950_000_000L);
         empty.run(failure -> {
             throw failure;
         });
 
         cluster.runUntil(empty::isReady, 60_000, "the empty peer is a voter");
-        assertThat(member(empty).status().cluster()).isEqualTo(member(listed).status().cluster());
+        assertThat(member(empty).status().cluster())
+                .isEqualTo(member(listed).status().cluster());
     }
 
     @Test

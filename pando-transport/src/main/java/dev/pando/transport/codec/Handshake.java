@@ -108,7 +108,7 @@ public final class Handshake {
                 maxEntryBytes(in),
                 in.u31(),
                 in.i64(),
- in.remaining() < Short.BYTES ? "" : in.text());
+                in.remaining() < Short.BYTES ? "" : in.text());
         if (hello.minLevel() > hello.maxLevel()) {
             throw new WireFormatException("The hello's lowest protocol level is above its highest.");
         }
