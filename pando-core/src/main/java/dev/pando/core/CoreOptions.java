@@ -17,6 +17,7 @@ package dev.pando.core;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record CoreOptions(
         int tickMs,
         int electionTicks,

@@ -19,9 +19,14 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public sealed interface Event {
 
-    /** One tick has elapsed. */
+    /**
+     * One tick has elapsed.
+     *
+     * @hidden
+     */
     record Tick() implements Event {}
 
     /**
@@ -31,6 +36,7 @@ public sealed interface Event {
      * @param ticks the whole ticks that have elapsed since the last one
      * @param silentTicks for the members that were known to be alive meanwhile, the ticks since that was last known. A
      *     false report is safe: it confirms no read, extends no lease and can only delay an election
+     * @hidden
      */
     record Woke(long ticks, Map<MemberId, Integer> silentTicks) implements Event {
         /** Returns for how many ticks a member has been unresponsive, given the count at the last tick. */
@@ -39,7 +45,11 @@ public sealed interface Event {
         }
     }
 
-    /** A message arrived on a connection whose sender was verified. */
+    /**
+     * A message arrived on a connection whose sender was verified.
+     *
+     * @hidden
+     */
     record Received(Message message) implements Event {}
 
     /**
@@ -47,6 +57,7 @@ public sealed interface Event {
      * {@link Outcome.Refused}.
      *
      * @param requestId chosen by the caller and returned in the outcome
+     * @hidden
      */
     record Propose(long requestId, Proposal proposal) implements Event {}
 
@@ -57,6 +68,7 @@ public sealed interface Event {
      * @param hardState the last term and vote written
      * @param lastIndex the last entry written, or the last one covered by a {@link Ready.Persist#restart}; 0 if none
      * @param lastTerm that entry's term. If the entry has since been replaced, it does not count as durable
+     * @hidden
      */
     record Persisted(HardState hardState, long lastIndex, long lastTerm) implements Event {}
 
@@ -65,6 +77,7 @@ public sealed interface Event {
      * disk is full. This event implies nothing about the log.
      *
      * @param hardState the last term and vote requested
+     * @hidden
      */
     record Voted(HardState hardState) implements Event {}
 
@@ -72,6 +85,7 @@ public sealed interface Event {
      * The entries requested by a {@link Ready.Load} were read.
      *
      * @param entries the entries from the requested index on; empty only if they could not be read
+     * @hidden
      */
     record Loaded(MemberId follower, long fromIndex, List<LogEntry> entries) implements Event {}
 
@@ -79,6 +93,7 @@ public sealed interface Event {
      * A prefix of the log was deleted because a durable snapshot covers it.
      *
      * @param baseIndex the index before the first entry that is still stored
+     * @hidden
      */
     record Compacted(long baseIndex) implements Event {}
 
@@ -86,6 +101,8 @@ public sealed interface Event {
      * A snapshot requested by a {@link Ready.Fetch} is complete and durable, but not yet installed. If the log lacks
      * its last entry, it replaces the log through {@link Ready.Persist#restart}. Otherwise it at most advances the
      * commit index.
+     *
+     * @hidden
      */
     record SnapshotFetched(SnapshotPoint point) implements Event {}
 
@@ -93,6 +110,7 @@ public sealed interface Event {
      * Requests a read index (§6.4). Answered by {@link Outcome.ReadIndex} or {@link Outcome.Refused}.
      *
      * @param takesLease whether the caller may take a lease from the answer: see {@link RaftCore#mayHoldLease}
+     * @hidden
      */
     record Read(long requestId, boolean takesLease) implements Event {
         /** Creates a request from whose answer the caller may take a lease. */
@@ -106,15 +124,22 @@ public sealed interface Event {
      * Answered by {@link Outcome.Reconfiguring} or {@link Outcome.Refused}.
      *
      * @param initial a configuration with this member as its only voter
+     * @hidden
      */
     record Found(long requestId, Configuration initial) implements Event {}
 
-    /** Changes the membership (§4.1 to §4.3). Answered by {@link Outcome.Reconfiguring} or {@link Outcome.Refused}. */
+    /**
+     * Changes the membership (§4.1 to §4.3). Answered by {@link Outcome.Reconfiguring} or {@link Outcome.Refused}.
+     *
+     * @hidden
+     */
     record Reconfigure(long requestId, Reconfiguration reconfiguration) implements Event {}
 
     /**
      * Records a member's new address. The caller must have verified that the member responds there, or that another
      * member has taken its old address. Answered by {@link Outcome.Reconfiguring} or {@link Outcome.Refused}.
+     *
+     * @hidden
      */
     record Readdress(long requestId, Server moved) implements Event {}
 
@@ -124,6 +149,7 @@ public sealed interface Event {
      * @param level the new level; one that is not above the current level succeeds without a change
      * @param knownBy the other members known to support that level
      * @param machines the catalog of state machines from the new level on
+     * @hidden
      */
     record RaiseLevel(long requestId, int level, Set<MemberId> knownBy, List<CatalogEntry> machines) implements Event {
         public RaiseLevel {
@@ -141,6 +167,7 @@ public sealed interface Event {
      * Replaces the catalog of state machines. Answered by {@link Outcome.Reconfiguring} or {@link Outcome.Refused}.
      *
      * @param machines the new catalog; one that equals the current catalog succeeds without a change
+     * @hidden
      */
     record SetCatalog(long requestId, List<CatalogEntry> machines) implements Event {
         public SetCatalog {
@@ -153,21 +180,30 @@ public sealed interface Event {
      * transfer succeeds the term changes; if it fails the leader accepts proposals again after an election timeout.
      *
      * @param target the new leader, or null for the most up-to-date voter
+     * @hidden
      */
     record Transfer(long requestId, @Nullable MemberId target) implements Event {}
 
-    /** A message to a member could not be delivered, or its connection broke. Messages in flight may be lost. */
+    /**
+     * A message to a member could not be delivered, or its connection broke. Messages in flight may be lost.
+     *
+     * @hidden
+     */
     record Unreachable(MemberId member) implements Event {}
 
     /**
      * All connections to a member have closed, and a new attempt has failed, so its process has probably ended. If it is
      * the leader, an election may start early. A false report is safe.
+     *
+     * @hidden
      */
     record SuspectedDown(MemberId member) implements Event {}
 
     /**
      * Since the last tick, data has crossed a slow link between this member and another, although no message may be
      * complete yet. This shows that the other member is alive. It confirms no read and extends no lease.
+     *
+     * @hidden
      */
     record InTransit(MemberId member) implements Event {}
 }

@@ -13,9 +13,14 @@ import dev.pando.core.membership.MemberId;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record FollowerStatus(MemberId member, State state, long matchIndex, boolean hasAnswered, int silentTicks) {
 
-    /** The replication mode of a follower. */
+    /**
+     * The replication mode of a follower.
+     *
+     * @hidden
+     */
     public enum State {
         /** The leader sends one request at a time until it finds where the logs match. */
         PROBE,

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record HardState(long term, @Nullable MemberId vote) {
     /** The state before the first election. */
     public static final HardState INITIAL = new HardState(0, null);

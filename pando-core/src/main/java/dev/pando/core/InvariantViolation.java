@@ -7,6 +7,7 @@ package dev.pando.core;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class InvariantViolation extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -6,6 +6,7 @@ package dev.pando.core;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public enum Role {
     /** Receives entries and votes. Also the role of a member that is in no configuration. */
     FOLLOWER,

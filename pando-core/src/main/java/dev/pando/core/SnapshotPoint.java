@@ -15,6 +15,7 @@ import java.util.List;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record SnapshotPoint(long index, long term, long timeMs, ConfigurationAt configuration, List<MemberId> removed) {
 
     /** No snapshot: the log begins with entry 1. */

@@ -17,6 +17,7 @@ import java.util.List;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record StoredLog(
         SnapshotPoint snapshot,
         long baseIndex,
@@ -50,6 +51,7 @@ public record StoredLog(
      *
      * @param index the index of its entry
      * @param configuration the configuration in effect from that index on
+     * @hidden
      */
     public record ConfigurationAt(long index, Configuration configuration) {
         /** The placeholder before the first configuration entry. */

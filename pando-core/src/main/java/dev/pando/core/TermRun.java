@@ -9,4 +9,5 @@ package dev.pando.core;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record TermRun(long firstIndex, long term) {}

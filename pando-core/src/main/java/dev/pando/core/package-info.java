@@ -4,7 +4,7 @@
  * {@link dev.pando.core.RaftCore}. Section numbers (§) and figures refer to Diego Ongaro's dissertation, <i>Consensus:
  * Bridging Theory and Practice</i>.
  *
- * <p>This package is internal, except for the types that the API and the extension points mention.
+ * <p>This package is internal, although it is exported.
  */
 @NullMarked
 package dev.pando.core;

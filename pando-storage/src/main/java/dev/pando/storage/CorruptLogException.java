@@ -12,6 +12,7 @@ import java.nio.file.Path;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public class CorruptLogException extends StorageException {
     private static final long serialVersionUID = 1L;
 

@@ -15,6 +15,7 @@ import java.util.List;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class FileDiskForReading implements Disk {
     private final FileDisk files = new FileDisk();
 

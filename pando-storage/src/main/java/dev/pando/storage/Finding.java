@@ -13,9 +13,14 @@ import java.nio.file.Path;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Finding(Weight weight, Path file, long offset, long index, String what) {
 
-    /** The severity of a finding. */
+    /**
+     * The severity of a finding.
+     *
+     * @hidden
+     */
     public enum Weight {
         /** Harmless, such as the remains of a crash that the next start cleans up. */
         NOTE,

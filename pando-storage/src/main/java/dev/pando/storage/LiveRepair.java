@@ -14,9 +14,14 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public interface LiveRepair {
 
-    /** An inclusive range of stored entries that cannot be read. */
+    /**
+     * An inclusive range of stored entries that cannot be read.
+     *
+     * @hidden
+     */
     record Missing(long firstIndex, long lastIndex) {}
 
     /**

@@ -24,6 +24,7 @@ import java.util.random.RandomGenerator;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record LogOptions(
         int segmentBytes,
         Executor background,

@@ -28,6 +28,7 @@ import java.util.List;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public interface LogStore extends AutoCloseable {
 
     /** Returns the term and vote recovered when the store was opened. */
@@ -164,6 +165,7 @@ public interface LogStore extends AutoCloseable {
      * @param syncs the number of fsyncs of the log
      * @param hardStateSyncs the number of times that term and vote were persisted
      * @param bytes the record bytes written
+     * @hidden
      */
     record Counts(long writes, long syncs, long hardStateSyncs, long bytes) {}
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public interface LogVisitor {
     void entry(LogEntry entry);
 

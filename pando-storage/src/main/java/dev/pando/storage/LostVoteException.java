@@ -9,6 +9,7 @@ import java.nio.file.Path;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class LostVoteException extends CorruptLogException {
     private static final long serialVersionUID = 1L;
 

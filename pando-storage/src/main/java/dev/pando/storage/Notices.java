@@ -11,6 +11,7 @@ import org.slf4j.LoggerFactory;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public interface Notices {
     /** Writes to the logger {@code dev.pando.storage}. For storage that no running member owns. */
     Notices LOGGED = new Notices() {

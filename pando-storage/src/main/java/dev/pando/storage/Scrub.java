@@ -10,6 +10,7 @@ import java.io.IOException;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public interface Scrub extends AutoCloseable {
     /**
      * Reads and verifies the next chunk of data.

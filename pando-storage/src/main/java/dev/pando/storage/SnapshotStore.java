@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public interface SnapshotStore {
 
     /**
@@ -23,6 +24,7 @@ public interface SnapshotStore {
      * @param point the log position that the snapshot covers
      * @param id generated randomly when the snapshot was taken; copies have the same ID and the same bytes
      * @param fileBytes the size of the snapshot file
+     * @hidden
      */
     record Snapshot(SnapshotPoint point, long id, long fileBytes) {}
 
@@ -86,7 +88,11 @@ public interface SnapshotStore {
      */
     Transfer receive(Snapshot snapshot) throws IOException;
 
-    /** Writes a new snapshot. Closing the writer before {@link #finish} discards what was written. */
+    /**
+     * Writes a new snapshot. Closing the writer before {@link #finish} discards what was written.
+     *
+     * @hidden
+     */
     interface Writer extends AutoCloseable {
         /**
          * Appends to the snapshot's content.
@@ -106,7 +112,11 @@ public interface SnapshotStore {
         void close() throws IOException;
     }
 
-    /** Reads one snapshot. Its file is not deleted while a reader is open. */
+    /**
+     * Reads one snapshot. Its file is not deleted while a reader is open.
+     *
+     * @hidden
+     */
     interface Reader extends AutoCloseable {
         Snapshot snapshot();
 
@@ -129,7 +139,11 @@ public interface SnapshotStore {
         void close() throws IOException;
     }
 
-    /** Receives a snapshot from another member, chunk by chunk. A closed transfer can be resumed later. */
+    /**
+     * Receives a snapshot from another member, chunk by chunk. A closed transfer can be resumed later.
+     *
+     * @hidden
+     */
     interface Transfer extends AutoCloseable {
         /** Returns the number of bytes received, which is the offset of the next chunk. */
         long received();

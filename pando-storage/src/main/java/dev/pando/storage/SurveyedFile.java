@@ -13,6 +13,7 @@ import java.util.List;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record SurveyedFile(Path path, long bytes, String holds, List<Finding> findings) {
     public SurveyedFile {
         findings = List.copyOf(findings);

@@ -12,6 +12,7 @@ import java.util.random.RandomGenerator;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class Backoff {
     private final long minNanos;
     private final long maxNanos;

@@ -14,11 +14,16 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal.
  * @since 0.2
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public sealed interface HostPacket extends Packet.OfHost {
     /** The most addresses in a response. */
     int MAX_HOSTS = 1_024;
 
-    /** Asks whether the host has a replica of a group. Answered by {@link Located}. */
+    /**
+     * Asks whether the host has a replica of a group. Answered by {@link Located}.
+     *
+     * @hidden
+     */
     record Locate(String group) implements HostPacket {}
 
     /**
@@ -27,16 +32,22 @@ public sealed interface HostPacket extends Packet.OfHost {
      * @param cluster the group's cluster id, or {@link ClusterId#UNKNOWN} if the host has no running replica
      * @param hasReplica whether the host has a replica in any state
      * @param otherHosts the hosts in the replica's roster, then those that are connected
+     * @hidden
      */
     record Located(ClusterId cluster, boolean hasReplica, List<String> otherHosts) implements HostPacket {}
 
-    /** Requests the replicas whose group names sort after a name, which may be empty. Answered by {@link ReplicaPage}. */
+    /**
+     * Requests the replicas whose group names sort after a name, which may be empty. Answered by {@link ReplicaPage}.
+     *
+     * @hidden
+     */
     record ListReplicas(String after) implements HostPacket {}
 
     /**
      * Some of a host's replicas, sorted by group name.
      *
      * @param address the host's advertised address
+     * @hidden
      */
     record ReplicaPage(String address, List<String> connectedHosts, List<Replica> replicas, boolean isLast)
             implements HostPacket {
@@ -50,6 +61,7 @@ public sealed interface HostPacket extends Packet.OfHost {
      * @param cluster {@link ClusterId#UNKNOWN} if the host does not know it
      * @param wantsNoVote whether it is a read replica because its host's options for the group say so
      * @param launch changes whenever the host starts the replica, or a successor of it
+     * @hidden
      */
     record Replica(
             String group,
@@ -66,10 +78,18 @@ public sealed interface HostPacket extends Packet.OfHost {
         public static final int MAX_ROSTER = 1_000;
     }
 
-    /** A member in a group's latest configuration. */
+    /**
+     * A member in a group's latest configuration.
+     *
+     * @hidden
+     */
     record RosterEntry(Server server, Role role) {}
 
-    /** Whether a replica runs. The order of the constants is part of the wire protocol. */
+    /**
+     * Whether a replica runs. The order of the constants is part of the wire protocol.
+     *
+     * @hidden
+     */
     enum State {
         STARTING,
         RUNNING,
@@ -77,7 +97,11 @@ public sealed interface HostPacket extends Packet.OfHost {
         FAILED
     }
 
-    /** A member's role. The order of the constants is part of the wire protocol. */
+    /**
+     * A member's role. The order of the constants is part of the wire protocol.
+     *
+     * @hidden
+     */
     enum Role {
         VOTER,
         LEARNER,
@@ -92,6 +116,7 @@ public sealed interface HostPacket extends Packet.OfHost {
      * @param member see {@link Operation}
      * @param via for a join or replacement, the hosts that have the group; at most {@link #MAX_VIA}
      * @param argument see {@link Operation}; otherwise 0
+     * @hidden
      */
     record Operate(
             long id,
@@ -116,7 +141,11 @@ public sealed interface HostPacket extends Packet.OfHost {
         }
     }
 
-    /** What {@link Operate} does. The order of the constants is part of the wire protocol. */
+    /**
+     * What {@link Operate} does. The order of the constants is part of the wire protocol.
+     *
+     * @hidden
+     */
     enum Operation {
         /** Creates the group. */
         START,
@@ -149,6 +178,8 @@ public sealed interface HostPacket extends Packet.OfHost {
     /**
      * A chunk of the backup for {@link Operation#RESTORE}. Chunks are sent in order, and may be repeated. Answered by
      * {@link Operated}.
+     *
+     * @hidden
      */
     record Upload(long id, long offset, ByteBuffer bytes) implements HostPacket {
         public static final int MAX_BYTES = 256 << 10;
@@ -158,6 +189,7 @@ public sealed interface HostPacket extends Packet.OfHost {
      * The outcome of {@link Operate} or {@link Upload}.
      *
      * @param exception the class name of the exception with which it failed; empty if it succeeded
+     * @hidden
      */
     record Operated(String exception, String message) implements HostPacket {
         public static final Operated DONE = new Operated("", "");

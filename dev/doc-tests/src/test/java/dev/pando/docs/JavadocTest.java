@@ -32,12 +32,30 @@ final class JavadocTest {
         DocumentationTool javadoc = ToolProvider.getSystemDocumentationTool();
         StringWriter said = new StringWriter();
         try (StandardJavaFileManager files = javadoc.getStandardFileManager(null, null, UTF_8)) {
-            List<String> options =
-                    List.of("-quiet", "-Xdoclint:all,-missing", "-Xmaxwarns", "1000", "-d", out.toString());
+            List<String> options = List.of(
+                    "-quiet",
+                    "-Xdoclint:all,-missing",
+                    "-Xmaxwarns",
+                    "1000",
+                    "-tag",
+                    "apiNote:t:Tier:",
+                    "-d",
+                    out.toString());
             javadoc.getTask(said, files, null, null, options, files.getJavaFileObjectsFromPaths(sources))
                     .call();
         }
         assertThat(said.toString()).isEmpty();
+        assertThat(out.resolve("dev/pando/Member.html")).content(UTF_8).contains("Application API.");
+        assertThat(out.resolve("dev/pando/core/RaftCore.html")).doesNotExist();
+        try (Stream<Path> pages = Files.walk(out.resolve("dev"))) {
+            assertThat(pages.filter(page -> !Files.exists(topLevelPage(page))))
+                    .as("types nested in an internal type, which need their own @hidden")
+                    .isEmpty();
+        }
+    }
+
+    private static Path topLevelPage(Path page) {
+        return page.resolveSibling(page.getFileName().toString().replaceFirst("\\..*", ".html"));
     }
 
     private static List<Path> exportedPackages() throws IOException {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class Entries extends AbstractList<LogEntry> {
     /** The empty list. */
     public static final Entries NONE = wrap();
@@ -137,7 +138,11 @@ public final class Entries extends AbstractList<LogEntry> {
         };
     }
 
-    /** Collects entries and groups them into runs. Not thread-safe. */
+    /**
+     * Collects entries and groups them into runs. Not thread-safe.
+     *
+     * @hidden
+     */
     public static final class Builder {
         private EntryRun[] runs = NONE.runs;
         private int runCount;

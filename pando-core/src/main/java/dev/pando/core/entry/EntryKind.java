@@ -6,6 +6,7 @@ package dev.pando.core.entry;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public enum EntryKind {
     /**
      * An empty entry. A new leader appends one without a session so that entries of earlier terms can commit (§3.6.2,

@@ -16,6 +16,7 @@ import java.util.Objects;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class EntryRun {
     /** Limits a run's length, because finding an entry in it is a linear scan. */
     static final int MAX_SIZE = 256;

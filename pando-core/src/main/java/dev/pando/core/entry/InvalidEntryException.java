@@ -6,6 +6,7 @@ package dev.pando.core.entry;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public sealed class InvalidEntryException extends Exception permits UnknownEntryException {
     private static final long serialVersionUID = 1L;
 

@@ -31,6 +31,7 @@ import java.util.zip.CRC32C;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class LogEntry {
     /** Bytes before the payload. */
     public static final int HEADER_BYTES = 52;

@@ -10,6 +10,7 @@ import java.nio.ByteOrder;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class PayloadView {
     private static final byte[] NO_BYTES = {};
 

@@ -14,6 +14,7 @@ import java.util.List;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Proposal(EntryKind kind, long session, long sequence, int machine, List<byte[]> payloads) {
     private static final byte[] EMPTY = {};
     private static final int MAX_MACHINE = 0xffff;

@@ -9,6 +9,7 @@ package dev.pando.core.membership;
  * @hidden Internal.
  * @since 0.2
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record CatalogEntry(String name, String kind, boolean isRetired) implements Comparable<CatalogEntry> {
     /** Orders by name, so that equal configurations have equal encodings. */
     @Override

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal.
  * @since 0.2
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class CatalogLimits {
     /** The most state machines, including retired ones. */
     public static final int MAX_MACHINES = 4_096;

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Configuration(
         List<Server> voters,
         List<Server> outgoing,

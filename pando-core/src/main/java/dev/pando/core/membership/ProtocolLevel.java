@@ -8,6 +8,7 @@ package dev.pando.core.membership;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class ProtocolLevel {
     /** The level that every release supports. */
     public static final int LOWEST = 1;

@@ -12,6 +12,7 @@ import java.util.function.ToLongFunction;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class Quorum {
     private Quorum() {}
 

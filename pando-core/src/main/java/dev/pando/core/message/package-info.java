@@ -1,7 +1,7 @@
 /**
  * The Raft messages that members exchange.
  *
- * <p>This package is internal, except for the types that the API and the extension points mention.
+ * <p>This package is internal, although it is exported.
  */
 @NullMarked
 package dev.pando.core.message;

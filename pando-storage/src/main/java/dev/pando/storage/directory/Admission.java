@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Admission(
         List<String> via, boolean isReplica, @Nullable MemberId replaced) {
     /** The admission of the member that bootstraps a cluster. */

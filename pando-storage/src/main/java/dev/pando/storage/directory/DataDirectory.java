@@ -69,6 +69,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class DataDirectory implements AutoCloseable {
     private final Disk disk;
     private final Path directory;

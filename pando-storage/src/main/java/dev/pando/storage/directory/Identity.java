@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Identity(
         MemberId member,
         ClusterId cluster,
@@ -30,7 +31,11 @@ public record Identity(
         boolean isLoneSeed,
         int raisedEntryLimit) {
 
-    /** A member's lifecycle state. */
+    /**
+     * A member's lifecycle state.
+     *
+     * @hidden
+     */
     public enum State {
         /** The member is bootstrapping a new cluster. The first configuration may not be in its log yet. */
         FOUNDING,

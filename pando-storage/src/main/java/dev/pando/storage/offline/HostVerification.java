@@ -13,13 +13,18 @@ import java.util.List;
  * @hidden Internal.
  * @since 0.2
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record HostVerification(List<SurveyedFile> files, List<Replica> replicas) {
     public HostVerification {
         files = List.copyOf(files);
         replicas = List.copyOf(replicas);
     }
 
-    /** The result for one replica. */
+    /**
+     * The result for one replica.
+     *
+     * @hidden
+     */
     public record Replica(String group, Path directory, Verification verification) {}
 
     /** Returns the findings of the catalog and the journal. */

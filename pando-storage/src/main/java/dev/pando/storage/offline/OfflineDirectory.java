@@ -28,6 +28,7 @@ import java.util.Optional;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class OfflineDirectory implements AutoCloseable {
     private static final String COPY_SUFFIX = ".before-repair";
     private static final String UNFINISHED = ".new";

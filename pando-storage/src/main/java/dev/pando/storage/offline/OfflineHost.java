@@ -28,6 +28,7 @@ import org.slf4j.helpers.MessageFormatter;
  * @hidden Internal.
  * @since 0.2
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class OfflineHost {
     private OfflineHost() {}
 

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Repair(
         List<Finding> cuts,
         List<Path> deletes,

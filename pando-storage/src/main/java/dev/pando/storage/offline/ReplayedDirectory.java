@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal.
  * @since 0.2
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class ReplayedDirectory implements AutoCloseable {
     private final Disk disk;
     private final Path path;

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record TrialStart(
         @Nullable String refusal,
         long lastIndex,

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Verification(List<SurveyedFile> files, TrialStart start) {
     public Verification {
         files = List.copyOf(files);

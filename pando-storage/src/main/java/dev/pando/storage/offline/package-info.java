@@ -3,7 +3,7 @@
  * entry point is {@link dev.pando.storage.offline.OfflineDirectory}.
  *
  * <p>This package is internal to Pando, although it is exported. The storage extension points are
- * {@link dev.pando.storage.LogStore}, {@link dev.pando.storage.Disk} and the types in their signatures.
+ * {@link dev.pando.storage.CustomLogStore}, {@link dev.pando.storage.Disk} and the types in their signatures.
  */
 @NullMarked
 package dev.pando.storage.offline;

@@ -27,6 +27,7 @@ package dev.pando.testkit.explore;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record Bounds(
         Start start,
         Network network,

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class Exploration {
     private static final int STATES_PER_PROGRESS = 1 << 18;
 

@@ -7,6 +7,7 @@ package dev.pando.testkit.explore;
  * @since 0.1
  */
 @FunctionalInterface
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public interface ExplorationListener {
     /** A listener that ignores all reports. */
     ExplorationListener NONE = (depth, states, waiting) -> {};

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public record ExplorationResult(
         Bounds bounds,
         long states,

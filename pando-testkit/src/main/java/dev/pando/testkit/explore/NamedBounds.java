@@ -6,6 +6,7 @@ package dev.pando.testkit.explore;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public enum NamedBounds {
     /** Three voters, one term, one entry. Messages can be reordered and duplicated. */
     REPETITION(start(Start.FORMED, Network.REPEATING, 3).terms(1).entries(1)),

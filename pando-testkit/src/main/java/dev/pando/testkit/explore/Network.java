@@ -6,6 +6,7 @@ package dev.pando.testkit.explore;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public enum Network {
     /** Messages between two members arrive in the order sent. A message that is overtaken is lost. */
     ORDERED,

@@ -7,6 +7,7 @@ package dev.pando.testkit.explore;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public enum Start {
     /** All members are voters, and their logs contain only the committed configuration. There has been no leader. */
     FORMED,

@@ -11,6 +11,7 @@ import java.util.Optional;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class FaultNames {
     private FaultNames() {}
 

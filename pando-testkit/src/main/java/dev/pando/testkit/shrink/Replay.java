@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class Replay {
     /** The option value for an empty list. */
     public static final String NONE = "none";

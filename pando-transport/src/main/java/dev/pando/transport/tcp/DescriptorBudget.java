@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal.
  * @since 0.2
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class DescriptorBudget {
     private static final int RESERVE_BASE = 128;
     private static final int RESERVE_PER_MEMBER = 128;
@@ -88,7 +89,11 @@ public final class DescriptorBudget {
         return others + borrowed < limit - reserve();
     }
 
-    /** The descriptors that one kind of connection holds. */
+    /**
+     * The descriptors that one kind of connection holds.
+     *
+     * @hidden
+     */
     public final class Share {
         private final int guaranteed;
 

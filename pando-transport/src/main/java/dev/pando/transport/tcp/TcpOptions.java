@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal.
  * @since 0.1
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class TcpOptions {
     private final Builder values;
 
@@ -120,7 +121,11 @@ public final class TcpOptions {
         return values.ownHost;
     }
 
-    /** Builds {@link TcpOptions}. Not thread-safe. */
+    /**
+     * Builds {@link TcpOptions}. Not thread-safe.
+     *
+     * @hidden
+     */
     public static final class Builder {
         private ThreadFactory threadFactory = Builder::daemon;
         private int maxEntryBytes = 1 << 20;
