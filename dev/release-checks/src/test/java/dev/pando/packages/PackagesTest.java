@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** What is published: every module is present, described and named. */
 final class PackagesTest {
     /** What a program gets that depends on {@code pando}. */
-    private static final List<String> LIBRARY = List.of("pando", "pando-core", "pando-storage", "pando-transport");
+    static final List<String> LIBRARY = List.of("pando", "pando-core", "pando-storage", "pando-transport");
 
     @Test
     void theBillOfMaterialsHasAllThatIsPublished() {
