@@ -7,7 +7,11 @@ package dev.pando;
  * @since 0.1
  */
 public sealed class NotDoneException extends RaftException
-        permits GroupExistsException, QueryFailedException, StaleRosterException, UnknownGroupException {
+        permits ClusterReplacedException,
+                GroupExistsException,
+                QueryFailedException,
+                StaleRosterException,
+                UnknownGroupException {
     private static final long serialVersionUID = 1L;
 
     public NotDoneException(String message) {

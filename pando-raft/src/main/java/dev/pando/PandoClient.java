@@ -24,6 +24,10 @@ import java.util.function.Supplier;
  * <p>The client leaves a member that is unresponsive or cut off from the leader within two election timeouts. It stays
  * connected while idle and follows membership changes, so it outlives the members that it was given.
  *
+ * <p>The client never continues with another cluster. If one has replaced its own, as after a restore, pending and later
+ * calls fail with {@link ClusterReplacedException}, and listeners end with that as the cause. A write that was already
+ * sent fails with {@link OutcomeUnknownException}.
+ *
  * <p>The timeouts that the methods state are minimums. Once the client has connected, those of 10 s last at least five
  * of the cluster's election timeouts, and longer ones at least ten. A timeout that the caller passes is never extended.
  *

@@ -364,7 +364,7 @@ final class ClientEngine implements FailoverConnection.Owner {
         }
     }
 
-    /** Fails the pending calls because the group does not exist, or exists twice. Later calls look it up again. */
+    /** Fails the pending calls because the cluster is gone, or the group exists twice. Later calls look for it again. */
     private void abandonCalls(RaftException why) {
         if (closed != null) {
             return;
@@ -377,8 +377,8 @@ final class ClientEngine implements FailoverConnection.Owner {
         appender.abandon(why);
         List.copyOf(leaveRequests).forEach(request -> request.fail(Failures.messageOf(why)));
         requests.abandon(why);
-        tails.forEach(tail -> tail.end("its group is unavailable. " + why.getMessage()));
-        exports.forEach(export -> export.close(why));
+        tails.forEach(tail -> tail.abandon(addresses.isOfGroup() ? "group" : "cluster", why));
+        exports.forEach(export -> export.abandon(why));
         completer.flush();
     }
 

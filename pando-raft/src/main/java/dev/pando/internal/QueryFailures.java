@@ -1,6 +1,7 @@
 package dev.pando.internal;
 
 import dev.pando.ClosedException;
+import dev.pando.ClusterReplacedException;
 import dev.pando.CommandRejectedException;
 import dev.pando.CompactedException;
 import dev.pando.EntryTooLargeException;
@@ -76,6 +77,7 @@ public final class QueryFailures {
             pando(EntryTooLargeException.class, (message, index) -> new EntryTooLargeException(message)),
             pando(GroupExistsException.class, (message, index) -> new GroupExistsException(message)),
             pando(InterruptedOperationException.class, (message, index) -> new InterruptedOperationException(message)),
+            pando(ClusterReplacedException.class, (message, index) -> new ClusterReplacedException(message)),
             pando(InvalidDataException.class, (message, index) -> new InvalidDataException(message)),
             pando(JoinException.class, (message, index) -> new JoinException(message)),
             pando(NoLeaderException.class, (message, index) -> new NoLeaderException(message)),

@@ -177,6 +177,25 @@ final class GroupEngineTest {
     }
 
     @Test
+    void leaderlessReplicaBesideASuccessorHoldsCallsForFifteenSeconds() {
+        world.await(client.status(seconds(10)));
+        world.crash(world.b);
+        world.crash(world.c);
+        world.a.follow(null);
+        world.a.script((connection, packet) -> !(packet instanceof Packet.Status));
+        UnknownGroupException replaced = new UnknownGroupException("The name has a new cluster.");
+        placement = new Placement(world.cluster.id(), List.of("a:1"), "", null, replaced);
+
+        CompletableFuture<Appended> append = world.append(client, "first");
+        world.pass(seconds(15));
+        assertThat(append).isNotDone();
+        world.pass(seconds(5));
+
+        assertThat(append).isDone();
+        assertThat(world.failure(append)).isSameAs(replaced);
+    }
+
+    @Test
     void aTimeoutSaysWhyTheGroupWasNotFound() {
         placement = new Placement(ClusterId.UNKNOWN, List.of(), " Host x:1 did not respond.", null);
 

@@ -1,14 +1,17 @@
 package dev.pando.recipes;
 
+import dev.pando.ClusterReplacedException;
 import dev.pando.InterruptedOperationException;
 import dev.pando.Machine;
 import dev.pando.NotDoneException;
+import dev.pando.UnknownGroupException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Cancellation, interrupt and failure handling for the recipes' calls to their state machines. */
 final class Calls {
@@ -111,6 +114,11 @@ final class Calls {
             // Thrown below.
         }
         return result(operation);
+    }
+
+    /** Returns whether a call failed because its cluster was deleted, restored or replaced. */
+    static boolean isClusterGone(@Nullable Throwable failure) {
+        return failure instanceof ClusterReplacedException || failure instanceof UnknownGroupException;
     }
 
     /** Removes the wrapper that a dependent future puts around a failure. */

@@ -12,6 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A candidate in a {@link LeaderElection}. The candidate tries to acquire the election's lock and renews it after each
@@ -24,12 +26,15 @@ import org.jspecify.annotations.Nullable;
  * 10% faster than another. A suspended host's clock may stop; only fencing tokens protect against what such a leader
  * does when it wakes up.
  *
- * <p>The candidacy ends automatically when its member stops. This class is thread-safe.
+ * <p>The candidacy ends automatically when its member stops. If its client's cluster is deleted or replaced, a leader is
+ * deposed at its next renewal, and {@link #trouble} has the cause. This class is thread-safe.
  *
  * @apiNote Application API.
  * @since 0.1
  */
 public final class Candidacy implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Candidacy.class);
+
     /**
      * The longest lease that an attempt asks for; the winner extends it before it leads. An attempt with an unknown
      * outcome cannot be released, because its token is unknown and other candidates may use the same label. This limits
@@ -230,6 +235,9 @@ public final class Candidacy implements AutoCloseable {
     }
 
     private void recordOutcome(@Nullable Throwable failure) {
+        if (Calls.isClusterGone(failure) && !Calls.isClusterGone(trouble)) {
+            LOG.warn("Candidate '{}' cannot take part in election '{}'.", candidate, election, failure);
+        }
         trouble = failure;
         isInDoubt = failure != null;
     }

@@ -79,7 +79,9 @@ final class LeaseRenewer {
     private void renew() {
         if (!isStopped()) {
             long renewedUntilNanos = timer.nanoTime() + usableNanos(leaseNanos);
-            holder.renew((isHeld, failure) -> onResponse(isHeld, renewedUntilNanos));
+            // A cluster's successor may know nothing of this lease, and grant the lock to another caller.
+            holder.renew((isHeld, failure) ->
+                    onResponse(Calls.isClusterGone(failure) ? Boolean.FALSE : isHeld, renewedUntilNanos));
         }
     }
 

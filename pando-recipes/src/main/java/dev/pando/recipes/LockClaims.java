@@ -110,7 +110,9 @@ final class LockClaims {
 
         /** A command for a halted state machine is already in the log, so it needs no retry. */
         private boolean isRetried(Throwable failure, long beginNanos) {
-            return !(failure instanceof ClosedException || failure instanceof MachineHaltedException)
+            return !(failure instanceof ClosedException
+                            || failure instanceof MachineHaltedException
+                            || Calls.isClusterGone(failure))
                     && timer.nanoTime() - beginNanos < retryPeriodNanos;
         }
 

@@ -74,6 +74,9 @@ public final class MapSubscription<V> implements AutoCloseable {
     /** The event with which the request is being completed. It stays in {@link #fetched} in case that fails. */
     private @Nullable MapEvent<V> offered;
 
+    /** The failure of a query that no call waited for. The next call throws it, so that a polling caller sees it. */
+    private @Nullable Throwable unreported;
+
     /** Whether a request to persist the history is in flight or has succeeded. */
     private boolean hasRequestedPersistence;
 
@@ -150,6 +153,11 @@ public final class MapSubscription<V> implements AutoCloseable {
             if (request != null) {
                 throw new IllegalStateException("Another call is waiting for the next event of " + this
                         + ". Wait for that call, or cancel its future.");
+            }
+            Throwable failure = unreported;
+            if (failure != null) {
+                unreported = null;
+                return CompletableFuture.failedFuture(failure);
             }
             if (isAsync && fetch == null && hasEvent() && ++readyCalls % MAX_RECURSION == 0) {
                 started = reader.readNothing();
@@ -269,7 +277,9 @@ public final class MapSubscription<V> implements AutoCloseable {
         CompletableFuture<?> waiting;
         synchronized (this) {
             fetch = null;
+            settle();
             waiting = request;
+            unreported = waiting == null ? failure : null;
         }
         if (waiting != null) {
             waiting.completeExceptionally(failure);

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.pando.ClosedException;
+import dev.pando.ClusterReplacedException;
 import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.MachineType;
 import dev.pando.NoLeaderException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.OverloadedException;
+import dev.pando.UnknownGroupException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -173,6 +175,32 @@ final class CandidacyTest {
         assertThat(heard).containsExactly("elected 1", "deposed");
         assertThat(candidacy.isElected()).isFalse();
         assertThat(candidacy.trouble()).containsInstanceOf(ClosedException.class);
+        assertThat(timer.hasEnded).isTrue();
+    }
+
+    @Test
+    void replacedClusterDeposesTheLeaderAtItsNextRenewal() {
+        Candidacy candidacy = run();
+        machine.failure = new ClusterReplacedException("The cluster was replaced.");
+
+        timer.runFor(LEASE_MS / 3 + 1);
+
+        assertThat(heard).containsExactly("elected 1", "deposed");
+        assertThat(candidacy.trouble()).containsSame(machine.failure);
+        assertThat(candidacy.closeAsync()).isCompleted();
+    }
+
+    @Test
+    void deletedGroupEndsAHeldLockAtItsNextRenewal() {
+        LockHandle handle = new ReplicatedLock(machine)
+                .acquisition("e", "ann", Duration.ofMillis(LEASE_MS), Duration.ZERO, timer)
+                .await()
+                .orElseThrow();
+        machine.failure = new UnknownGroupException("The group was deleted.");
+
+        timer.runFor(LEASE_MS / 3 + 1);
+
+        assertThat(handle.lost()).isCompleted();
         assertThat(timer.hasEnded).isTrue();
     }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.ClosedException;
+import dev.pando.ClusterReplacedException;
 import dev.pando.Codec;
 import dev.pando.CompactedException;
 import dev.pando.InterruptedOperationException;
@@ -56,6 +57,19 @@ final class MapSubscriptionTest {
         assertThat(drain(map.watchPrefix("a/", start)))
                 .containsExactly("2 [a/1 set]", "4 [a/10 set, a/0 removed]", "6 [a/1 expired]");
         assertThat(drain(map.watch("a/1", 0))).containsExactly("2 [a/1 set]", "6 [a/1 expired]");
+    }
+
+    @Test
+    void failureBetweenTwoPollsIsThrownOnceByTheNextPoll() {
+        MapSubscription<MapValue> watch = map.watch("a", 0);
+        assertThat(drain(watch)).isEmpty();
+        direct.failure = new ClusterReplacedException("The cluster was replaced.");
+        direct.wake();
+        direct.failure = null;
+        direct.put("a", "x");
+
+        assertThatExceptionOfType(ClusterReplacedException.class).isThrownBy(() -> watch.next(Duration.ZERO));
+        assertThat(drain(watch)).containsExactly("2 [a set]");
     }
 
     @Test

@@ -24,7 +24,11 @@ public enum ClientTimeout {
     /** Until the client first leaves a responsive member that responds to no query. */
     QUERY_FAILOVER(3, 3),
     /** For the responses that would settle a rejected session's appends in doubt. */
-    LATE_RESPONSE(1, 1);
+    LATE_RESPONSE(1, 1),
+    /** Until a cluster without a reachable leader counts as replaced by one that has some of its addresses. */
+    CLUSTER_REPLACED(10, 5),
+    /** Until a group without a reachable leader counts as replaced by one that has its name. Covers a host's restart. */
+    GROUP_REPLACED(15, 5);
 
     private final int minSeconds;
     private final int electionTimeouts;

@@ -325,7 +325,7 @@ public final class FailoverConnection {
         if (isIdleBackoff && addresses.isOfGroup()) {
             return;
         }
-        addresses.lookUp(onRelocated);
+        addresses.lookUp(loop, onRelocated);
         long delayNanos = Math.min(backoff.nextDelayNanos(), Math.max(MIN_BACKOFF_LIMIT_NANOS, memberTimeoutNanos));
         backoffTimer = loop.schedule(delayNanos * (isIdleBackoff ? IDLE_BACKOFF_FACTOR : 1), this::connect);
     }
@@ -513,7 +513,7 @@ public final class FailoverConnection {
                 drop("The member at " + address + " has no contact with a leader.");
             } else {
                 if (search.rounds() > 0) {
-                    addresses.lookUp(onRelocated); // the member may have missed its own removal
+                    addresses.lookUp(loop, onRelocated); // the member may have missed its removal, or a restore
                 }
                 long timeoutNanos = Objects.requireNonNull(monitor).timeoutNanos();
                 search.probeOthers(

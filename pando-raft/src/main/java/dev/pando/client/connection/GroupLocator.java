@@ -17,12 +17,19 @@ public interface GroupLocator {
      * @param hosts the hosts at which a replica of that cluster runs; there may be more
      * @param problem why no replica was found, as sentences that each start with a space; otherwise empty
      * @param failure set if waiting is pointless, because the group does not exist or exists twice
+     * @param replaced set if the name has another cluster while the wanted one may still exist: the failure to report if
+     *     the wanted cluster stays without a leader
      */
     record Placement(
             ClusterId cluster,
             List<String> hosts,
             String problem,
-            @Nullable RaftException failure) {}
+            @Nullable RaftException failure,
+            @Nullable RaftException replaced) {
+        public Placement(ClusterId cluster, List<String> hosts, String problem, @Nullable RaftException failure) {
+            this(cluster, hosts, problem, failure, null);
+        }
+    }
 
     /**
      * What a client knows of its group.

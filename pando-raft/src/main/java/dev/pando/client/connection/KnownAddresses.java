@@ -1,8 +1,10 @@
 package dev.pando.client.connection;
 
+import dev.pando.ClusterReplacedException;
 import dev.pando.RaftException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.EventLoop;
 import dev.pando.internal.UnknownAddress;
 import dev.pando.transport.Address;
 import dev.pando.transport.ConnectionHandler.CloseReason;
@@ -61,6 +63,7 @@ public final class KnownAddresses {
     /** The tasks that wait for the lookup in flight; empty if there is none. */
     private final Set<Runnable> lookupWaiters = new LinkedHashSet<>();
 
+    private final ReplacementTimer replacement = new ReplacementTimer();
     private String lookupProblem = "";
     private Consumer<RaftException> onLookupFailure = failure -> {};
 
@@ -118,21 +121,50 @@ public final class KnownAddresses {
     }
 
     /**
-     * Asks the hosts where the group is, unless a lookup is in flight. Does nothing for a single cluster.
+     * Finds out what became of a cluster in which no member is of use. A group's client asks the hosts, unless a lookup
+     * is in flight; any other examines the addresses' failures. The outcome is reported in a later task of the loop.
      *
      * @param onFound run if the lookup adds an address; once, however often the same object is passed
      */
-    void lookUp(Runnable onFound) {
-        if (locator != null && lookupWaiters.add(onFound) && lookupWaiters.size() == 1) {
+    void lookUp(EventLoop loop, Runnable onFound) {
+        if (locator == null) {
+            checkReplacement(loop);
+        } else if (lookupWaiters.add(onFound) && lookupWaiters.size() == 1) {
             List<String> tried = all();
             List<String> members = rosterIndex == 0
                     ? tried
                     : tried.stream().filter(learned::contains).toList();
-            locator.locate(new GroupLocator.Request(cluster, tried, members), this::onPlacement);
+            locator.locate(
+                    new GroupLocator.Request(cluster, tried, members),
+                    placement -> onPlacement(placement, loop.nanoTime()));
         }
     }
 
-    private void onPlacement(GroupLocator.Placement placement) {
+    private void checkReplacement(EventLoop loop) {
+        if (cluster.equals(ClusterId.UNKNOWN)) {
+            return;
+        }
+        List<String> all = all();
+        List<String> taken = all.stream().filter(this::hasOtherCluster).toList();
+        // The address of a removed member may be reused. That matters only if a new client would have no other.
+        boolean hasSuccessor = taken.containsAll(configured)
+                || taken.stream().anyMatch(address -> owners.containsKey(address) && !isRemoved(address));
+        if (replacement.onSearchFailed(hasSuccessor, loop.nanoTime(), timeoutNanos(ClientTimeout.CLUSTER_REPLACED))
+                || taken.equals(all)) {
+            RaftException failure = new ClusterReplacedException("Cluster " + cluster
+                    + " has no reachable leader, and another cluster now runs at " + String.join(", ", taken)
+                    + ", as after a restore. Open a new client to use that." + errors);
+            loop.execute(() -> onLookupFailure.accept(failure));
+        }
+    }
+
+    private boolean hasOtherCluster(String address) {
+        CloseReason reason = failures.get(address);
+        return reason != null
+                && (reason.refusal() == Verdict.Code.OTHER_CLUSTER || reason.refusal() == Verdict.Code.HOST);
+    }
+
+    private void onPlacement(GroupLocator.Placement placement, long nowNanos) {
         List<Runnable> waiters = List.copyOf(lookupWaiters);
         lookupWaiters.clear();
         boolean hasNewAddress = !all().containsAll(placement.hosts());
@@ -142,7 +174,9 @@ public final class KnownAddresses {
         }
         lookupProblem = placement.problem();
         updateErrors();
-        RaftException failure = placement.failure();
+        boolean isReplaced = replacement.onSearchFailed(
+                placement.replaced() != null, nowNanos, timeoutNanos(ClientTimeout.GROUP_REPLACED));
+        RaftException failure = isReplaced ? placement.replaced() : placement.failure();
         if (failure != null) {
             onLookupFailure.accept(failure);
         } else if (hasNewAddress) {
@@ -218,6 +252,9 @@ public final class KnownAddresses {
     }
 
     void learn(Packet.StatusReply status) {
+        if (status.canCommit()) {
+            replacement.onLeaderFound();
+        }
         for (Packet.MemberStatus member : status.members()) {
             lastSeen.merge(member.id(), status.configurationIndex(), Math::max);
         }

@@ -146,13 +146,18 @@ final class MemberSearch {
 
         @Override
         public void closed(Connection closed, CloseReason reason) {
-            loop.execute(this::end);
+            loop.execute(() -> {
+                if (end()) {
+                    addresses.recordFailure(address, reason);
+                }
+            });
         }
 
         private void onStatus(Packet.StatusReply status) {
             if (!status.cluster().equals(addresses.cluster())) {
                 return;
             }
+            addresses.clearFailure(address);
             addresses.identify(address, status.self());
             addresses.learn(status);
             if (!status.canCommit()

@@ -159,7 +159,8 @@ final class GroupLookup {
                     + describe(clusters) + ". Connect only to the hosts of one cluster, and delete the group on the"
                     + " others.")));
         } else if (clusters.size() == 1) {
-            onResult.accept(new Placement(clusters.keySet().iterator().next(), found, "", null));
+            RaftException replaced = tried.containsAll(found) ? replaced() : null;
+            onResult.accept(new Placement(clusters.keySet().iterator().next(), found, "", null, replaced));
         } else {
             onResult.accept(notFound());
         }
@@ -167,12 +168,13 @@ final class GroupLookup {
 
     private Placement notFound() {
         List<String> stopped = hostsWith(located -> located.hasReplica() && located.cluster() == null);
-        Map<ClusterId, List<String>> successors = clustersAt(hostsWith(located -> located.cluster() != null));
+        Map<ClusterId, List<String>> successors = successors();
         if (!stopped.isEmpty() || mayBeOnFailedHost(!successors.isEmpty())) {
             String replicas = stopped.isEmpty()
                     ? " No host that responded has group '" + group + "'."
                     : " The replica of group '" + group + "' on " + list(stopped) + " is not running.";
-            return new Placement(ClusterId.UNKNOWN, List.of(), replicas + String.join("", errors.values()), null);
+            return new Placement(
+                    ClusterId.UNKNOWN, List.of(), replicas + String.join("", errors.values()), null, replaced());
         }
         String responders = list(hostsWith(located -> true));
         if (!hasCluster()) {
@@ -182,9 +184,25 @@ final class GroupLookup {
         return failed(new UnknownGroupException("Group '" + group + "' (cluster " + wanted
                 + ") is no longer on any of the hosts " + responders
                 + ". It was deleted, or has moved to hosts that they do not know."
-                + (successors.isEmpty()
-                        ? ""
-                        : " The name now belongs to " + describe(successors) + "; open a new client to use that.")));
+                + (successors.isEmpty() ? "" : remedy(successors))));
+    }
+
+    /** Returns the other clusters that have the group's name, with their hosts. */
+    private Map<ClusterId, List<String>> successors() {
+        return clustersAt(hostsWith(located -> !isWanted(located)));
+    }
+
+    /** See {@link Placement#replaced}. A replica that missed the group's deletion must not hold its clients. */
+    private @Nullable RaftException replaced() {
+        Map<ClusterId, List<String>> successors = successors();
+        return successors.isEmpty()
+                ? null
+                : new UnknownGroupException(
+                        "Group '" + group + "' (cluster " + wanted + ") has no reachable leader." + remedy(successors));
+    }
+
+    private static String remedy(Map<ClusterId, List<String>> successors) {
+        return " The name now belongs to " + describe(successors) + "; open a new client to use that.";
     }
 
     /**

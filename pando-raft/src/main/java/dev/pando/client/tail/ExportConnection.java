@@ -116,6 +116,13 @@ public final class ExportConnection implements FailoverConnection.Owner {
         close(new ClosedException("The snapshot is closed. Open it again."));
     }
 
+    /** Closes the connection because its cluster is gone, unless a remaining member is connected. */
+    public void abandon(RaftException why) {
+        if (!connection.isUp()) {
+            close(why);
+        }
+    }
+
     private void disconnect() {
         cancelTimer();
         connection.close();

@@ -3,6 +3,7 @@ package dev.pando.client.tail;
 import dev.pando.ClosedException;
 import dev.pando.CompactedException;
 import dev.pando.Entry;
+import dev.pando.RaftException;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.core.entry.LogEntry;
@@ -87,6 +88,18 @@ public final class TailStream implements FailoverConnection.Owner, BufferedListe
     public void end(String why) {
         if (!isFinished) {
             failListener(why, null);
+            finish();
+        }
+    }
+
+    /**
+     * Ends the stream because its cluster is gone, unless a remaining member is sending its log up to the end.
+     *
+     * @param subject "cluster" or "group"
+     */
+    public void abandon(String subject, RaftException why) {
+        if (!isFinished && (follow || !isRunning)) {
+            failListener("its " + subject + " is unavailable. " + why.getMessage(), why);
             finish();
         }
     }

@@ -192,6 +192,25 @@ final class HostsLocatorTest {
     }
 
     @Test
+    void successorIsReportedBesideARunningOrStoppedOldReplica() {
+        for (Located remaining : List.of(running(ONE), new Located(null, true, List.of()))) {
+            host("a:1", remaining);
+            host("b:1", NO_REPLICA);
+            assertThat(locate(ONE, "a:1", "b:1"))
+                    .extracting(Placement::replaced)
+                    .isNull();
+
+            host("b:1", running(TWO));
+            Placement placement = locate(ONE, "a:1", "b:1");
+
+            assertThat(placement).extracting(Placement::failure).isNull();
+            assertThat(placement.replaced())
+                    .isInstanceOf(UnknownGroupException.class)
+                    .hasMessageContaining("now belongs to cluster " + TWO + " on b:1");
+        }
+    }
+
+    @Test
     void briefOutagesDoNotRetireAHost() {
         hosts.learn(List.of("c:1"));
         host("a:1", NO_REPLICA);

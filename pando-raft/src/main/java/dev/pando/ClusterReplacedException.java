@@ -1,0 +1,19 @@
+package dev.pando;
+
+/**
+ * Another cluster runs at the addresses of the client's cluster, as after a restore or a forced recovery. The call had no
+ * effect. A client never continues with another cluster, whose state may differ: open a new client, and read the state
+ * again. The old client works again only if its own cluster returns.
+ *
+ * <p>A group's client reports {@link UnknownGroupException} instead.
+ *
+ * @apiNote Application API.
+ * @since 0.3
+ */
+public final class ClusterReplacedException extends NotDoneException {
+    private static final long serialVersionUID = 1L;
+
+    public ClusterReplacedException(String message) {
+        super(message);
+    }
+}
