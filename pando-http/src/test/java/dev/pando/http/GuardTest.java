@@ -105,6 +105,7 @@ class GuardTest {
         assertThat(client.get("/status", "Origin", own).status()).isEqualTo(200);
         assertThat(client.get("/status", "Origin", "http://evil.example").status())
                 .isEqualTo(403);
+        assertThat(client.get("/status", "Origin", own + "0").status()).isEqualTo(403);
         assertThat(client.get("/status", "Origin", "null").status()).isEqualTo(403);
         assertThat(client.get("/log", "Sec-Fetch-Site", "cross-site", "Sec-Fetch-Mode", "no-cors")
                         .status())

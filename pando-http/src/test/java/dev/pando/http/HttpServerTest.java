@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Member;
 import dev.pando.Raft;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -75,5 +77,18 @@ class HttpServerTest {
         assertThat(page.status()).isEqualTo(200);
         assertThat(page.header("Content-Type")).isEqualTo("text/html; charset=utf-8");
         assertThat(client.get("/a/..%2F..%2FJson.class").status()).isEqualTo(404);
+    }
+
+    @Test
+    void rangeThatSpansSeveralChunksHasEachEntryOnce() {
+        String body = "x".repeat(ReadBudget.CHUNK_BYTES / 2);
+        List<Long> indexes = Stream.generate(() -> client.post("/log", "application/octet-stream", body))
+                .limit(6)
+                .map(response -> response.json().get("index").asLong())
+                .toList();
+
+        assertThat(client.get("/log?limit=5&from=" + indexes.get(0)).lines())
+                .extracting(line -> line.get("index").asLong())
+                .isEqualTo(indexes.subList(0, 5));
     }
 }

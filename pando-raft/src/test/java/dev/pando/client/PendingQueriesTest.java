@@ -116,6 +116,16 @@ final class PendingQueriesTest {
     }
 
     @Test
+    void resultWithADuplicateChunkIsNotUsed() {
+        world.a.script((connection, packet) -> packet instanceof Packet.Query query
+                && Stream.of(0, 1, 1)
+                        .allMatch(offset -> connection.send(
+                                0, new Packet.QueryChunk(query.requestId(), 3, offset, ByteBuffer.allocate(1)))));
+
+        assertThat(world.await(read("key"))).isEqualTo("key");
+    }
+
+    @Test
     void onlyAWindowOfQueriesIsInFlight() {
         world.a.script((connection, packet) -> packet instanceof Packet.Query);
         String query = "x".repeat(1 << 20);

@@ -9,6 +9,8 @@ import dev.pando.core.SnapshotPoint;
 import dev.pando.core.StoredLog;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.message.Message;
 import dev.pando.runtime.ManualLoop;
 import dev.pando.runtime.metrics.EventRecorder;
 import dev.pando.runtime.metrics.LatencyHistogram;
@@ -37,6 +39,7 @@ final class AsyncLogWriterTest {
     private final SmallStore store = new SmallStore();
     private final List<Event> persisted = new ArrayList<>();
     private final List<List<Ready.Persist>> reported = new ArrayList<>();
+    private final List<Message> sent = new ArrayList<>();
     private AsyncLogWriter writer = writer(null, failure -> {
         throw new AssertionError(failure);
     });
@@ -51,7 +54,7 @@ final class AsyncLogWriterTest {
                 new WriteLatencyTracker(loop, new LatencyHistogram(0), EventRecorder.NONE),
                 reported::add,
                 persisted::add,
-                message -> {},
+                sent::add,
                 onFailure);
     }
 
@@ -191,6 +194,31 @@ final class AsyncLogWriterTest {
         assertThat(reported).hasSize(1);
         assertThat(persisted).containsExactly(new Event.Persisted(HardState.INITIAL, 1, 1));
         assertThat(store.written()).containsExactly(2);
+    }
+
+    @Test
+    void workSubmittedDuringAnFsyncIsReportedOnlyWhenItIsDurable() {
+        List<Runnable> commits = new ArrayList<>();
+        writer = writer((write, executor, onDurable, onFailure) -> commits.add(onDurable), failure -> {});
+        MemberId candidate = new MemberId(2, 2);
+        HardState vote = new HardState(2, candidate);
+        HardState nextTerm = new HardState(3, null);
+        Message granted = new Message.VoteResponse(new MemberId(1, 1), candidate, 2, true, false);
+        writer.submit(new Ready.Persist(vote, 0, List.of(), 0), List.of(granted));
+        runUntil(SECOND);
+
+        writer.submit(null, List.of(granted)); // the response to a duplicate request
+        writer.submit(new Ready.Persist(nextTerm, 0, List.of(), 0), List.of());
+        assertThat(sent).isEmpty();
+
+        loop.execute(commits.remove(0));
+        runUntil(2 * SECOND);
+        assertThat(persisted).containsExactly(new Event.Persisted(vote, 0, 0));
+
+        loop.execute(commits.remove(0));
+        runUntil(3 * SECOND);
+        assertThat(persisted).endsWith(new Event.Persisted(nextTerm, 0, 0));
+        assertThat(sent).containsExactly(granted, granted);
     }
 
     @Test

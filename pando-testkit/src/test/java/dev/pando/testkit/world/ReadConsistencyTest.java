@@ -81,6 +81,25 @@ final class ReadConsistencyTest {
     }
 
     @ParameterizedTest
+    @EnumSource
+    void concurrentReadsEachKeepTheirOwnConsistency(Route route) {
+        Function<Consistency, CompletableFuture<Long>> reader = reader(route);
+        cluster.await(reader.apply(Consistency.LINEARIZABLE));
+        partitionWithAFreshLease();
+
+        List<CompletableFuture<Long>> lease = new ArrayList<>();
+        List<CompletableFuture<Long>> linearizable = new ArrayList<>();
+        for (int i = 0; i < 8; i++) { // more than may be in flight, so that some are batched
+            lease.add(reader.apply(Consistency.LEASE));
+            linearizable.add(reader.apply(Consistency.LINEARIZABLE));
+        }
+        cluster.runFor(200);
+
+        assertThat(lease).allSatisfy(read -> assertThat(read).isCompletedWithValue(0L));
+        assertThat(linearizable).noneMatch(CompletableFuture::isDone);
+    }
+
+    @ParameterizedTest
     @EnumSource(names = {"ON_LEADER", "ON_FOLLOWER"})
     void aBarrierNeedsAQuorum(Route route) {
         partitionWithAFreshLease();

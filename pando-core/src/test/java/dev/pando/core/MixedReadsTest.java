@@ -1,0 +1,59 @@
+package dev.pando.core;
+
+import static dev.pando.core.Fixture.A;
+import static dev.pando.core.Fixture.B;
+import static dev.pando.core.Fixture.C;
+import static dev.pando.core.Fixture.OPTIONS;
+import static dev.pando.core.Fixture.appended;
+import static dev.pando.core.Fixture.voters;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.core.message.Message.AppendRequest;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A request announces a lease exactly if its response could confirm a lease read (§6.4.1). */
+final class MixedReadsTest {
+    private final Member leader = Member.leading(voters(A, B, C).atLevel(2));
+
+    /** Every sequence of three reads: L takes a lease, and Q needs only a quorum. */
+    static List<String> reads() {
+        return List.of("QQQ", "QQL", "QLQ", "QLL", "LQQ", "LQL", "LLQ", "LLL");
+    }
+
+    @ParameterizedTest
+    @MethodSource("reads")
+    void sharedRoundAnnouncesALeaseIfAnyReadTakesOne(String reads) {
+        for (int id = 1; id <= reads.length(); id++) {
+            leader.core.step(new Event.Read(id, reads.charAt(id - 1) == 'L'));
+        }
+        assertAnnouncementCovers(reads);
+
+        leader.receive(appended(B, A, 2, 2, 1));
+        assertThat(leader.drain().outcomes())
+                .containsExactly(new Outcome.ReadIndex(1, 2), new Outcome.ReadIndex(2, 2), new Outcome.ReadIndex(3, 2));
+    }
+
+    @ParameterizedTest
+    @MethodSource("reads")
+    void overlappingRoundsAnnounceALeaseUntilTheLastLeaseReadIsConfirmed(String reads) {
+        for (int round = 1; round <= reads.length(); round++) {
+            leader.core.step(new Event.Read(round, reads.charAt(round - 1) == 'L'));
+            assertAnnouncementCovers(reads.substring(0, round));
+        }
+        for (int round = 1; round <= reads.length(); round++) {
+            leader.receive(appended(B, A, 2, 2, round));
+            assertThat(leader.drain().outcomes()).containsExactly(new Outcome.ReadIndex(round, 2));
+            leader.tick(OPTIONS.heartbeatTicks());
+            assertAnnouncementCovers(reads.substring(round));
+        }
+    }
+
+    private void assertAnnouncementCovers(String unconfirmed) {
+        assertThat(leader.drain().messages())
+                .extracting(message -> ((AppendRequest) message).leaseFree())
+                .as("leaseFree with the unconfirmed reads '%s'", unconfirmed)
+                .containsOnly(!unconfirmed.contains("L"));
+    }
+}

@@ -1,0 +1,43 @@
+package dev.pando.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class ShardQueriesTest {
+    private final Sharding sharding = new Sharding("m", 3);
+    private final List<DirectMap> shards =
+            Stream.generate(DirectMap::new).limit(sharding.shards()).toList();
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 7, 100})
+    void listingSkipsNoKeyWhenSeveralShardsReachTheSizeLimit(int limit) {
+        List<String> keys = IntStream.range(10, 40).mapToObj(i -> "key/" + i).toList();
+        byte[] value = new byte[MapQueries.MAX_BATCH_BYTES / 5];
+        keys.forEach(key -> shards.get(sharding.shardOf(key)).map.put(key, value));
+
+        MapPage<MapValue> page = read(MapCursor.firstPage("", limit));
+        List<String> listed = new ArrayList<>(page.entries().keySet());
+        while (page.cursor().isPresent() && listed.size() <= keys.size()) {
+            page = read(MapCursor.nextPage("", limit, page.cursor().get()));
+            listed.addAll(page.entries().keySet());
+        }
+
+        assertThat(listed).isEqualTo(keys);
+    }
+
+    private MapPage<MapValue> read(MapCommand.Page query) {
+        MapCommand.Page part = ShardQueries.partOf(query, shards.size());
+        return ShardQueries.merge(
+                sharding,
+                shards.stream()
+                        .map(shard -> new MapReader(shard, true).page(part))
+                        .toList(),
+                query.limit());
+    }
+}
