@@ -1,10 +1,12 @@
 package dev.pando.mutants;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,23 +19,26 @@ import java.util.concurrent.TimeUnit;
 final class Forks implements AutoCloseable {
     private static final long POLL_MS = 100;
 
-    private final String classPath;
+    private final List<String> classPath;
     private final Set<Process> running = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     /** @param classPath of the code as it is, workers included */
     Forks(String classPath) {
-        this.classPath = classPath;
+        this.classPath = Arrays.stream(classPath.split(File.pathSeparator))
+                .map(entry -> Path.of(entry).toAbsolutePath().toString())
+                .toList();
     }
 
     /**
      * Something for a worker to do.
      *
+     * @param directory its working directory
      * @param first stands before everything else on its class path
      * @param arguments of {@link Worker}
      * @param silenceSeconds of a processor's time after which it is taken for stuck, if it says nothing new
      */
-    record Task(List<Path> first, List<String> arguments, int silenceSeconds) {}
+    record Task(Path directory, List<Path> first, List<String> arguments, int silenceSeconds) {}
 
     /**
      * Runs a worker until it ends, or is stuck.
@@ -45,6 +50,7 @@ final class Forks implements AutoCloseable {
         Path output = Files.createTempFile(folder, "output", "");
         Path errors = Files.createTempFile(folder, "errors", "");
         Process process = new ProcessBuilder(command(task, folder))
+                .directory(task.directory().toFile())
                 .redirectOutput(output.toFile())
                 .redirectError(errors.toFile())
                 .start();
@@ -63,7 +69,7 @@ final class Forks implements AutoCloseable {
     private List<String> command(Task task, Path folder) {
         List<String> path = new ArrayList<>();
         task.first().forEach(entry -> path.add(entry.toString()));
-        path.add(classPath);
+        path.addAll(classPath);
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-ea",
@@ -73,7 +79,7 @@ final class Forks implements AutoCloseable {
                 "-Djava.net.preferIPv4Stack=true",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
                 "-cp",
-                String.join(java.io.File.pathSeparator, path),
+                String.join(File.pathSeparator, path),
                 Worker.class.getName()));
         command.addAll(task.arguments());
         return command;

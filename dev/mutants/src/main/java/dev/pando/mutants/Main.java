@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
                 + " rule tests catch each of them.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:every mutant was caught, three quarters of them without the rule tests",
+            "0:every mutant was caught, three quarters of the simulated ones without the rule tests",
             "1:a mutant survived, applies no more or does not compile, or too few were caught without the rule tests",
             "2:wrong usage"
         })
@@ -63,6 +63,11 @@ final class Main implements Callable<Integer> {
 
     @Option(names = "--all-catchers", description = "Ask all of them, also when one has noticed.")
     private boolean allCatchers;
+
+    @Option(
+            names = "--last-catch-only",
+            description = "Run only the check that dev/mutants/last-catches.txt records for each mutant.")
+    private boolean lastCatchOnly;
 
     @Option(
             names = "--seeds",
@@ -113,8 +118,8 @@ final class Main implements Callable<Integer> {
             mutants.forEach(mutant -> out(described(mutant)));
             return 0;
         }
-        List<Outcome> outcomes =
-                run(mutants, new RunOptions(catchers(), allCatchers, new Budget(seeds, states, seconds)));
+        List<Outcome> outcomes = run(
+                mutants, new RunOptions(catchers(), allCatchers, lastCatchOnly, new Budget(seeds, states, seconds)));
         if (remember) {
             LastCatches.read(root).with(outcomes).write(root);
         }

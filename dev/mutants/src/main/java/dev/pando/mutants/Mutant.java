@@ -36,7 +36,7 @@ record Mutant(String name, List<String> rows, String breaks, List<Edit> edits, S
         catchers = Collections.unmodifiableSet(EnumSet.copyOf(catchers));
     }
 
-    /** A mutant that every catcher may try. If its name begins with a row, it belongs to that row. */
+    /** A mutant for every catcher that runs its code. If its name begins with a row, it belongs to that row. */
     static Mutant of(String name, String breaks, Edit... edits) {
         String prefix = name.split("-", 2)[0].toUpperCase(Locale.ROOT);
         List<String> rows = ROW.matcher(prefix).matches() ? List.of(prefix) : List.of();
@@ -45,7 +45,10 @@ record Mutant(String name, List<String> rows, String breaks, List<Edit> edits, S
         if (all.stream().allMatch(edit -> edit.module() == SourceModule.CORE)) {
             catchers.add(Catcher.EXPLORATION);
         }
-        return new Mutant(name, rows, breaks, all, catchers, "");
+        Mutant mutant = new Mutant(name, rows, breaks, all, catchers, "");
+        return all.stream().anyMatch(edit -> edit.module().isSimulated())
+                ? mutant
+                : mutant.ruleTestsAlone("The simulator does not run this module.");
     }
 
     /** Belongs to other rows too. */

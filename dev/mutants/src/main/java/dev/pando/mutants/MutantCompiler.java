@@ -68,20 +68,26 @@ final class MutantCompiler {
         return classes;
     }
 
-    private List<Path> writeSources(Mutant mutant, Path folder) throws IOException, UnusableMutantException {
+    /** Returns the text of each edited file, by its path relative to a source folder. */
+    Map<Path, String> editedSources(Mutant mutant) throws IOException, UnusableMutantException {
         Map<Path, String> changed = new LinkedHashMap<>();
         for (Edit edit : mutant.edits()) {
-            Path target = folder.resolve(edit.module().relative(edit.name()));
+            Path target = edit.module().relative(edit.name());
             String before = changed.get(target);
             changed.put(target, edit.applyTo(before == null ? read(edit) : before));
         }
+        return changed;
+    }
+
+    private List<Path> writeSources(Mutant mutant, Path folder) throws IOException, UnusableMutantException {
         List<Path> written = new ArrayList<>();
-        for (Map.Entry<Path, String> entry : changed.entrySet()) {
-            Path parent = entry.getKey().getParent();
+        for (Map.Entry<Path, String> entry : editedSources(mutant).entrySet()) {
+            Path target = folder.resolve(entry.getKey());
+            Path parent = target.getParent();
             if (parent != null) {
                 Files.createDirectories(parent);
             }
-            written.add(Files.writeString(entry.getKey(), entry.getValue()));
+            written.add(Files.writeString(target, entry.getValue()));
         }
         return written;
     }

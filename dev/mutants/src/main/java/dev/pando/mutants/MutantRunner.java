@@ -41,7 +41,7 @@ final class MutantRunner implements AutoCloseable {
         this.options = options;
         this.compiler = new MutantCompiler(root, classPath);
         this.forks = new Forks(classPath);
-        this.folder = Files.createTempDirectory("pando-mutants");
+        this.folder = Files.createTempDirectory("pando-mutants").toAbsolutePath();
         this.baseline = new Baseline(forks, folder);
         this.lastCatches = LastCatches.read(root);
     }
@@ -116,7 +116,9 @@ final class MutantRunner implements AutoCloseable {
 
     /** Who is asked, and with how much to spend. */
     private List<Turn> turns(Mutant mutant) {
-        return Turn.inOrder(lastCatches.of(mutant), options.budget()).stream()
+        Catch last = lastCatches.of(mutant);
+        return Turn.inOrder(last, options.budget()).stream()
+                .filter(turn -> !options.lastCatchOnly() || new Catch(turn.catcher(), turn.place()).equals(last))
                 .filter(turn -> options.catchers().contains(turn.catcher())
                         && mutant.catchers().contains(turn.catcher()))
                 .toList();
@@ -165,18 +167,18 @@ final class MutantRunner implements AutoCloseable {
         };
     }
 
-    private static Question exploration(Budget budget) {
+    private Question exploration(Budget budget) {
         return (changed, bound) -> {
             List<String> arguments = List.of(
                     Catcher.EXPLORATION.name(),
                     bound,
                     Long.toString(budget.states()),
                     Integer.toString(budget.seconds()));
-            return new Forks.Task(changed, arguments, SEED_SILENCE_SECONDS);
+            return new Forks.Task(root, changed, arguments, SEED_SILENCE_SECONDS);
         };
     }
 
-    private static Question simulation(Budget budget) {
+    private Question simulation(Budget budget) {
         return (changed, seed) -> {
             boolean isAny = seed.equals(Catch.ANYWHERE);
             List<String> arguments = List.of(
@@ -184,7 +186,7 @@ final class MutantRunner implements AutoCloseable {
                     isAny ? "1" : seed,
                     isAny ? Integer.toString(budget.seeds()) : seed,
                     Integer.toString(budget.seconds()));
-            return new Forks.Task(changed, arguments, SEED_SILENCE_SECONDS);
+            return new Forks.Task(root, changed, arguments, SEED_SILENCE_SECONDS);
         };
     }
 
@@ -202,7 +204,7 @@ final class MutantRunner implements AutoCloseable {
             path.addAll(module.testClassPath(root));
             List<String> arguments =
                     List.of(catcher.name(), module.testClasses(root).toString(), testClass);
-            return new Forks.Task(path, arguments, TEST_SILENCE_SECONDS);
+            return new Forks.Task(module.directory(root), path, arguments, TEST_SILENCE_SECONDS);
         };
     }
 

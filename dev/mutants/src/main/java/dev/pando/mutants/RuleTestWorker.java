@@ -43,7 +43,7 @@ final class RuleTestWorker {
 
     /**
      * Of the test classes, those first that are about the list of pitfalls, and last those that run many rules together
-     * under seeds, and then whole members. One that asks about sources is left out.
+     * under seeds, and then whole members. Architecture tests and browser tests are left out.
      */
     private static List<String> names(Path testClasses, List<String> prefixes) {
         try (Stream<Path> files = Files.walk(testClasses)) {
@@ -52,6 +52,7 @@ final class RuleTestWorker {
                     .map(file -> file.substring(0, file.length() - ".class".length())
                             .replace(java.io.File.separatorChar, '.'))
                     .filter(name -> prefixes.stream().anyMatch(name::startsWith) && !name.endsWith(".ArchitectureTest"))
+                    .filter(name -> !name.startsWith("dev.pando.http.console."))
                     .sorted(Comparator.comparing(RuleTestWorker::rank).thenComparing(name -> name))
                     .toList();
         } catch (IOException e) {

@@ -10,6 +10,8 @@ enum SourceModule {
     STORAGE("pando-storage", "dev/pando/storage"),
     TRANSPORT("pando-transport", "dev/pando/transport"),
     RAFT("pando-raft", "dev/pando"),
+    RECIPES("pando-recipes", "dev/pando/recipes"),
+    HTTP("pando-http", "dev/pando/http"),
     /** Nobody mutates it: its tests are the scenarios that mutants of the others are put to. */
     TESTKIT("pando-testkit", "dev/pando/testkit");
 
@@ -40,8 +42,18 @@ enum SourceModule {
         return Path.of(basePackage).resolve(name + ".java");
     }
 
+    /** Returns whether the simulator and the scenarios run any of its code. */
+    boolean isSimulated() {
+        return this != RECIPES && this != HTTP;
+    }
+
+    /** Returns the working directory of its tests, which is the same as under Maven. */
+    Path directory(Path root) {
+        return root.resolve(folder);
+    }
+
     Path testClasses(Path root) {
-        return testClasses(root, folder);
+        return directory(root).resolve("target").resolve("test-classes");
     }
 
     boolean hasTest(Path root, String className) {
@@ -50,12 +62,10 @@ enum SourceModule {
 
     /** What its tests need beside the class path: their own classes, and those of tests that they build on. */
     List<Path> testClassPath(Path root) {
-        return this == RAFT
-                ? List.of(testClasses(root), testClasses(root, "pando-storage"), testClasses(root, "pando-transport"))
-                : List.of(testClasses(root));
-    }
-
-    private static Path testClasses(Path root, String folder) {
-        return root.resolve(folder).resolve("target").resolve("test-classes");
+        return switch (this) {
+            case RAFT -> List.of(testClasses(root), STORAGE.testClasses(root), TRANSPORT.testClasses(root));
+            case HTTP -> List.of(testClasses(root), TRANSPORT.testClasses(root));
+            default -> List.of(testClasses(root));
+        };
     }
 }

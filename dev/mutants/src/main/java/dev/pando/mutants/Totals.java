@@ -11,8 +11,9 @@ import java.util.Locale;
  * @param caughtByNetAlone by none of the rule tests but those that run many rules together under seeds
  * @param survived nobody noticed them
  * @param unusable apply no more, don't compile, or could not be decided
+ * @param simulated the mutants that are not left to the rule tests alone
  */
-record Totals(int caught, int caughtWithoutRuleTests, int caughtByNetAlone, int survived, int unusable) {
+record Totals(int caught, int caughtWithoutRuleTests, int caughtByNetAlone, int survived, int unusable, int simulated) {
     private static final int LEAST_PERCENT_WITHOUT_RULE_TESTS = 75;
 
     static Totals of(List<Outcome> outcomes) {
@@ -20,13 +21,16 @@ record Totals(int caught, int caughtWithoutRuleTests, int caughtByNetAlone, int 
         int withoutRuleTests = 0;
         int byNetAlone = 0;
         int survived = 0;
+        int simulated = 0;
         for (Outcome outcome : outcomes) {
             caught += outcome.state() == Outcome.State.CAUGHT ? 1 : 0;
             withoutRuleTests += outcome.isCaughtWithoutRuleTests() ? 1 : 0;
             byNetAlone += outcome.isCaughtByNetAlone() ? 1 : 0;
             survived += outcome.state() == Outcome.State.SURVIVED ? 1 : 0;
+            simulated += outcome.mutant().catchers().contains(Catcher.SIMULATION) ? 1 : 0;
         }
-        return new Totals(caught, withoutRuleTests, byNetAlone, survived, outcomes.size() - caught - survived);
+        return new Totals(
+                caught, withoutRuleTests, byNetAlone, survived, outcomes.size() - caught - survived, simulated);
     }
 
     int all() {
@@ -34,7 +38,7 @@ record Totals(int caught, int caughtWithoutRuleTests, int caughtByNetAlone, int 
     }
 
     double percentWithoutRuleTests() {
-        return all() == 0 ? 100 : 100.0 * caughtWithoutRuleTests / all();
+        return simulated == 0 ? 100 : 100.0 * caughtWithoutRuleTests / simulated;
     }
 
     /** @param isShareDemanded whether all were shown to exploration and simulation first */
@@ -47,13 +51,14 @@ record Totals(int caught, int caughtWithoutRuleTests, int caughtByNetAlone, int 
         return String.format(
                 Locale.ROOT,
                 "%d mutants: %d caught (%d by the net alone), %d survived, %d could not be tried; without the rule tests %d"
-                        + " (%.0f %%, %d %% are demanded).",
+                        + " of %d simulated (%.0f %%, %d %% are demanded).",
                 all(),
                 caught,
                 caughtByNetAlone,
                 survived,
                 unusable,
                 caughtWithoutRuleTests,
+                simulated,
                 percentWithoutRuleTests(),
                 LEAST_PERCENT_WITHOUT_RULE_TESTS);
     }

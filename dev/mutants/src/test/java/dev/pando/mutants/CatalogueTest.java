@@ -29,6 +29,19 @@ class CatalogueTest {
             new MutantCompiler(Project.ROOT, System.getProperty("java.class.path", ""));
 
     @Test
+    void everyMutantApplies() throws IOException {
+        Map<String, String> outdated = new TreeMap<>();
+        for (Mutant mutant : Catalogue.ALL) {
+            try {
+                assertThat(COMPILER.editedSources(mutant)).as(mutant.name()).isNotEmpty();
+            } catch (UnusableMutantException e) {
+                outdated.put(mutant.name(), e.getMessage());
+            }
+        }
+        assertThat(outdated).isEmpty();
+    }
+
+    @Test
     @Tag("slow")
     void everyMutantAppliesAndCompiles(@TempDir Path folder) {
         Map<String, String> unusable = Catalogue.ALL.parallelStream()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,8 +31,11 @@ class MutantRunnerTest {
             "s20-replicated-time-starts-anew");
 
     /** The rule tests are switched off: they have their own place in the build. */
-    private static final RunOptions WITHOUT_RULE_TESTS =
-            new RunOptions(EnumSet.of(Catcher.EXPLORATION, Catcher.SIMULATION), false, new Budget(50, 1_500_000, 120));
+    private static final RunOptions WITHOUT_RULE_TESTS = new RunOptions(
+            EnumSet.of(Catcher.EXPLORATION, Catcher.SIMULATION), false, false, new Budget(50, 1_500_000, 120));
+
+    private static final RunOptions LAST_CATCH_ONLY =
+            new RunOptions(EnumSet.allOf(Catcher.class), false, true, Budget.DEFAULT);
 
     private static final int JOBS = 2;
     private static final String MEDIAN = "return sorted[(size - 1) / 2];";
@@ -76,7 +80,7 @@ class MutantRunnerTest {
     }
 
     private static Outcome tried(Edit edit) throws IOException, InterruptedException {
-        RunOptions oneSeed = new RunOptions(Set.of(Catcher.SIMULATION), false, new Budget(1, 1, 60));
+        RunOptions oneSeed = new RunOptions(Set.of(Catcher.SIMULATION), false, false, new Budget(1, 1, 60));
         try (MutantRunner runner = runner(oneSeed)) {
             return runner.run(Mutant.of("s17-tried", "Whatever the test wants.", edit));
         }
@@ -84,5 +88,31 @@ class MutantRunnerTest {
 
     private static MutantRunner runner(RunOptions options) throws IOException {
         return new MutantRunner(Project.ROOT, System.getProperty("java.class.path", ""), options);
+    }
+
+    @Test
+    void recipeHttpAndGroupClientMutantsAreCaughtByTheirRecordedTests() throws IOException, InterruptedException {
+        Set<String> names = Set.of(
+                "recipe-lock-renewal-ignores-the-token",
+                "http-read-token-may-delete",
+                "group-client-follows-a-reused-name");
+        List<Mutant> mutants = Catalogue.ALL.stream()
+                .filter(mutant -> names.contains(mutant.name()))
+                .toList();
+        try (MutantRunner runner = runner(LAST_CATCH_ONLY)) {
+            List<Outcome> outcomes = runner.runAll(mutants, JOBS, outcome -> {});
+            assertThat(Totals.of(outcomes).caught())
+                    .as(new ResultTable(outcomes).text())
+                    .isEqualTo(names.size());
+        }
+    }
+
+    @Test
+    void lastCatchOnlyRunsNoCheckForAnUnrecordedMutant() throws IOException, InterruptedException {
+        Mutant mutant = Mutant.of(
+                "not-recorded", "Nothing commits.", SourceModule.CORE.edit("membership/Quorum", MEDIAN, "return 0;"));
+        try (MutantRunner runner = runner(LAST_CATCH_ONLY)) {
+            assertThat(runner.run(mutant)).isEqualTo(new Outcome(mutant, Outcome.State.SURVIVED, Map.of(), ""));
+        }
     }
 }

@@ -1,0 +1,50 @@
+package dev.pando.mutants;
+
+import static dev.pando.mutants.SourceModule.RAFT;
+
+import java.util.List;
+
+/** Mutants of how a client finds, administers and places hosted groups. */
+final class GroupClientMutants {
+    private static final String NOT_SIMULATED = "The simulator does not run this part of the client.";
+
+    private GroupClientMutants() {}
+
+    static final List<Mutant> ALL = List.of(
+            Mutant.of(
+                    "group-client-follows-a-reused-name",
+                    "The lookup for a deleted group returns another cluster with its name.",
+                    RAFT.edit(
+                            "client/hosts/GroupLookup", "&& (!hasCluster() || wanted.equals(located.cluster()))", "")),
+            Mutant.of(
+                    "group-client-takes-stopped-for-deleted",
+                    "A group whose replicas are all stopped is reported as unknown.",
+                    RAFT.edit("client/hosts/GroupLookup", "!stopped.isEmpty() ||", "")),
+            Mutant.of(
+                            "group-client-retries-on-a-restarted-host",
+                            "An operation is repeated on a host that no longer recognizes its id.",
+                            RAFT.edit(
+                                    "client/hosts/HostCall", "sentTo.incarnation() != welcome.incarnation()", "false"))
+                    .ruleTestsAlone(NOT_SIMULATED),
+            Mutant.of(
+                            "group-client-places-a-batch-on-the-same-hosts",
+                            "Groups that are created together all go to the same hosts.",
+                            RAFT.edit(
+                                    "client/placement/NewReplicas",
+                                    "chosen.forEach(host -> replicas.add(host, 1));",
+                                    ""))
+                    .ruleTestsAlone(NOT_SIMULATED),
+            Mutant.of(
+                            "group-client-transfers-a-troubled-group",
+                            "A rebalance transfers the leadership of a group that must stay where it is.",
+                            RAFT.edit(
+                                    "client/placement/LeaderPlanner",
+                                    "placement.mobility() == Placement.Mobility.FREE",
+                                    "true"))
+                    .ruleTestsAlone(NOT_SIMULATED),
+            Mutant.of(
+                            "group-client-lists-only-the-first-page",
+                            "A listing omits the replicas after a host's first page.",
+                            RAFT.edit("client/groups/Surveyor", "if (page.isLast()) {", "if (true) {"))
+                    .ruleTestsAlone(NOT_SIMULATED));
+}
