@@ -3,6 +3,7 @@ package dev.pando.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.Consistency;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.recipes.ReplicatedMap;
@@ -123,11 +124,16 @@ class KeyListingTest {
         }
         try (DurableServer server = new DurableServer(dir.resolve("a"), true, 2)) {
             assertThat(server.client.get("/map/k").text()).isEqualTo("v"); // waits for the new term's first entry
-            long head = server.member.log().head();
 
             assertThat(page(server.client, "")).isEqualTo("[k] more=false");
             assertThat(page(server.client, "consistency=local")).isEqualTo("[k] more=false");
-            assertThat(server.member.log().head()).isEqualTo(head);
+            // The member may append entries of its own after a restart, so the log's head is no evidence.
+            assertThat(ReplicatedMap.of(server.member, "settings")
+                            .listAfterAsync("", 1, "", Consistency.LINEARIZABLE)
+                            .join()
+                            .version())
+                    .as("the map's version, which is unknown until it applies a command")
+                    .isZero();
         }
     }
 
