@@ -47,7 +47,7 @@ public record GroupListing(List<Group> groups, List<HostLoad> hosts) {
      *     it is not in the roster or no roster is known
      * @param state {@code running}, {@code starting}, {@code stopped}, {@code failed}, {@code missing} (its host does
      *     not have it) or {@code unreachable}
-     * @param problem why it has failed or one of its state machines has halted; otherwise empty
+     * @param problem why it has failed, or is unhealthy because of a halted state machine or its disk; otherwise empty
      * @param commitIndex the highest committed index that it has; 0 unless it is running
      */
     public record Replica(

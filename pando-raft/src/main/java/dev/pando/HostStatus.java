@@ -46,7 +46,7 @@ public record HostStatus(
      * @param unready replicas that cannot serve for any reason; see {@link Member#readiness}
      * @param halted replicas with a halted state machine
      * @param diverged replicas with {@linkplain Vitals#divergedMachines diverged} state machines
-     * @param degraded leaders of a group with a member that is unreachable, stalled, repairing or out of disk space
+     * @param degraded leaders of a group with a member that is unreachable, stalled, repairing or unhealthy
      * @param withoutSpare leaders of a group that can commit, has three or more voters, and has no {@linkplain
      *     Status#spareVoters spare voter}
      */

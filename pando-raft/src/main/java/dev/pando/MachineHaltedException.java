@@ -1,8 +1,9 @@
 package dev.pando;
 
 /**
- * A state machine has halted on a member, because it failed to apply an entry. Its commands stay in the log and take
- * effect when it resumes. The member keeps running, and its other state machines keep serving.
+ * A state machine has halted on a member, because it failed to apply an entry or to restore a snapshot, or its results
+ * have diverged from those of the voters. Its commands stay in the log and take effect when it resumes. The member keeps
+ * running, and its other state machines keep serving.
  *
  * <p>If the cause is local to this member (a missing file, an older version), close the member, fix the cause and
  * resume it; it then retries the entry. If the command itself is the cause, the state machine halts at the same index

@@ -74,8 +74,8 @@ public interface Member extends AutoCloseable {
      * request. The command takes effect nowhere and is rejected if it is retried.
      *
      * <p>This is for an operator who has diagnosed a command that halts every member. The request is rejected unless
-     * the leader is halted at the same index. A member that did apply the command has diverged from the others, so its
-     * state machine then halts; replace it with a new member.
+     * the leader is halted at the same index. A member that did apply the command rebuilds its state machine without
+     * it, and so does any member that joins later.
      *
      * @param index the index of the command, from {@link Status#machines}
      * @throws IllegalArgumentException if this member is not halted at that index; nothing has changed
@@ -245,7 +245,7 @@ public interface Member extends AutoCloseable {
      * than one voter changes, the cluster uses joint consensus (§4.3): decisions need a majority of the old voters
      * <em>and</em> a majority of the new ones. Appends continue. Concurrent requests run one at a time.
      *
-     * <p>New voters must have caught up: join them as read replicas, then promote them. Removed members, including this
+     * <p>New voters must be healthy: join them as read replicas, then promote them. Removed members, including this
      * one, stop with {@link RemovedException}.
      *
      * @param wanted the changes. With {@link Reconfiguration#ifCurrentIs}, they apply only if {@link Roster#index}

@@ -329,7 +329,7 @@ public interface PandoClient extends AutoCloseable {
      * cluster uses joint consensus (§4.3): decisions need a majority of the old voters <em>and</em> a majority of the
      * new ones. Appends continue. Concurrent requests run one at a time.
      *
-     * <p>New voters must have caught up: join them as read replicas, then promote them. Removed members stop with
+     * <p>New voters must be healthy: join them as read replicas, then promote them. Removed members stop with
      * {@link RemovedException}.
      *
      * @param wanted the changes. With {@link Reconfiguration#ifCurrentIs}, they apply only if

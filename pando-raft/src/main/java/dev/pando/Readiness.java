@@ -30,7 +30,7 @@ public record Readiness(State state, String reason) {
         READY,
         /** The member is closing, leaving or closed, or has stopped after a failure such as a disk error. */
         STOPPED,
-        /** A state machine is halted on this member. */
+        /** A state machine is halted on this member, after a failure or because it has diverged. */
         HALTED,
         /** The member's disk is full, or a write to it is stalled. */
         DISK_UNWRITABLE,

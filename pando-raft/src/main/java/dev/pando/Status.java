@@ -27,8 +27,8 @@ import java.util.Optional;
  * @param events the reporting member's latest events, oldest first; at most {@value #MAX_EVENTS}
  * @param spareVoters how many more voters can fail while the cluster can still commit: 0 of one or two voters, 1 of
  *     three or four, and so on. A voter does not count if it is unresponsive, fetching a snapshot or under repair, or if
- *     its disk is full or stalled. It is 0 without a quorum. A follower reports the number that it last received from
- *     the leader, normally within the last election timeout, and 0 until then
+ *     its disk is full or stalled, or a state machine is halted. It is 0 without a quorum. A follower reports the
+ *     number that it last received from the leader, normally within the last election timeout, and 0 until then
  * @apiNote Application API.
  * @since 0.1
  */
@@ -98,9 +98,8 @@ public record Status(
                 .filter(member -> member.role().equals("voter") || member.role().equals("leader"))
                 .map(MemberStatus::state)
                 .toList();
-        long acknowledging = states.stream()
-                .filter(List.of("ok", "catching-up", "halted")::contains)
-                .count();
+        long acknowledging =
+                states.stream().filter(List.of("ok", "catching-up")::contains).count();
         return (int) Math.max(0, acknowledging - (states.size() / 2 + 1));
     }
 

@@ -76,6 +76,8 @@ public final class FakeCluster implements PandoFacade {
     String thirdRole = "learner";
     String otherState = "unreachable";
 
+    long otherMatchIndex = -1;
+
     /** The highest protocol level that the leader knows. */
     int highestLevel = 1;
 
@@ -141,8 +143,8 @@ public final class FakeCluster implements PandoFacade {
         List<Status.MemberStatus> members = new ArrayList<>();
         members.add(new Status.MemberStatus(
                 MEMBER, "127.0.0.1:10240", role(MEMBER, leader), "ok", log.size(), 0, 0, 0, highestLevel));
-        members.add(
-                new Status.MemberStatus(OTHER, "127.0.0.1:10241", role(OTHER, leader), otherState, -1, -1, -1, -1, -1));
+        members.add(new Status.MemberStatus(
+                OTHER, "127.0.0.1:10241", role(OTHER, leader), otherState, otherMatchIndex, -1, -1, -1, -1));
         if (third != null) {
             members.add(new Status.MemberStatus(third, "host:10242", thirdRole, "catching-up", 1, 1, 2, 700, 1));
         }

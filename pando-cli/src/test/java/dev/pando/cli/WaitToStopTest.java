@@ -95,4 +95,14 @@ final class WaitToStopTest {
             assertThat(real.out()).isEmpty();
         }
     }
+
+    @Test
+    void waitsForAHaltedVoterThatHasTheWholeLog() {
+        AtomicInteger polls = new AtomicInteger();
+        cluster.otherMatchIndex = Long.MAX_VALUE;
+        cluster.onStatus = () -> cluster.otherState = polls.incrementAndGet() == 1 ? "halted" : "ok";
+
+        assertThat(waitToStop("127.0.0.1:10240")).isZero();
+        assertThat(cli.err()).isEqualTo("waiting for 127.0.0.1:10241 (voter, halted)\n");
+    }
 }

@@ -185,6 +185,22 @@ public sealed interface Event {
     record Transfer(long requestId, @Nullable MemberId target) implements Event {}
 
     /**
+     * Gives a leader the health of the other members, for the rest of its term or until the next such event. Without
+     * one, it considers all healthy. It affects no vote and no commit.
+     *
+     * @param promotable the learners that may be promoted once their logs have caught up
+     * @param unhealthy the members to choose as a successor only if no other voter responds
+     * @hidden
+     * @since 0.3
+     */
+    record HealthChanged(Set<MemberId> promotable, Set<MemberId> unhealthy) implements Event {
+        public HealthChanged {
+            promotable = Set.copyOf(promotable);
+            unhealthy = Set.copyOf(unhealthy);
+        }
+    }
+
+    /**
      * A message to a member could not be delivered, or its connection broke. Messages in flight may be lost.
      *
      * @hidden

@@ -56,6 +56,9 @@ final class LeaderState extends RoleState {
      */
     boolean hasSentTimeoutNow;
 
+    /** The latest report on the other members' health; null if there was none. */
+    Event.@Nullable HealthChanged health;
+
     /**
      * Reads that are served together.
      *
@@ -68,6 +71,14 @@ final class LeaderState extends RoleState {
         this.term = term;
         this.firstIndex = firstIndex;
         this.baseTimeMs = baseTimeMs;
+    }
+
+    boolean isPromotable(MemberId learner) {
+        return health == null || health.promotable().contains(learner);
+    }
+
+    boolean isHealthy(MemberId member) {
+        return health == null || !health.unhealthy().contains(member);
     }
 
     @Override
@@ -84,6 +95,7 @@ final class LeaderState extends RoleState {
         copy.transferTarget = transferTarget;
         copy.transferTicks = transferTicks;
         copy.hasSentTimeoutNow = hasSentTimeoutNow;
+        copy.health = health;
         return copy;
     }
 
@@ -103,7 +115,8 @@ final class LeaderState extends RoleState {
             List.copyOf(readBatches),
             transferTarget,
             transferTicks,
-            hasSentTimeoutNow
+            hasSentTimeoutNow,
+            health
         };
     }
 }

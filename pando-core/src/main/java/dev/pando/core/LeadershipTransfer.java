@@ -57,17 +57,25 @@ final class LeadershipTransfer {
         }
     }
 
-    /** Returns the responsive voter with the longest log. In joint consensus only voters of C_new qualify (§4.3). */
+    /**
+     * Returns the responsive voter with the longest log, preferring healthy ones. In joint consensus only voters of
+     * C_new qualify (§4.3).
+     */
     private @Nullable MemberId mostUpToDateVoter(LeaderState leader) {
         Progress best = null;
         for (Progress progress : leader.followers.values()) {
             boolean isCandidate =
                     state.configuration().isLastingVoter(progress.member) && !progress.isUnresponsive(state.options);
-            if (isCandidate && (best == null || progress.matchIndex > best.matchIndex)) {
+            if (isCandidate && (best == null || isBetter(leader, progress, best))) {
                 best = progress;
             }
         }
         return best == null ? null : best.member;
+    }
+
+    private static boolean isBetter(LeaderState leader, Progress one, Progress other) {
+        boolean isHealthy = leader.isHealthy(one.member);
+        return isHealthy == leader.isHealthy(other.member) ? one.matchIndex > other.matchIndex : isHealthy;
     }
 
     /** Continues the transfer when its target acknowledges entries. */

@@ -266,6 +266,9 @@ final class Membership {
             if (obstacle(leader) != null) {
                 return;
             }
+            if (!leader.isPromotable(learner.id())) {
+                continue;
+            }
             Progress progress = leader.followers.get(learner.id());
             if (progress != null && progress.catchUp.isCaughtUp() && liveness.mayBeVoter(progress)) {
                 appending.append(leader, state.configuration().withPromoted(learner.id()));

@@ -131,6 +131,11 @@ public final class RaftCore {
         } else if (event instanceof Event.InTransit transit) {
             following.onInTransit(transit.member());
             whenLeading(leader -> replication.onInTransit(leader, transit.member()));
+        } else if (event instanceof Event.HealthChanged health) {
+            whenLeading(leader -> {
+                leader.health = health;
+                membership.proceed(leader);
+            });
         } else if (event instanceof Event.Woke woke) {
             wake(woke);
         }

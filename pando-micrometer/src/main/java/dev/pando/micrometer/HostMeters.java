@@ -79,7 +79,7 @@ final class HostMeters {
         condition("leaders", "Replicas that lead their group.", Conditions::leading);
         condition(
                 "leaders.degraded",
-                "Leaders with a member that is unreachable, stalled, repairing or out of disk space.",
+                "Leaders with a member that is unreachable, stalled, repairing or unhealthy.",
                 Conditions::degraded);
         condition(
                 "leaders.without.spare",

@@ -34,11 +34,15 @@ public final class StatusPackets {
 
     /** @param requestId 0 for a ping or an unsolicited status; the packet then omits vitals, events and details */
     public static Packet.StatusReply packet(long requestId, Status status) {
-        return packet(requestId, status, false);
+        return packet(requestId, status, false, Map.of());
     }
 
-    /** @param isForwarding see {@link #isForwarding} */
-    public static Packet.StatusReply packet(long requestId, Status status, boolean isForwarding) {
+    /**
+     * @param isForwarding see {@link #isForwarding}
+     * @param health further metrics, which other members read
+     */
+    public static Packet.StatusReply packet(
+            long requestId, Status status, boolean isForwarding, Map<String, Long> health) {
         return new Packet.StatusReply(
                 requestId,
                 status.cluster(),
@@ -64,11 +68,13 @@ public final class StatusPackets {
                                                 .toList()))
                         .orElse(null),
                 status.obstacle(),
-                vitals(status, requestId != 0, isForwarding));
+                vitals(status, requestId != 0, isForwarding, health));
     }
 
-    private static Packet.Vitals vitals(Status status, boolean isComplete, boolean isForwarding) {
+    private static Packet.Vitals vitals(
+            Status status, boolean isComplete, boolean isForwarding, Map<String, Long> health) {
         Map<String, Long> metrics = new LinkedHashMap<>(isComplete ? StatusMetrics.of(status.vitals()) : Map.of());
+        metrics.putAll(health);
         metrics.put(SPARE_VOTERS, (long) status.spareVoters());
         if (isForwarding) {
             metrics.put(FORWARDING, 1L);

@@ -32,6 +32,7 @@ final class RuntimeArchitectureTest {
         usesAllAbove("env");
         usesAllAbove("context");
         usesAllAbove("metrics");
+        usesAllAbove("health");
         usesBaseAnd("peer");
         usesBaseAnd("log");
         usesBaseAnd("session");
@@ -56,7 +57,8 @@ final class RuntimeArchitectureTest {
     }
 
     private static void usesBaseAnd(String layer, String... others) {
-        List<String> used = Stream.concat(Stream.of("internal", "env", "context", "metrics"), Stream.of(others))
+        List<String> used = Stream.concat(
+                        Stream.of("internal", "env", "context", "metrics", "health"), Stream.of(others))
                 .toList();
         assertThat(MAY_USE.keySet()).as("the layers before %s", layer).containsAll(used);
         MAY_USE.put(layer, used);

@@ -45,8 +45,8 @@ public interface SnapshotStore {
 
     /**
      * Starts receiving another member's snapshot as a replacement. On {@linkplain Transfer#complete completion} it
-     * replaces the current snapshot if that is still {@linkplain #isDamaged corrupt}. The replacement may be older,
-     * provided that the log has all entries after it.
+     * replaces the current snapshot if that is older or still {@linkplain #isDamaged corrupt}. The log must be durable
+     * up to the replacement's index, and have all entries after it.
      *
      * @throws StorageFullException if the disk is full
      */

@@ -30,8 +30,13 @@ final class StopBlockers {
                 continue;
             }
             long required = committed.getOrDefault(group.cluster(), group.commitIndex());
+            // Unhealthy replicas do not wait for each other, or no fix could be deployed.
+            boolean isHealthy = group.replicas().stream()
+                    .noneMatch(replica ->
+                            replica.host().equals(host) && !replica.problem().isEmpty());
             for (Replica replica : group.replicas()) {
-                String fault = replica.host().equals(host) && isRunning(replica) ? "" : fault(replica, required);
+                String fault =
+                        replica.host().equals(host) && isRunning(replica) ? "" : fault(replica, required, isHealthy);
                 if (!fault.isEmpty()) {
                     byCause.merge(replica.host() + " (" + fault, new Affected(group.name(), 0), Affected::andAnother);
                 }
@@ -64,13 +69,16 @@ final class StopBlockers {
     }
 
     /** A learner counts as missing, because it may be replacing a voter that is already removed. */
-    private static String fault(Replica replica, long requiredIndex) {
+    private static String fault(Replica replica, long requiredIndex, boolean mustBeHealthy) {
         boolean isLearner = replica.role().equals("learner");
         if (!isVoter(replica) && !isLearner) {
             return "";
         }
         if (!isRunning(replica)) {
             return replica.state();
+        }
+        if (mustBeHealthy && !replica.problem().isEmpty()) {
+            return "unhealthy";
         }
         return isLearner || replica.commitIndex() < requiredIndex ? "catching up" : "";
     }

@@ -20,8 +20,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "wait-to-stop",
         description = {
-            "Waits until a host can be stopped: in each group where it votes, every other voter runs and has caught"
-                    + " up. Groups that have no quorum anyway are ignored. The wait has no time limit.",
+            "Waits until a host can be stopped: in each group where it votes, every other voter is healthy and has"
+                    + " caught up. Groups that have no quorum anyway are ignored. The wait has no time limit.",
             "With --json: one object with host."
         })
 final class WaitToStopCommand extends GroupsSubcommand {

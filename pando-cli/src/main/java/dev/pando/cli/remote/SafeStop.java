@@ -10,6 +10,7 @@ import dev.pando.cli.support.ExitCode;
 import dev.pando.core.membership.MemberId;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -17,6 +18,7 @@ import java.util.stream.Collectors;
 /** Waits until a member can stop without becoming the second voter that is missing. Runs on the command's thread. */
 final class SafeStop {
     private static final int POLL_MS = 1000;
+    private static final Set<String> UNHEALTHY = Set.of("halted", "disk-full");
 
     private SafeStop() {}
 
@@ -75,17 +77,21 @@ final class SafeStop {
 
     /** A learner counts as missing, because it may be replacing a voter that is already removed. */
     private static String missingVoters(Status status, MemberId except, long earlierCommitIndex) {
+        boolean isHealthy = status.members().stream()
+                .noneMatch(member -> member.id().equals(except) && UNHEALTHY.contains(member.state()));
         return status.members().stream()
                 .filter(member ->
                         !member.role().equals("replica") && !member.id().equals(except))
-                .filter(member -> !isVoter(member) || !keepsUp(member, earlierCommitIndex))
+                .filter(member -> !isVoter(member)
+                        || !keepsUp(member, earlierCommitIndex)
+                        || (isHealthy && UNHEALTHY.contains(member.state())))
                 .map(member -> member.address() + " (" + member.role() + ", " + member.state() + ")")
                 .collect(Collectors.joining(", "));
     }
 
     /**
      * Under load a healthy follower is often a few entries behind, so it only needs what was committed one poll ago. A
-     * member with a halted state machine still votes and stores entries, and the restart may be what fixes it.
+     * halted member stores entries, which suffices for restarting an unhealthy one: otherwise no fix could be deployed.
      */
     private static boolean keepsUp(MemberStatus member, long earlierCommitIndex) {
         return switch (member.state()) {

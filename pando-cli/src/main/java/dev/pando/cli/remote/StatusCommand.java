@@ -59,7 +59,7 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(
             names = "--wait-to-stop",
             paramLabel = MemberSelector.LABEL,
-            description = "First wait until this member can be stopped: every other voter responds and has caught up."
+            description = "First wait until this member can be stopped: every other voter is healthy and has caught up."
                     + " Exits with 4 if the cluster has no quorum for --timeout. ID is " + MemberSelector.DESCRIPTION)
     private @Nullable String stopping;
 

@@ -15,11 +15,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What host {@code a} must wait for before it stops. */
 final class StopBlockersTest {
-    /** @param replicas each as host, role, state and commit index, separated by semicolons */
+    /** @param replicas each as host, role, state, commit index and any problem, separated by semicolons */
     private static Group group(String name, String replicas) {
         List<Replica> parsed = Stream.of(replicas.split("; ", -1))
                 .map(replica -> replica.split(" ", -1))
-                .map(word -> new Replica(word[0], Optional.empty(), word[1], word[2], "", Long.parseLong(word[3])))
+                .map(word -> new Replica(
+                        word[0],
+                        Optional.empty(),
+                        word[1],
+                        word[2],
+                        word.length > 4 ? word[4] : "",
+                        Long.parseLong(word[3])))
                 .toList();
         long commitIndex = parsed.stream().mapToLong(Replica::commitIndex).max().orElseThrow();
         return new Group(
@@ -42,7 +48,9 @@ final class StopBlockersTest {
         a leader running 9; b voter running 9; c learner running 9                        | c (catching up in g)
         a leader running 9; b voter running 9; c voter running 9; d replica unreachable 0 | ''
         a voter running 9; b voter failed 0; c voter unreachable 0                        | ''
-        a voter failed 0; b leader running 9; c voter running 1                           | ''
+        a leader running 9; b voter running 9; c voter running 9 halted                   | c (unhealthy in g)
+            a voter running 9 halted; b leader running 9; c voter running 9 halted            | ''
+            a voter failed 0; b leader running 9; c voter running 1                           | ''
         a replica running 9; b leader running 9; c voter running 9; d voter failed 0      | ''
         b leader running 9; c voter running 9; d voter failed 0                           | ''
         """)

@@ -121,7 +121,7 @@ final class RebalancePlan {
     }
 
     private boolean isPrepared(Seat seat) {
-        return seat.isUnfinishedMove() && seat.isRunning() && targets.contains(seat.host());
+        return seat.isUnfinishedMove() && seat.isRunning() && seat.problem().isEmpty() && targets.contains(seat.host());
     }
 
     /** Whether a replica has no vote and no purpose, unless a move puts it to use. */

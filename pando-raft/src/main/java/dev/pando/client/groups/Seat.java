@@ -95,7 +95,7 @@ record Seat(
             return "is not in the roster.";
         }
         if (!problem().isEmpty()) {
-            return "has a halted state machine: " + problem();
+            return "is unhealthy: " + problem();
         }
         if (role == Role.LEARNER) {
             return "is catching up.";

@@ -9,6 +9,7 @@ import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.OperatorEntries;
 import dev.pando.runtime.context.SeedWriteGate;
+import dev.pando.runtime.health.HaltLimit;
 import dev.pando.runtime.peer.LoopHandlers;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
@@ -83,7 +84,7 @@ final class AppendAdmission {
             return;
         }
         Session session = sessionOf(append, refresh(table));
-        Refusal alone = seedGate.rejection();
+        Refusal alone = append.machine() == OperatorEntries.MACHINE ? null : seedGate.rejection();
         if (session == null) {
             rejectUnknownSession(append, reject);
         } else if (!Objects.equals(session.owner(), sender)) {
@@ -159,6 +160,14 @@ final class AppendAdmission {
             reject.accept(rejection(append, unusable, next));
             return;
         }
+        if (unusable == null && validator.haltLimit().rejects(append.machine())) {
+            unusable = invalid(HaltLimit.MESSAGE);
+            if (session.owner() == null) {
+                // Rejection entries would grow the log. A member soon stops sending by itself.
+                reject.accept(rejection(append, unusable, next));
+                return;
+            }
+        }
         Refusal failure = null;
         int valid = 0;
         for (int i = 0; i < fresh.size() && failure == null; i++) {
@@ -177,6 +186,8 @@ final class AppendAdmission {
         }
         if (failure != null) {
             reject.accept(rejection(append, failure, session.lastSequence() + 1));
+        } else if (append.machine() == OperatorEntries.MACHINE) {
+            validator.haltLimit().skipAppended();
         }
     }
 
@@ -231,9 +242,14 @@ final class AppendAdmission {
             reject.accept(invalid("Member " + owner.brief() + " does not belong to the cluster."));
             return;
         }
-        Refusal notFormed = seedGate.rejection();
+        // A halted seed must be able to skip, because no second voter can join before that.
+        Refusal notFormed = owner != null && validator.isHalted() ? null : seedGate.rejection();
         if (notFormed != null) {
             reject.accept(notFormed);
+            return;
+        }
+        if (owner == null && validator.haltLimit().isReached()) {
+            reject.accept(invalid(HaltLimit.MESSAGE));
             return;
         }
         Refusal noSpace = owner == null ? closer.makeSpace(table) : null;

@@ -193,7 +193,7 @@ public final class CatalogManager {
     /** Returns why a state machine cannot be retired, or null if it can be or already is. */
     public Packet.@Nullable Refusal checkRetirement(String name) {
         if (node.configuration().machine(name).isPresent()) {
-            return seedGate.rejection();
+            return usage.isHalted() ? null : seedGate.rejection(); // no second voter can join during a halt
         }
         String why = hasCatalog()
                 ? "The cluster has no such state machine. "

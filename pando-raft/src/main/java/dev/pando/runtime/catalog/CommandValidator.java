@@ -12,6 +12,7 @@ import dev.pando.internal.MachineIds;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.OperatorEntries;
+import dev.pando.runtime.health.HaltLimit;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.nio.ByteBuffer;
@@ -33,13 +34,20 @@ public final class CommandValidator {
     private final MachineRegistry registry;
     private final MemberRegistrations members;
     private final LogUsage usage;
+    private final HaltLimit haltLimit;
 
     /** The catalog that {@link #byId} indexes. */
     private List<CatalogEntry> indexed = List.of();
 
     private final LongMap<CatalogEntry> byId = new LongMap<>();
 
-    public CommandValidator(NodeContext node, MachineRegistry registry, MemberRegistrations members, LogUsage usage) {
+    public CommandValidator(
+            NodeContext node,
+            MachineRegistry registry,
+            MemberRegistrations members,
+            LogUsage usage,
+            HaltLimit haltLimit) {
+        this.haltLimit = haltLimit;
         this.node = node;
         this.registry = registry;
         this.members = members;
@@ -212,6 +220,9 @@ public final class CommandValidator {
      * @return why the payload must not be sent, or null if it may
      */
     public @Nullable String checkBeforeSending(int machine, byte[] payload) {
+        if (haltLimit.rejects(machine)) {
+            return HaltLimit.MESSAGE;
+        }
         if (node.committedLevel() >= ProtocolLevel.MACHINE_CATALOG && canReplace(machine, null)) {
             return null;
         }
@@ -224,6 +235,14 @@ public final class CommandValidator {
     /** Returns whether the log holds a protocol level that is not known to be committed. */
     public boolean isLevelPending() {
         return node.configuration().level() > node.committedLevel();
+    }
+
+    public boolean isHalted() {
+        return usage.isHalted();
+    }
+
+    public HaltLimit haltLimit() {
+        return haltLimit;
     }
 
     /** Records that the leader has appended checked payloads. */

@@ -68,6 +68,11 @@ public final class LogUsage {
                         && progress.appliedIndex() >= snapshot.point().index());
     }
 
+    boolean isHalted() {
+        MachineProgress progress = machines.get();
+        return progress != null && progress.haltMessage(false) != null;
+    }
+
     @Nullable MachineProgress progress() {
         return machines.get();
     }

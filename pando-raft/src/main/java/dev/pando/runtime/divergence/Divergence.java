@@ -28,9 +28,7 @@ record Divergence(String machine, Mismatch mismatch, List<MemberId> agreeing, Li
     }
 
     String describe() {
-        String results = mismatch.fromIndex() == mismatch.toIndex()
-                ? "the result of entry " + mismatch.toIndex()
-                : "a result of entries " + mismatch.fromIndex() + " to " + mismatch.toIndex();
+        String results = mismatch.describe();
         MemberId odd = oddOneOut();
         String remedy = odd == null
                 ? "replace the members whose state is wrong."
@@ -38,6 +36,14 @@ record Divergence(String machine, Mismatch mismatch, List<MemberId> agreeing, Li
         return "State machine " + machine + " has diverged: " + results + " differs between " + names(agreeing)
                 + " and " + names(differing) + ". Make the state machine deterministic and its snapshot complete, then "
                 + remedy + " If only the encoding of equal results differs, override Codec.resultChecksum.";
+    }
+
+    /** Returns the reason for halting this member's state machine. */
+    static String describeOwn(String machine, Mismatch mismatch) {
+        return "State machine " + machine + " has diverged, and is halted on this member: " + mismatch.describe()
+                + " differs from that of the other voters. Make the state machine deterministic and its snapshot"
+                + " complete, then replace this member. If only the encoding of equal results differs, override"
+                + " Codec.resultChecksum.";
     }
 
     private static String names(List<MemberId> members) {

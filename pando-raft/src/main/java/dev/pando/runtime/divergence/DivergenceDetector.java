@@ -20,11 +20,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
 
 /**
  * Exchanges checksums of command results with the other members, and reports mismatches. Voters compare with every
- * member, and the other members with the voters. Nothing is sent while no commands are applied.
+ * member, and the other members with the voters. Nothing is sent while no commands are applied. A state machine whose
+ * results differ from those of a majority of the voters is halted.
  *
  * <p>The public methods run on the node's loop. Once a second they hand what has arrived to a round on the state
  * machine loop, which owns the checksums. That round hands back what to send and report.
@@ -42,13 +43,20 @@ public final class DivergenceDetector {
     private final PeerConnections peers;
     private final NodeMonitor monitor;
     private final EventLoop machineLoop;
-    private final Supplier<List<ResultChecksums>> instances;
+    private final Machines instances;
+    private final BooleanSupplier hasCaughtUp;
 
     // Used on the node's loop.
     private final List<Addressed> received = new ArrayList<>();
     private final Set<MemberId> reconnected = new TreeSet<>();
     private long roundStartNanos;
     private boolean isRoundRunning;
+
+    /** Whether a voter has confirmed the results of this member's catch-up, or none could in time. */
+    private boolean isConfirmed;
+
+    /** The time until which this member waits for that confirmation. */
+    private long confirmByNanos;
 
     /** The applied index at the start of the last round, if that left nothing to send or report; otherwise -1. */
     private long settledIndex = -1;
@@ -66,22 +74,41 @@ public final class DivergenceDetector {
     /** Counts up from the process's random id, so that no two instances on a member share an id. */
     private long lastInstance;
 
+    /** This member's state machines. Called on the state machine loop. */
+    public interface Machines {
+        /** Returns the checksums of the current instances. */
+        List<ResultChecksums> checksums();
+
+        /** Halts an instance whose state is wrong. May be called again in each round. */
+        void diverged(ResultChecksums instance, String message);
+    }
+
     /** A packet with its sender or recipient. */
     private record Addressed(MemberId member, Packet.Checksums packet) {}
 
     private record RoundInput(
-            Configuration configuration, List<Addressed> received, List<MemberId> reconnected, List<MemberId> ready) {}
+            Configuration configuration,
+            List<Addressed> received,
+            List<MemberId> reconnected,
+            List<MemberId> ready,
+            boolean isOverdue) {}
 
     private record RoundOutput(
-            List<Addressed> toSend, List<Divergence> divergences, long divergedMachines, boolean hasUnreported) {}
+            List<Addressed> toSend,
+            List<Divergence> divergences,
+            long divergedMachines,
+            boolean hasUnreported,
+            boolean isConfirmed) {}
 
-    /** @param instances supplies the checksums of the current state machine instances, on the state machine loop */
+    /** @param hasCaughtUp whether the first catch-up is over. Until then, a later entry may skip an applied command */
     public DivergenceDetector(
             NodeContext node,
             NodeResources resources,
             PeerConnections peers,
             NodeMonitor monitor,
-            Supplier<List<ResultChecksums>> instances) {
+            Machines instances,
+            BooleanSupplier hasCaughtUp) {
+        this.hasCaughtUp = hasCaughtUp;
         this.node = node;
         this.peers = peers;
         this.monitor = monitor;
@@ -89,12 +116,37 @@ public final class DivergenceDetector {
         this.instances = instances;
         this.lastInstance = resources.incarnation();
         this.roundStartNanos = node.loop().nanoTime();
+        restartConfirmation();
     }
 
     public void received(MemberId from, Packet.Checksums packet) {
         if (received.size() < MAX_RECEIVED) {
             received.add(new Addressed(from, packet));
         }
+        if (isComparing() || (packet.isFromStart() && !node.configuration().isVoter(from))) {
+            startRoundEarly();
+        }
+    }
+
+    /** Returns whether this member may be about to get a vote or the leadership, and its results are unconfirmed. */
+    public boolean isComparing() {
+        Configuration configuration = node.configuration();
+        return !isConfirmed
+                && configuration.level() >= ProtocolLevel.MACHINE_CATALOG
+                && (!configuration.isVoter(node.self())
+                        || node.config().options().priority() > 0);
+    }
+
+    /** Starts a round now or at the next tick, because a promotion may be waiting for it. */
+    public void startRoundEarly() {
+        roundStartNanos = node.loop().nanoTime() - ROUND_NANOS;
+        tick(-1);
+    }
+
+    /** Allows for a round on each side. Voters that have applied nothing since they restored a snapshot send nothing. */
+    private void restartConfirmation() {
+        confirmByNanos =
+                node.loop().nanoTime() + 2 * ROUND_NANOS + node.config().electionTimeoutNanos();
     }
 
     /** Notes a new connection to a member. What was sent over the previous one may have been lost. */
@@ -116,27 +168,38 @@ public final class DivergenceDetector {
         }
         if (trimmedIndex != appliedIndex) {
             trimmedIndex = appliedIndex;
-            machineLoop.execute(() -> instances.get().forEach(ResultChecksums::trim));
+            machineLoop.execute(() -> instances.checksums().forEach(ResultChecksums::trim));
         }
         return Long.MAX_VALUE;
     }
 
     /** Returns whether further rounds have nothing to do while the state machines stay at this index. */
     private boolean isIdle(long appliedIndex) {
-        return settledIndex == appliedIndex && received.isEmpty() && reconnected.isEmpty();
+        return settledIndex == appliedIndex && received.isEmpty() && reconnected.isEmpty() && !isComparing();
     }
 
-    /** @param appliedIndex the index up to which the state machines have applied the log */
+    /** @param appliedIndex the index up to which the state machines have applied the log; -1 if unknown */
     public void tick(long appliedIndex) {
         long now = node.loop().nanoTime();
+        boolean mayCompare = hasCaughtUp.getAsBoolean();
+        if (!mayCompare || !node.core().canCommit()) {
+            restartConfirmation();
+        }
         if (isRoundRunning || now - roundStartNanos < ROUND_NANOS) {
             return;
         }
         roundStartNanos = now;
+        if (!mayCompare) {
+            return;
+        }
         isRoundRunning = true;
         settledIndex = isIdle(appliedIndex) ? appliedIndex : -1;
-        RoundInput input =
-                new RoundInput(node.configuration(), List.copyOf(received), List.copyOf(reconnected), readyMembers());
+        RoundInput input = new RoundInput(
+                node.configuration(),
+                List.copyOf(received),
+                List.copyOf(reconnected),
+                readyMembers(),
+                !isConfirmed && now - confirmByNanos >= 0);
         received.clear();
         reconnected.clear();
         machineLoop.execute(() -> {
@@ -168,6 +231,7 @@ public final class DivergenceDetector {
 
     private void finish(RoundOutput output, long appliedIndex) {
         isRoundRunning = false;
+        isConfirmed |= output.isConfirmed();
         settledIndex = output.toSend().isEmpty() && !output.hasUnreported() ? appliedIndex : -1;
         if (node.isStopped()) {
             return;
@@ -194,6 +258,7 @@ public final class DivergenceDetector {
         List<Divergence> divergences = new ArrayList<>();
         long diverged = 0;
         boolean hasUnreported = false;
+        boolean areAllConfirmed = true;
         for (MachineComparison machine : machines.values()) {
             machine.retain(input.configuration());
             for (MemberId member : input.reconnected()) {
@@ -205,12 +270,27 @@ public final class DivergenceDetector {
             }
             diverged += machine.hasDiverged() ? 1 : 0;
             hasUnreported |= machine.hasUnreported();
+            areAllConfirmed &= judge(machine, input);
         }
-        return new RoundOutput(takeUnsent(input.ready()), divergences, diverged, hasUnreported);
+        return new RoundOutput(
+                takeUnsent(input.ready()), divergences, diverged, hasUnreported, areAllConfirmed || input.isOverdue());
+    }
+
+    /** Halts a state machine whose results are wrong. Returns whether a voter has confirmed them. */
+    private boolean judge(MachineComparison machine, RoundInput input) {
+        Configuration configuration = input.configuration();
+        boolean hasSupport = machine.isConfirmed(configuration);
+        Mismatch wrong = machine.outvoted(
+                configuration, input.isOverdue() && !hasSupport && !configuration.isVoter(node.self()));
+        if (wrong != null) {
+            instances.diverged(
+                    machine.own(), Divergence.describeOwn(machine.own().machine(), wrong));
+        }
+        return hasSupport;
     }
 
     private void trackInstances(Configuration configuration) {
-        for (ResultChecksums checksums : instances.get()) {
+        for (ResultChecksums checksums : instances.checksums()) {
             MachineComparison machine = machines.get(checksums.machine());
             if (machine == null) {
                 machine = new MachineComparison(checksums, ++lastInstance, new LogThrottle(machineLoop));

@@ -2,6 +2,8 @@ package dev.pando.runtime.divergence;
 
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Quorum;
+import dev.pando.core.membership.Server;
 import dev.pando.internal.LogThrottle;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
@@ -41,10 +43,14 @@ final class MachineComparison {
     /** The rounds for which {@link #unreported} has been waiting, up to the grace period. */
     private int waitedRounds;
 
+    /** The index of the last command when the comparison began. */
+    private final long initialIndex;
+
     MachineComparison(ResultChecksums own, long instance, LogThrottle throttle) {
         this.own = own;
         this.instance = instance;
         this.throttle = throttle;
+        this.initialIndex = own.lastIndex();
     }
 
     boolean isFor(ResultChecksums checksums) {
@@ -135,6 +141,40 @@ final class MachineComparison {
         });
         differing.forEach(unreported::remove);
         return new Divergence(own.machine(), earliest, agreeing, differing);
+    }
+
+    ResultChecksums own() {
+        return own;
+    }
+
+    /** Returns whether a voter has the same results for the commands from before the comparison began. */
+    boolean isConfirmed(Configuration configuration) {
+        return initialIndex == 0
+                || peers.entrySet().stream()
+                        .anyMatch(peer -> configuration.isVoter(peer.getKey())
+                                && peer.getValue().agreesUpTo(initialIndex));
+    }
+
+    /**
+     * Returns where this member's results differ from those that a majority of the voters share; null if nowhere.
+     *
+     * @param isOneEnough whether a single voter decides
+     */
+    @Nullable Mismatch outvoted(Configuration configuration, boolean isOneEnough) {
+        for (Server voter : configuration.voters()) {
+            PeerComparison peer = peers.get(voter.id());
+            if (peer != null
+                    && peer.firstMismatch() != null
+                    && (isOneEnough || Quorum.isQuorum(configuration, id -> sidesWith(id, peer)))) {
+                return peer.firstMismatch();
+            }
+        }
+        return null;
+    }
+
+    private boolean sidesWith(MemberId member, PeerComparison other) {
+        PeerComparison peer = peers.get(member);
+        return peer != null && peer.sidesWith(other);
     }
 
     /** Returns whether a mismatch waits for a later round to report it. */

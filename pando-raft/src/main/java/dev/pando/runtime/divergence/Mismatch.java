@@ -6,4 +6,10 @@ package dev.pando.runtime.divergence;
  * @param difference the other member's checksum of the range minus this member's. Two members with equal mismatches
  *     agree with each other
  */
-record Mismatch(long fromIndex, long toIndex, long difference) {}
+record Mismatch(long fromIndex, long toIndex, long difference) {
+    String describe() {
+        return fromIndex == toIndex
+                ? "the result of entry " + toIndex
+                : "a result of entries " + fromIndex + " to " + toIndex;
+    }
+}

@@ -2,7 +2,10 @@ package dev.pando.runtime.divergence;
 
 import dev.pando.transport.Packet.Checkpoint;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class PeerComparison {
     /** The most checkpoints that wait for this member to catch up. */
     static final int MAX_PENDING = 1_024;
+
+    private static final int MAX_DIFFERENCES = 256;
 
     private final long peerInstance;
 
@@ -28,6 +33,19 @@ final class PeerComparison {
 
     /** All results from this index to {@link #comparedIndex} are equal. */
     private long agreedFromIndex;
+
+    /** The first index at which both sums were known, and the offset just before it. */
+    private long firstIndex;
+
+    private long firstOffset;
+
+    private @Nullable Mismatch firstMismatch;
+
+    /** The latest totals of all differences since {@link #firstIndex}. Peers that share one had the same results. */
+    private final Set<Long> totalDifferences = new LinkedHashSet<>();
+
+    /** The latest differences in single results. */
+    private final Set<Long> resultDifferences = new LinkedHashSet<>();
 
     PeerComparison(long peerInstance) {
         this.peerInstance = peerInstance;
@@ -69,6 +87,8 @@ final class PeerComparison {
         long offsetBefore = theirs.sum() - ours.sum() - difference;
         Mismatch found = null;
         if (comparedIndex == 0) {
+            firstIndex = index;
+            firstOffset = offsetBefore;
             agreedFromIndex = index;
         } else if (offsetBefore != offset) {
             found = new Mismatch(comparedIndex + 1, index - 1, offsetBefore - offset);
@@ -80,7 +100,42 @@ final class PeerComparison {
         }
         comparedIndex = index;
         offset = offsetBefore + difference;
+        if (found != null) {
+            firstMismatch = firstMismatch == null ? found : firstMismatch;
+            remember(totalDifferences, offsetBefore - firstOffset);
+            remember(totalDifferences, offset - firstOffset);
+            remember(resultDifferences, difference);
+        }
         return found;
+    }
+
+    private static void remember(Set<Long> differences, long difference) {
+        if (difference != 0 && differences.add(difference) && differences.size() > MAX_DIFFERENCES) {
+            differences.remove(differences.iterator().next());
+        }
+    }
+
+    @Nullable Mismatch firstMismatch() {
+        return firstMismatch;
+    }
+
+    /** Returns whether the results have been compared up to an index, and were all equal. */
+    boolean agreesUpTo(long index) {
+        return firstMismatch == null && comparedIndex >= index;
+    }
+
+    /**
+     * Returns whether this peer and another differ from this member in the same way. Single results count only if the
+     * totals cannot match, because with random results each member would soon be outvoted on one.
+     */
+    boolean sidesWith(PeerComparison other) {
+        if (firstMismatch == null || other.firstMismatch == null) {
+            return false;
+        }
+        boolean haveSameOrigin =
+                firstMismatch.fromIndex() >= other.firstIndex && other.firstMismatch.fromIndex() >= firstIndex;
+        return !Collections.disjoint(totalDifferences, other.totalDifferences)
+                || (!haveSameOrigin && !Collections.disjoint(resultDifferences, other.resultDifferences));
     }
 
     /** Returns whether the peer is known to have this member's results throughout the range of a mismatch. */

@@ -70,7 +70,7 @@ public final class ResultChecksums {
     }
 
     /** The state machine's name. */
-    String machine() {
+    public String machine() {
         return machine;
     }
 

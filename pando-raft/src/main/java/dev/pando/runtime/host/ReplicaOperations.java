@@ -138,8 +138,22 @@ final class ReplicaOperations {
                     + predecessor.brief() + ": the first must be a read replica and the second a voter, but the voters"
                     + " are " + roster.voters() + ". Another caller may be changing the group.");
         }
-        return local.reconfigureAsync(Reconfiguration.of(new Change.Promote(self), new Change.Remove(predecessor))
-                .ifCurrentIs(roster.index()));
+        String problem = ReplicaReports.problemOf(local);
+        CompletableFuture<Void> change = isAppended || problem.isEmpty() // a leader of an older version does not check
+                ? local.reconfigureAsync(Reconfiguration.of(new Change.Promote(self), new Change.Remove(predecessor))
+                        .ifCurrentIs(roster.index()))
+                : CompletableFuture.failedFuture(
+                        new NotDoneException("Only a healthy member can become a voter. " + problem));
+        return change.exceptionallyCompose(failure -> abandonIfUnhealthy(local).thenCompose(removed -> change));
+    }
+
+    /** Removes the new replica of a failed move, so that the group is as it was. */
+    private static CompletableFuture<?> abandonIfUnhealthy(LocalMember local) {
+        MemberId self = local.self().id();
+        return has(local.roster().replicas(), self)
+                        && !ReplicaReports.problemOf(local).isEmpty()
+                ? removeNonVoter(local, self).handle((done, failure) -> true)
+                : CompletableFuture.completedFuture(false);
     }
 
     private static CompletableFuture<?> removeNonVoter(LocalMember local, MemberId member) {

@@ -1,8 +1,8 @@
 package dev.pando.runtime.host;
 
 import dev.pando.HostedGroup;
-import dev.pando.MachinesStatus;
 import dev.pando.Peer;
+import dev.pando.Readiness;
 import dev.pando.Roster;
 import dev.pando.Status;
 import dev.pando.core.membership.ClusterId;
@@ -88,7 +88,7 @@ final class ReplicaReports {
         return new HostPacket.Replica(
                 view.group(),
                 state,
-                status.machines().map(MachinesStatus::trouble).orElse(""),
+                problemOf(member),
                 view.cluster(),
                 view.id(),
                 !roster.replicas().isEmpty() && wantsNoVote(view.group()),
@@ -97,6 +97,14 @@ final class ReplicaReports {
                 status.leader().orElse(null),
                 entries(roster),
                 view.launch());
+    }
+
+    /** Returns why a running replica is unhealthy; empty if it is healthy. */
+    static String problemOf(LocalMember member) {
+        Readiness readiness = member.readiness();
+        return readiness.state() == Readiness.State.HALTED || readiness.state() == Readiness.State.DISK_UNWRITABLE
+                ? readiness.reason()
+                : "";
     }
 
     /** Asks the application, because a member that joined for a move has modified options. */

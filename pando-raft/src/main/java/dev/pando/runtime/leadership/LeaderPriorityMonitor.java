@@ -5,13 +5,15 @@ import dev.pando.core.FollowerStatus;
 import dev.pando.core.Outcome;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.health.ClusterHealth;
 import dev.pando.runtime.peer.PeerConnections;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transfers leadership to a voter with a higher configured priority (§3.10), once that voter is responsive and has all
- * committed entries. Runs on the node's event loop.
+ * Transfers leadership (§3.10) to a healthy voter, if that has a higher priority or this member is unhealthy. The voter
+ * must be responsive and have all committed entries. It must also have applied those that this member failed on, or
+ * leadership would bounce when an entry halts every member. Runs on the node's event loop.
  */
 public final class LeaderPriorityMonitor {
     /**
@@ -20,15 +22,39 @@ public final class LeaderPriorityMonitor {
      */
     private static final int MIN_LEADER_ELECTION_TIMEOUTS = 5;
 
+    /** An unhealthy leader waits this many ticks with a successor in sight, because its own halt may be about to end. */
+    private static final int UNHEALTHY_TICKS = 4;
+
+    private static final int MAX_BACKOFF_ELECTION_TIMEOUTS = 64;
+
     private final NodeContext node;
     private final PeerConnections peers;
+    private final ClusterHealth health;
     private final Predicate<MemberId> isUnfit;
 
     /** Ticks since this member became leader or last attempted a transfer. */
     private int ticks;
 
+    private int unhealthyTicks;
+
+    /** The index that a successor must have applied: a recent commit index, or that at which this leader failed. */
+    private long requiredIndex;
+
+    /** The commit index that becomes the {@link #requiredIndex} after an election timeout. */
+    private long nextRequiredIndex;
+
+    private boolean wasHealthy = true;
+
+    /** The time of the last transfer for lack of health, and the wait before the next. Each attempt delays appends. */
+    private long attemptNanos;
+
+    private long backoffNanos;
+
     /** @param isUnfit whether a member lacks a state machine in use; it then ranks below every priority */
-    public LeaderPriorityMonitor(NodeContext node, PeerConnections peers, Predicate<MemberId> isUnfit) {
+    public LeaderPriorityMonitor(
+            NodeContext node, PeerConnections peers, ClusterHealth health, Predicate<MemberId> isUnfit) {
+        this.health = health;
+        this.attemptNanos = node.loop().nanoTime();
         this.isUnfit = isUnfit;
         this.node = node;
         this.peers = peers;
@@ -37,9 +63,24 @@ public final class LeaderPriorityMonitor {
     public void tick() {
         if (!node.isLeader()) {
             ticks = 0;
+            wasHealthy = true;
             return;
         }
         ticks++;
+        boolean isHealthy = health.isHealthy();
+        if (isHealthy != wasHealthy) {
+            wasHealthy = isHealthy;
+            unhealthyTicks = 0;
+            requiredIndex = node.commitIndex();
+        }
+        if (!isHealthy) {
+            transferToHealthyVoter();
+            return;
+        }
+        if (ticks % node.config().electionTicks() == 0) {
+            requiredIndex = nextRequiredIndex;
+            nextRequiredIndex = node.commitIndex();
+        }
         if (ticks < MIN_LEADER_ELECTION_TIMEOUTS * node.config().electionTicks()) {
             return;
         }
@@ -52,6 +93,21 @@ public final class LeaderPriorityMonitor {
                             preferred.brief());
             node.request(id -> new Event.Transfer(id, preferred), this::onOutcome);
         }
+    }
+
+    private void transferToHealthyVoter() {
+        MemberId successor = preferred();
+        long elapsedNanos = node.loop().nanoTime() - attemptNanos;
+        if (successor == null || ++unhealthyTicks < UNHEALTHY_TICKS || elapsedNanos < backoffNanos) {
+            return;
+        }
+        long timeoutNanos = node.config().electionTimeoutNanos();
+        backoffNanos = elapsedNanos < 2 * backoffNanos
+                ? Math.min(2 * backoffNanos, MAX_BACKOFF_ELECTION_TIMEOUTS * timeoutNanos)
+                : MIN_LEADER_ELECTION_TIMEOUTS * timeoutNanos;
+        attemptNanos = node.loop().nanoTime();
+        node.log().info("Transferring leadership to member {}, because this member is unhealthy.", successor.brief());
+        node.request(id -> new Event.Transfer(id, successor), this::onOutcome);
     }
 
     /** Returns whether no transfer is pending. */
@@ -70,7 +126,9 @@ public final class LeaderPriorityMonitor {
      * if there is none.
      */
     private @Nullable MemberId preferred() {
-        int highest = isUnfit.test(node.self()) ? -1 : node.config().options().priority();
+        int highest = !health.isHealthy() || isUnfit.test(node.self())
+                ? -1
+                : node.config().options().priority();
         FollowerStatus best = null;
         for (FollowerStatus follower : node.core().followers()) {
             int priority =
@@ -88,6 +146,7 @@ public final class LeaderPriorityMonitor {
         return node.configuration().isLastingVoter(follower.member())
                 && follower.state() == FollowerStatus.State.PIPELINE
                 && follower.silentTicks() < node.config().electionTicks() / 2
-                && follower.matchIndex() >= node.commitIndex();
+                && follower.matchIndex() >= node.commitIndex()
+                && health.isFitToLead(follower.member(), requiredIndex);
     }
 }

@@ -3,11 +3,13 @@ package dev.pando.runtime.leadership;
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,7 @@ public final class LeadershipTransfers {
     private static final int DEADLINE_ELECTION_TIMEOUTS = 3;
 
     private final NodeContext node;
+    private final Function<MemberId, @Nullable String> problems;
     private final List<Pending> pending = new ArrayList<>();
     private long currentTick;
 
@@ -57,7 +60,9 @@ public final class LeadershipTransfers {
         }
     }
 
-    public LeadershipTransfers(NodeContext node) {
+    /** @param problems returns why a member should not succeed this one, or null */
+    public LeadershipTransfers(NodeContext node, Function<MemberId, @Nullable String> problems) {
+        this.problems = problems;
         this.node = node;
     }
 
@@ -84,6 +89,11 @@ public final class LeadershipTransfers {
             reply.accept(new Packet.Transferred(request.requestId(), node.term(), node.self()));
             return;
         }
+        String problem = problemOf(request.target());
+        if (problem != null) {
+            reply.accept(rejected(request, Packet.Refusal.Code.INVALID, problem));
+            return;
+        }
         Pending transfer = add(request, reply, node.self(), DEADLINE_ELECTION_TIMEOUTS);
         node.request(id -> new Event.Transfer(id, request.target()), outcome -> {
             if (outcome instanceof Outcome.Transferring transferring) {
@@ -92,6 +102,21 @@ public final class LeadershipTransfers {
                 complete(transfer, new Packet.Refused(request.requestId(), rejection(refused)));
             }
         });
+    }
+
+    /** Returns why the target, or without one each responsive voter, would transfer leadership back; otherwise null. */
+    private @Nullable String problemOf(@Nullable MemberId target) {
+        String problem = null;
+        for (Server voter : node.configuration().voters()) {
+            MemberId id = voter.id();
+            if (!id.equals(node.self()) && node.isResponsive(id) && (target == null || id.equals(target))) {
+                problem = problems.apply(id);
+                if (problem == null) {
+                    break;
+                }
+            }
+        }
+        return problem;
     }
 
     /** Maps a rejection by the Raft core. It is retryable unless the target is unreachable, which the user must fix. */

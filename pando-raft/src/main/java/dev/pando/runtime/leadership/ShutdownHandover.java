@@ -5,6 +5,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.append.MemberSession;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.health.ClusterHealth;
 import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.transport.Packet;
 import java.util.Comparator;
@@ -20,11 +21,17 @@ public final class ShutdownHandover {
     private final MemberSession memberSession;
     private final LeaderRequests leaderRequests;
     private final PeerConnections peers;
+    private final ClusterHealth health;
     private int ticksLeft;
     private boolean isTransferring;
 
     public ShutdownHandover(
-            NodeContext node, MemberSession memberSession, LeaderRequests leaderRequests, PeerConnections peers) {
+            NodeContext node,
+            MemberSession memberSession,
+            LeaderRequests leaderRequests,
+            PeerConnections peers,
+            ClusterHealth health) {
+        this.health = health;
         this.node = node;
         this.memberSession = memberSession;
         this.leaderRequests = leaderRequests;
@@ -60,14 +67,16 @@ public final class ShutdownHandover {
         }
     }
 
-    /** Returns the connected voter with the longest log; null if there is none or this member is not the leader. */
+    /** Returns the connected voter with the longest log, preferring healthy ones; null if this member leads none. */
     private @Nullable MemberId successor() {
         return !node.isLeader()
                 ? null
                 : node.core().followers().stream()
                         .filter(follower ->
                                 node.configuration().isVoter(follower.member()) && peers.isOpen(follower.member()))
-                        .max(Comparator.comparingLong(FollowerStatus::matchIndex))
+                        .max(Comparator.comparing(
+                                        (FollowerStatus follower) -> !health.isKnownUnhealthy(follower.member()))
+                                .thenComparingLong(FollowerStatus::matchIndex))
                         .map(FollowerStatus::member)
                         .orElse(null);
     }

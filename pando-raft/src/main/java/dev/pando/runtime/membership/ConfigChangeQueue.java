@@ -11,6 +11,7 @@ import dev.pando.core.membership.Server;
 import dev.pando.internal.UnknownAddress;
 import dev.pando.runtime.catalog.CatalogManager;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.health.VoterChecks;
 import dev.pando.runtime.peer.IncarnationRegistry;
 import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.runtime.peer.ProtocolLevelManager;
@@ -38,6 +39,7 @@ public final class ConfigChangeQueue {
     private final IncarnationRegistry incarnations;
     private final PeerDialer dialer;
     private final CatalogManager catalog;
+    private final VoterChecks voters;
     private final ArrayDeque<PendingChange> waiting = new ArrayDeque<>();
 
     /** Whether the head of {@link #waiting} has been submitted to the Raft core and awaits its response. */
@@ -50,6 +52,9 @@ public final class ConfigChangeQueue {
 
     /** How long the head of {@link #waiting} has been waiting for its new voters to catch up. */
     private long catchUpTicks;
+
+    /** When the members were first checked for the head of {@link #waiting}; null until then. */
+    private VoterChecks.@Nullable Start checkStart;
 
     /** The log index of the head of {@link #waiting}; 0 if not appended. It commits in this leader's term or never. */
     private long appendedIndex;
@@ -84,7 +89,9 @@ public final class ConfigChangeQueue {
             ProtocolLevelManager levels,
             IncarnationRegistry incarnations,
             PeerDialer dialer,
-            CatalogManager catalog) {
+            CatalogManager catalog,
+            VoterChecks voters) {
+        this.voters = voters;
         this.catalog = catalog;
         this.levels = levels;
         this.incarnations = incarnations;
@@ -172,8 +179,13 @@ public final class ConfigChangeQueue {
     }
 
     public void tick() {
-        deferred = false;
         catchUpTicks++;
+        retry();
+    }
+
+    /** Retries a deferred change, for example because a member has reported its health. */
+    public void retry() {
+        deferred = false;
         proceed();
     }
 
@@ -185,6 +197,7 @@ public final class ConfigChangeQueue {
         completeCommitted();
         List<PendingChange> lost = List.copyOf(waiting);
         waiting.clear();
+        checkStart = null;
         submitted = false;
         appendedIndex = 0;
         lost.forEach(pending -> pending.reject(node.rejections().noLeader()));
@@ -204,6 +217,7 @@ public final class ConfigChangeQueue {
 
     private void removeFirst() {
         waiting.remove();
+        checkStart = null;
         catchUpTicks = 0;
     }
 
@@ -228,7 +242,17 @@ public final class ConfigChangeQueue {
     }
 
     private void propose(PendingChange pending, LongFunction<Event> change) {
-        node.request(change, outcome -> onOutcome(pending, outcome));
+        Outcome unhealthy = null;
+        if (change.apply(0) instanceof Event.Reconfigure event && node.core().hasCommittedInTerm()) {
+            checkStart = checkStart == null ? voters.start() : checkStart;
+            unhealthy = voters.check(event.reconfiguration(), checkStart);
+        }
+        if (unhealthy == null) {
+            node.request(change, outcome -> onOutcome(pending, outcome));
+        } else {
+            Outcome rejection = unhealthy;
+            node.loop().execute(() -> onOutcome(pending, rejection));
+        }
     }
 
     /** Checks the conditions for joining that the Raft core does not check. Returns the rejection, or null. */

@@ -2,6 +2,7 @@ package dev.pando.runtime.membership;
 
 import dev.pando.JoinException;
 import dev.pando.RaftException;
+import dev.pando.Readiness;
 import dev.pando.RemovedException;
 import dev.pando.core.membership.Configuration;
 import dev.pando.runtime.append.MemberSession;
@@ -9,6 +10,7 @@ import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.context.SeedWriteGate;
+import dev.pando.runtime.health.ClusterHealth;
 import dev.pando.runtime.leadership.ShutdownHandover;
 import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.runtime.peer.PeerDialer;
@@ -33,6 +35,11 @@ public final class MembershipLifecycle {
     private final PeerDialer dialer;
     private final SeedWriteGate seedGate;
     private final NodeResources resources;
+    private final ClusterHealth health;
+
+    /** The health problem that delays the join, with a leading space; otherwise empty. Read by any thread. */
+    private volatile String joinProblem = "";
+
     private volatile @Nullable JoinProcedure joining;
     private @Nullable JoinAbandonment abandonment;
     private @Nullable LeaveProcedure leaving;
@@ -64,7 +71,9 @@ public final class MembershipLifecycle {
             PeerConnections peers,
             ProtocolLevelManager levels,
             PeerDialer dialer,
-            SeedWriteGate seedGate) {
+            SeedWriteGate seedGate,
+            ClusterHealth health) {
+        this.health = health;
         this.node = node;
         this.memberSession = memberSession;
         this.leaderRequests = leaderRequests;
@@ -76,6 +85,9 @@ public final class MembershipLifecycle {
     }
 
     public void tick() {
+        if (joining != null && !resources.voting().isDone()) {
+            checkJoiningHealth();
+        }
         if (abandonment != null) {
             abandonment.tick();
         }
@@ -101,6 +113,15 @@ public final class MembershipLifecycle {
         JoinProcedure procedure = new JoinProcedure(node, resources, this, levels, dialer, admission);
         joining = procedure;
         procedure.start();
+    }
+
+    /** The leader promotes no unhealthy learner. A full disk, or a halt on all members, may end before the timeout. */
+    private void checkJoiningHealth() {
+        Readiness problem = health.problem();
+        joinProblem = problem == null ? "" : " Only a healthy member can become a voter. " + problem.reason();
+        if (problem != null && node.configuration().isLearner(node.self()) && health.isHaltedUnlikeLeader()) {
+            resources.voting().completeExceptionally(new JoinException("The join has failed." + joinProblem));
+        }
     }
 
     void joinRejected(String detail) {
@@ -144,7 +165,7 @@ public final class MembershipLifecycle {
     /** Describes the responses to the join requests so far; empty if none were sent. Called by any thread. */
     public String lastJoinErrors() {
         JoinProcedure procedure = joining;
-        return procedure == null ? "" : procedure.lastErrors();
+        return procedure == null ? "" : procedure.lastErrors() + joinProblem;
     }
 
     private void stopJoining() {
@@ -165,7 +186,11 @@ public final class MembershipLifecycle {
                 if (hasCurrentAddress(configuration)) {
                     stopJoining();
                 }
-                resources.voting().complete(null);
+                if (joining != null && configuration.isReplica(node.self())) { // its promotion may follow at once
+                    health.whenChecked(index, () -> resources.voting().complete(null));
+                } else {
+                    resources.voting().complete(null);
+                }
             }
         } else if (lastMemberIndex != 0 && !node.configuration().contains(node.self())) {
             // This configuration is committed, and is newer than the one that contained this member.
@@ -289,7 +314,7 @@ public final class MembershipLifecycle {
      */
     public void stopGracefully() {
         if (!node.isStopped() && handover == null) {
-            handover = new ShutdownHandover(node, memberSession, leaderRequests, peers);
+            handover = new ShutdownHandover(node, memberSession, leaderRequests, peers, health);
             handover.begin();
         }
     }

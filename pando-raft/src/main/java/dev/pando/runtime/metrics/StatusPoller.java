@@ -6,7 +6,9 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,8 @@ public final class StatusPoller {
 
     private static final Packet PING = new Packet.Status(PING_ID, true);
 
+    private static final long MIN_EXTRA_DELAY_NANOS = 1_000_000;
+
     /** A status is ignored after this many election timeouts. */
     private static final int EXPIRY_TIMEOUTS = 3;
 
@@ -29,6 +33,14 @@ public final class StatusPoller {
     private final BiConsumer<MemberId, Packet> send;
     private final Predicate<MemberId> isOutboundBusy;
     private final Map<MemberId, Report> reports = new TreeMap<>();
+
+    /** The members for which an extra poll is scheduled. */
+    private final Set<MemberId> awaited = new TreeSet<>();
+
+    /** The delay of the last extra poll, and when it was scheduled. */
+    private long extraDelayNanos;
+
+    private long extraScheduledNanos;
 
     /** The leader and the configuration at the last poll. A change of either causes a poll at once. */
     private @Nullable MemberId leader;
@@ -39,7 +51,8 @@ public final class StatusPoller {
     /** Ticks since the leader last answered a poll, became known, or was receiving data ahead of the polls. */
     private long unansweredTicks;
 
-    private record Report(Packet.StatusReply status, long atNanos) {}
+    /** @param atNanos the time from which the expiry counts */
+    private record Report(Packet.StatusReply status, long arrivedNanos, long atNanos) {}
 
     /**
      * @param send sends over the connection that this member opened to another
@@ -69,7 +82,7 @@ public final class StatusPoller {
     /** Keeps the reports from expiring for the time that the group was quiescent, in which changes are pushed. */
     public void renewReports() {
         long now = node.loop().nanoTime();
-        reports.replaceAll((member, report) -> new Report(report.status, now));
+        reports.replaceAll((member, report) -> new Report(report.status, report.arrivedNanos, now));
     }
 
     private void poll() {
@@ -87,12 +100,39 @@ public final class StatusPoller {
         }
     }
 
+    /** Polls a member on whose status a decision waits. The delay doubles with each call in a series, up to a tick. */
+    public void pollSoon(MemberId member) {
+        if (!awaited.add(member)) {
+            return;
+        }
+        long now = node.loop().nanoTime();
+        long tickNanos = node.config().core().tickMs() * 1_000_000L;
+        boolean isSeries = now - extraScheduledNanos < extraDelayNanos + tickNanos;
+        extraDelayNanos = Math.max(MIN_EXTRA_DELAY_NANOS, isSeries ? Math.min(2 * extraDelayNanos, tickNanos) : 0);
+        extraScheduledNanos = now;
+        node.loop().schedule(extraDelayNanos, () -> {
+            awaited.remove(member);
+            if (!node.isStopped() && !isOutboundBusy.test(member)) {
+                send.accept(member, PING);
+            }
+        });
+    }
+
+    /** Discards the status of a member that has reconnected, and so may have restarted. */
+    public void reconnected(MemberId member) {
+        if (node.isLeader()) {
+            reports.remove(member);
+            pollSoon(member);
+        }
+    }
+
     /** Handles a response from a member. Returns whether it was the response to a poll. */
     public boolean received(MemberId from, Packet packet) {
         if (!(packet instanceof Packet.StatusReply status) || status.requestId() != PING_ID) {
             return false;
         }
-        reports.put(from, new Report(status, node.loop().nanoTime()));
+        long now = node.loop().nanoTime();
+        reports.put(from, new Report(status, now, now));
         if (from.equals(leader)) {
             unansweredTicks = 0;
         }
@@ -103,6 +143,12 @@ public final class StatusPoller {
     public Packet.@Nullable StatusReply of(MemberId member) {
         Report report = reports.get(member);
         return report == null ? null : report.status;
+    }
+
+    /** Returns a member's status if it arrived after a time; otherwise null. */
+    public Packet.@Nullable StatusReply since(MemberId member, long nanos) {
+        Report report = reports.get(member);
+        return report == null || report.arrivedNanos - nanos <= 0 ? null : report.status;
     }
 
     /** Returns the recent status that the leader reported in the current term, or null if there is none. */

@@ -1,5 +1,9 @@
 package dev.pando.runtime.node;
 
+import static dev.pando.runtime.health.ClusterHealth.DISK_FULL;
+import static dev.pando.runtime.health.ClusterHealth.HALTED;
+import static dev.pando.runtime.health.ClusterHealth.OK;
+
 import dev.pando.Status;
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.RaftCore;
@@ -28,10 +32,9 @@ import org.jspecify.annotations.Nullable;
  * the node's event loop.
  */
 final class ClusterSurvey {
-    private static final String OK = "ok";
+
     private static final String CATCHING_UP = "catching-up";
-    private static final String HALTED = "halted";
-    private static final String DISK_FULL = "disk-full";
+
     private static final String STALLED = "stalled";
     private static final String REPAIRING = "repairing";
 
@@ -62,17 +65,17 @@ final class ClusterSurvey {
         node.core().followers().forEach(follower -> followers.put(follower.member(), follower));
         trackLagging(followers);
         List<Status.MemberStatus> members = new ArrayList<>();
-        Set<MemberId> acknowledging = new TreeSet<>();
+        Set<MemberId> reliable = new TreeSet<>();
         for (Server server : node.configuration().servers()) {
             FollowerStatus follower = followers.get(server.id());
             Status.MemberStatus member = memberStatus(server, follower);
             members.add(member);
-            if (canAcknowledge(member.state(), follower)) {
-                acknowledging.add(server.id());
+            if (isReliable(member.state(), follower)) {
+                reliable.add(server.id());
             }
         }
         String obstacle = obstacle(members);
-        int spare = obstacle.isEmpty() ? spareVoters(acknowledging) : 0;
+        int spare = obstacle.isEmpty() ? spareVoters(reliable) : 0;
         return new Result(Collections.unmodifiableList(members), obstacle, spare);
     }
 
@@ -127,21 +130,22 @@ final class ClusterSurvey {
     }
 
     private String ownState() {
-        if (components.writer.diskFull() != null) {
+        String health = components.health.state();
+        if (health.equals(DISK_FULL)) {
             return DISK_FULL;
         } else if (components.writer.waitingNanos() > stallNanos()) {
             return STALLED;
         } else if (components.repairCoordinator.isRepairing()) {
             return REPAIRING;
         }
-        return components.machines != null && components.machines.haltMessage(false) != null ? HALTED : OK;
+        return health;
     }
 
     private String state(FollowerStatus follower, long silentMs) {
         if (silentMs > node.config().electionTimeoutMs()) {
             return NodeMonitor.UNREACHABLE;
         }
-        String reported = reportedState(follower.member());
+        String reported = components.health.stateOf(follower.member());
         if (IMPAIRED.contains(reported)) {
             return reported;
         } else if (follower.state() == FollowerStatus.State.SNAPSHOT) {
@@ -158,45 +162,32 @@ final class ClusterSurvey {
         return lag == null ? OK : CATCHING_UP;
     }
 
-    private String reportedState(MemberId id) {
-        Packet.StatusReply report = components.poller.of(id);
-        if (report != null) {
-            for (Packet.MemberStatus member : report.members()) {
-                if (member.id().equals(id)) {
-                    return member.state();
-                }
-            }
-        }
-        return OK;
-    }
-
     private long stallNanos() {
         return STALL_TIMEOUTS * node.config().electionTimeoutNanos();
     }
 
-    /** A halted state machine does not keep its member from storing entries. */
-    private static boolean canAcknowledge(String state, @Nullable FollowerStatus follower) {
-        return (state.equals(OK) || state.equals(CATCHING_UP) || state.equals(HALTED))
+    private static boolean isReliable(String state, @Nullable FollowerStatus follower) {
+        return (state.equals(OK) || state.equals(CATCHING_UP))
                 && (follower == null || follower.state() == FollowerStatus.State.PIPELINE);
     }
 
-    private int spareVoters(Set<MemberId> acknowledging) {
+    private int spareVoters(Set<MemberId> reliable) {
         if (!node.isLeader()) {
             Packet.StatusReply leader = components.poller.ofLeader();
             return leader == null ? 0 : StatusPackets.spareVoters(leader);
         }
         Configuration configuration = node.configuration();
-        int spare = beyondMajority(configuration.voters(), acknowledging);
+        int spare = beyondMajority(configuration.voters(), reliable);
         if (configuration.isJoint()) { // needs a majority of both sets (§4.3)
-            spare = Math.min(spare, beyondMajority(configuration.outgoing(), acknowledging));
+            spare = Math.min(spare, beyondMajority(configuration.outgoing(), reliable));
         }
         return Math.max(0, spare);
     }
 
-    private static int beyondMajority(List<Server> voters, Set<MemberId> acknowledging) {
+    private static int beyondMajority(List<Server> voters, Set<MemberId> reliable) {
         int count = 0;
         for (Server voter : voters) {
-            count += acknowledging.contains(voter.id()) ? 1 : 0;
+            count += reliable.contains(voter.id()) ? 1 : 0;
         }
         return count - (voters.size() / 2 + 1);
     }
@@ -257,7 +248,7 @@ final class ClusterSurvey {
 
     /** Relies on the follower's own report, because to the leader a slow link also looks like a stall. */
     private boolean cannotStore(Status.MemberStatus follower) {
-        String reported = reportedState(follower.id());
+        String reported = components.health.stateOf(follower.id());
         return isUnreachable(follower) || reported.equals(DISK_FULL) || reported.equals(STALLED);
     }
 

@@ -47,7 +47,8 @@ public final class LeaderRequestRouter implements LeaderRequests {
     LeaderRequestRouter(NodeContext node, NodeComponents components) {
         this.node = node;
         this.components = components;
-        this.transfers = new LeadershipTransfers(node);
+        this.transfers = new LeadershipTransfers(
+                node, member -> components.lifecycle.isStopping() ? null : components.health.problemOnlyOf(member));
         this.reads = new ReadIndexHandler(node);
         this.byQuorum = newReadBatcher(false);
         this.byLease = newReadBatcher(true);

@@ -17,6 +17,9 @@ import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.context.SeedWriteGate;
 import dev.pando.runtime.divergence.DivergenceDetector;
 import dev.pando.runtime.env.MemberLoops;
+import dev.pando.runtime.health.ClusterHealth;
+import dev.pando.runtime.health.HaltLimit;
+import dev.pando.runtime.health.VoterChecks;
 import dev.pando.runtime.leadership.LeaderPriorityMonitor;
 import dev.pando.runtime.leadership.StalledLeaderMonitor;
 import dev.pando.runtime.log.Applier;
@@ -34,6 +37,7 @@ import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.runtime.peer.ProtocolLevelManager;
 import dev.pando.runtime.quiescence.Quiescence;
+import dev.pando.runtime.repair.HaltedCompaction;
 import dev.pando.runtime.repair.RepairCoordinator;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.snapshot.CompactionRequests;
@@ -50,6 +54,7 @@ import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Packet;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,6 +112,9 @@ public final class NodeComponents {
     final ExportServer exports;
     final LogRetention retention;
     final StatusPoller poller;
+    final ClusterHealth health;
+    final VoterChecks voterChecks;
+    final HaltedCompaction haltedCompaction;
     final ReadinessCheck readiness;
     final PacketRouter packetRouter;
     final StateChangeNotifier stateChanges;
@@ -121,7 +129,6 @@ public final class NodeComponents {
         seedGate = new SeedWriteGate(node, resources.identity(), store.recoveredLog());
         registrations = new MemberRegistrations(node, registry);
         catalog = new CatalogManager(node, registry, registrations, usage, seedGate);
-        validator = new CommandValidator(node, registry, registrations, usage);
         monitor = new NodeMonitor(node, resources);
         dispatcher = new EntryDispatcher(
                 loops.callbacks, store, node.budgets().caches(), loops::readFailed, loops::callbackFailed);
@@ -149,11 +156,16 @@ public final class NodeComponents {
                 this::onResponse,
                 member -> {
                     sendRegistrations(member);
-                    resendChecksums(member);
+                    reconnected(member);
                     if (member.equals(node.core().leader())) {
                         leaderReachable();
                     }
                 });
+        poller = new StatusPoller(node, peers::send, peers::isOutboundBusy);
+        health = new ClusterHealth(node, poller, this::machines, () -> writer.diskFull() != null);
+        voterChecks = new VoterChecks(node, health);
+        readiness = new ReadinessCheck(node, this);
+        validator = new CommandValidator(node, registry, registrations, usage, new HaltLimit(node, health));
         level = new ProtocolLevelManager(node, peers, config.highestLevel());
         dialer = new PeerDialer(node, resources, level);
         repairCoordinator = new RepairCoordinator(node, resources, monitor, dialer, pipeline, this::machines);
@@ -164,7 +176,7 @@ public final class NodeComponents {
                 node.core()::durableIndex,
                 pipeline::applied,
                 repairCoordinator::found);
-        priorityMonitor = new LeaderPriorityMonitor(node, peers, catalog::lacksUsedMachine);
+        priorityMonitor = new LeaderPriorityMonitor(node, peers, health, catalog::lacksUsedMachine);
         stalledLeader = new StalledLeaderMonitor(node);
         memberSession = new MemberSession(
                 loops.node,
@@ -176,30 +188,33 @@ public final class NodeComponents {
                 this::appendOwn,
                 this::awaitResults);
         requests = new LeaderRequestRouter(node, this);
-        configChanges = new ConfigChangeQueue(node, level, incarnations, dialer, catalog);
+        configChanges = new ConfigChangeQueue(node, level, incarnations, dialer, catalog, voterChecks);
         unresponsiveMembers = new UnresponsiveMemberRemover(
                 node, configChanges, config.removeUnresponsiveMs(), LEARNERS_JOIN_TIMEOUTS * config.joinTimeoutMs());
-        lifecycle = new MembershipLifecycle(node, resources, memberSession, requests, peers, level, dialer, seedGate);
+        lifecycle = new MembershipLifecycle(
+                node, resources, memberSession, requests, peers, level, dialer, seedGate, health);
         addressUpdater = new AddressUpdater(node, lifecycle, level, requests);
         compactor = new LogCompactor(node, resources, monitor, repairCoordinator, pipeline);
+        haltedCompaction = new HaltedCompaction(node, resources, dialer, health, compactor);
         machines = config.options().machines().isEmpty()
                 ? null
-                : new StateMachineRunner(node, resources, monitor, repairCoordinator, compactor, this::toClient);
+                : new StateMachineRunner(
+                        node, resources, monitor, repairCoordinator, compactor, this::copySnapshot, this::toClient);
         retention = new LogRetention(node, resources, compactor, repairCoordinator);
         compactions = new CompactionRequests(
                 node, resources, compactor, retention, machines == null ? null : machines.snapshots()::takeNow);
         appends = new AppendRouter(node, sessions, memberSession, validator, seedGate, peers, machines);
         timers = machines == null ? null : new TimerScheduler(node, machines, validator);
-        divergence =
-                machines == null ? null : new DivergenceDetector(node, resources, peers, monitor, machines::checksums);
+        divergence = machines == null
+                ? null
+                : new DivergenceDetector(node, resources, peers, monitor, machines, readiness::hasCaughtUpOnce);
         skips = new SkipHandler(node, machines, requests, memberSession);
-        poller = new StatusPoller(node, peers::send, peers::isOutboundBusy);
+
         quiescence = resources.environment().quiesces()
                 ? new Quiescence(
                         node,
                         new QuiescingNode(node, this, resources.environment().observer()))
                 : null;
-        readiness = new ReadinessCheck(node, this);
         statusPublisher = new StatusPublisher(node, this, loops.notifier);
         snapshots = new SnapshotRouter(node, resources, repairCoordinator, pipeline, peers::isInTransit);
         installer = new SnapshotInstaller(node, resources, monitor, repairCoordinator, pipeline, applier);
@@ -222,7 +237,12 @@ public final class NodeComponents {
         peers.sendIfSupported(member, new Packet.Registered(registry.refs()), ProtocolLevel.MACHINE_CATALOG);
     }
 
-    private void resendChecksums(MemberId member) {
+    private void copySnapshot(long minIndex) {
+        haltedCompaction.copy(minIndex, Objects.requireNonNull(machines));
+    }
+
+    private void reconnected(MemberId member) {
+        poller.reconnected(member);
         if (divergence != null) {
             divergence.connected(member);
         }
@@ -240,7 +260,10 @@ public final class NodeComponents {
     }
 
     private void onResponse(MemberId from, Packet packet) {
-        if (!poller.received(from, packet)) {
+        if (poller.received(from, packet)) {
+            voterChecks.update();
+            configChanges.retry();
+        } else {
             packetRouter.onResponse(from, packet);
         }
     }

@@ -16,6 +16,7 @@ import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Routes each received packet to the component that handles it, provided that {@link RemotePrincipal} authorizes the
@@ -82,6 +83,8 @@ final class PacketRouter {
                             connection.remoteAddress(),
                             packet.getClass().getSimpleName());
             connection.close();
+        } else if (rejectsSnapshotRequest(packet, response -> node.respond(connection, response))) {
+            return;
         } else if (member != null) {
             fromMember(connection, member, packet);
         } else {
@@ -96,7 +99,9 @@ final class PacketRouter {
         }
         if (packet instanceof Packet.Raft raft) {
             step(from, raft.message());
-        } else if (isForQuiescence(from, packet) || components.snapshots.received(from, packet)) {
+        } else if (isForQuiescence(from, packet)
+                || rejectsSnapshotRequest(packet, response -> node.sendTo(from, response))
+                || components.snapshots.received(from, packet)) {
             return;
         } else if (packet instanceof Packet.AppendRefused refused) {
             components.appends.rejected(refused);
@@ -164,6 +169,32 @@ final class PacketRouter {
         } else {
             request(connection, packet);
         }
+    }
+
+    /**
+     * Keeps a wrong state from spreading to other members and into backups. A leader still serves its snapshot, because
+     * it leads only while no healthy voter can, and may need the requester for its quorum.
+     */
+    private boolean rejectsSnapshotRequest(Packet packet, Consumer<Packet> reply) {
+        long requestId;
+        if (packet instanceof Packet.SnapshotQuery query && !node.isLeader()) {
+            requestId = query.requestId();
+        } else if (packet instanceof Packet.ExportOpen open) {
+            requestId = open.requestId();
+        } else {
+            return false;
+        }
+        boolean isWrong =
+                components.machines != null && components.machines.halts().isAnyStateWrong();
+        if (isWrong) {
+            reply.accept(new Packet.Refused(
+                    requestId,
+                    new Packet.Refusal(
+                            Packet.Refusal.Code.HALTED,
+                            null,
+                            "This member's state has diverged. Use another member.")));
+        }
+        return isWrong;
     }
 
     private ClientShare shareOf(Connection connection) {

@@ -39,7 +39,7 @@ public final class ProxiedAppend {
     private final CompletableFuture<List<Object>> result = new CompletableFuture<>();
 
     private int missing;
-    private boolean isSent;
+    private int transmissions;
     private boolean isFinished;
     private @Nullable Refusal rejection;
     private int rejections;
@@ -99,7 +99,12 @@ public final class ProxiedAppend {
 
     /** Whether the append was sent at least once, to the leader at the time. */
     boolean isSent() {
-        return isSent;
+        return transmissions > 0;
+    }
+
+    /** Whether a transmission before the last one got no response, and so may be in the log. */
+    boolean isInDoubt() {
+        return transmissions > 1 + rejections;
     }
 
     boolean contains(long sequence) {
@@ -113,7 +118,7 @@ public final class ProxiedAppend {
 
     /** Returns the packets to send. They include payloads with a known outcome, which may be in doubt again. */
     List<Packet> packets(int maxBytes) {
-        isSent = true;
+        transmissions++;
         if (isClose) {
             return List.of(new Packet.CloseSession(session, opened, false));
         }

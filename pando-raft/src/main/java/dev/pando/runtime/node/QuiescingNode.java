@@ -4,6 +4,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.mux.Channel;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.WakeCause;
+import dev.pando.runtime.health.ClusterHealth;
 import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.runtime.quiescence.Replica;
 import dev.pando.runtime.statemachine.StateMachineRunner;
@@ -18,6 +19,9 @@ final class QuiescingNode implements Replica {
     private final NodeComponents components;
     private final CoreObserver observer;
 
+    /** The health at the last tick. A change wakes the replica, so that its peers learn of it. */
+    private String health = ClusterHealth.OK;
+
     QuiescingNode(RaftNode node, NodeComponents components, CoreObserver observer) {
         this.node = node;
         this.components = components;
@@ -26,6 +30,7 @@ final class QuiescingNode implements Replica {
 
     @Override
     public void tick() {
+        health = components.health.state();
         node.tick();
     }
 
@@ -47,6 +52,8 @@ final class QuiescingNode implements Replica {
                 && components.compactor.isIdle()
                 && !components.repairCoordinator.isRepairing()
                 && components.statusPublisher.canCommit()
+                && !components.statusPublisher.isComparing()
+                && health.equals(components.health.state())
                 && areStateMachinesIdle();
     }
 

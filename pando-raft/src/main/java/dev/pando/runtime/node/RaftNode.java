@@ -203,6 +203,7 @@ public final class RaftNode implements NodeContext {
     /** Processes the Raft core's output after a batch of events. */
     private void flush() {
         if (started) {
+            components.voterChecks.beforeOutput();
             processAllReady();
             if (quiescence != null && quiescence.afterTasks()) {
                 processAllReady();
@@ -406,6 +407,7 @@ public final class RaftNode implements NodeContext {
         components.catchUps.close();
         components.exports.close();
         components.repairCoordinator.close();
+        components.haltedCompaction.close();
         components.peers.close();
         stopListener.stopped(reason, cause);
     }

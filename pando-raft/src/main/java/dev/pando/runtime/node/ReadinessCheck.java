@@ -32,6 +32,9 @@ final class ReadinessCheck {
      */
     private long leaderCommitIndex;
 
+    /** The cluster's commit index when this member first learned it; 0 once the state machines have reached it. */
+    private long firstCommitIndex = Long.MAX_VALUE;
+
     private volatile LoopState loopState = new LoopState(Readiness.READY, Long.MAX_VALUE);
 
     /**
@@ -91,9 +94,9 @@ final class ReadinessCheck {
     Readiness readiness(long appliedIndex) {
         LoopState seen = loopState;
         StateMachineRunner machines = components.machines;
-        String halt = machines == null ? null : machines.haltMessage(false);
+        Readiness halt = components.health.halt();
         if (halt != null && seen.readiness.state() != Readiness.State.STOPPED) {
-            return new Readiness(Readiness.State.HALTED, halt);
+            return halt;
         }
         if (!seen.readiness.isReady()) {
             return seen.readiness;
@@ -110,12 +113,24 @@ final class ReadinessCheck {
                                 + seen.requiredIndex + ".");
     }
 
+    /** Returns whether the state machines have caught up since the member started. Called on the node's event loop. */
+    boolean hasCaughtUpOnce() {
+        if (firstCommitIndex == Long.MAX_VALUE && node.core().canCommit() && node.hasAppliedOwnTerm()) {
+            firstCommitIndex = clusterCommitIndex();
+        }
+        if (components.machines != null && components.machines.progress().index() >= firstCommitIndex) {
+            firstCommitIndex = 0;
+        }
+        return firstCommitIndex == 0;
+    }
+
     private Readiness checkNode(String obstacle) {
         if (components.lifecycle.isStopping()) {
             return new Readiness(Readiness.State.STOPPED, "The member is closing or leaving its cluster.");
         }
-        if (components.writer.diskFull() != null) {
-            return new Readiness(Readiness.State.DISK_UNWRITABLE, "This member's disk is full. Free some space.");
+        Readiness problem = components.health.problem();
+        if (problem != null && problem.state() != Readiness.State.HALTED) { // the caller checks for a halt itself
+            return problem;
         }
         if (components.writer.waitingNanos() > toleratedNanos) {
             return new Readiness(

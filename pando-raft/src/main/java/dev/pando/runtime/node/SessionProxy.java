@@ -290,7 +290,12 @@ public final class SessionProxy implements Connection {
             }
             case INVALID -> {
                 if (concernsAppend) {
-                    fail(append, new NotDoneException(reason.detail()));
+                    fail(
+                            append,
+                            append.isInDoubt()
+                                    ? new OutcomeUnknownException(
+                                            reason.detail() + " An earlier attempt may have taken effect.")
+                                    : new NotDoneException(reason.detail()));
                 }
             }
             case HALTED ->

@@ -261,12 +261,21 @@ public final class StatusPublisher {
 
     /** Called on the node's event loop. */
     Packet.StatusReply statusReply(long requestId) {
+        if (components.divergence != null && isComparing()) {
+            components.divergence.startRoundEarly();
+        }
         refresh();
         MemberId leader = node.core().leader();
         return StatusPackets.packet(
                 requestId,
                 status(requestId != StatusPoller.PING_ID, node.committedLevel()), // clients gate commands by it
-                leader != null && components.peers.isOutboundBusy(leader));
+                leader != null && components.peers.isOutboundBusy(leader),
+                components.health.metrics(
+                        isComparing(), components.validator.haltLimit().isReached()));
+    }
+
+    boolean isComparing() {
+        return components.divergence != null && components.divergence.isComparing();
     }
 
     private LoopState capture() {

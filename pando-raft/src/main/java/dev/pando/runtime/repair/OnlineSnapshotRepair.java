@@ -5,8 +5,6 @@ import static dev.pando.runtime.repair.RepairRounds.MAX_ROUNDS;
 import dev.pando.MemberEvent;
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
-import dev.pando.core.RaftCore;
-import dev.pando.core.SnapshotPoint;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.CorruptionListener;
@@ -14,15 +12,9 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.runtime.peer.PeerDialer;
-import dev.pando.runtime.snapshot.DiskTask;
-import dev.pando.runtime.snapshot.SnapshotReceiver;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.SnapshotStore;
-import dev.pando.storage.StorageFullException;
-import dev.pando.transport.ConnectionHandler.CloseReason;
-import dev.pando.transport.Packet;
-import dev.pando.transport.Verdict;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +54,7 @@ final class OnlineSnapshotRepair {
     /** Whether some member has a snapshot that could not be copied in this round, or that will become usable. */
     private boolean mayGetSnapshot;
 
-    private @Nullable Copy copy;
+    private @Nullable SnapshotCopy copy;
 
     /** Whether another member has requested the snapshot. */
     private boolean isRequestedByPeer;
@@ -195,7 +187,22 @@ final class OnlineSnapshotRepair {
         if (server == null) {
             endRound();
         } else {
-            copy = new Copy(server);
+            long minIndex = Math.max(1, resources.store().baseIndex());
+            copy = new SnapshotCopy(
+                    node, resources, dialer, server, minIndex, node::commitIndex, result -> copied(server, result));
+        }
+    }
+
+    private void copied(Server source, SnapshotCopy.Result result) {
+        copy = null;
+        if (result != SnapshotCopy.Result.NO_RESPONSE) {
+            rounds.recordResponse(source);
+        }
+        mayGetSnapshot |= result == SnapshotCopy.Result.RETRY;
+        if (result == SnapshotCopy.Result.COPIED) {
+            proceed();
+        } else {
+            tryNextPeer();
         }
     }
 
@@ -269,147 +276,5 @@ final class OnlineSnapshotRepair {
             copy.end();
         }
         readers.clear();
-    }
-
-    private final class Copy implements RepairConnection.Handler {
-        private final Server server;
-        private final RepairConnection connection;
-
-        /** Null until the member offers a usable snapshot. */
-        private @Nullable SnapshotReceiver receiver;
-
-        Copy(Server server) {
-            this.server = server;
-            this.connection = RepairConnection.open(node, dialer, server, this);
-        }
-
-        @Override
-        public void opened(Verdict.Welcome welcome) {
-            connection.send(id ->
-                    new Packet.SnapshotQuery(id, Math.max(1, resources.store().baseIndex())));
-        }
-
-        @Override
-        public void received(Packet packet) {
-            rounds.recordResponse(server);
-            SnapshotReceiver download = receiver;
-            if (packet instanceof Packet.SnapshotOffer offer && download == null && isUsable(offer.point())) {
-                SnapshotReceiver created = new SnapshotReceiver(offer, SnapshotReceiver.ONE_REQUEST);
-                receiver = created;
-                writeThenContinue(created, () -> created.open(store::replace)); // a replacement never resumes
-            } else if (packet instanceof Packet.SnapshotPiece chunk && download != null && download.accept(chunk)) {
-                writeThenContinue(download, () -> download.write(chunk));
-            } else {
-                mayGetSnapshot |= download != null
-                        || (packet instanceof Packet.SnapshotOffer offer
-                                && (isInLog(offer.point()) || isAhead(offer.point())));
-                fail();
-            }
-        }
-
-        /**
-         * Returns whether this member will still catch up to the snapshot, through the log or by installing that
-         * snapshot. This holds only while it knows a leader, since it may have been removed.
-         */
-        private boolean isAhead(SnapshotPoint point) {
-            return point.index() > node.core().durableIndex() && node.core().leader() != null;
-        }
-
-        /**
-         * Returns whether the snapshot can be used. The entries that it covers are compacted and count as applied, so
-         * the Raft core must know that they are committed.
-         */
-        private boolean isUsable(SnapshotPoint point) {
-            return isInLog(point) && point.index() <= node.core().commitIndex();
-        }
-
-        /** Returns whether the local log continues from the snapshot. */
-        private boolean isInLog(SnapshotPoint point) {
-            RaftCore core = node.core();
-            return point.index() >= core.baseIndex()
-                    && point.index() <= core.durableIndex()
-                    && core.termAt(point.index()) == point.term();
-        }
-
-        private void writeThenContinue(SnapshotReceiver download, DiskTask write) {
-            connection.cancelTimeout(); // local disk time does not count against the other member
-            onDisk(this::fail, () -> {
-                write.run();
-                node.loop().execute(() -> requestNext(download));
-            });
-        }
-
-        private void requestNext(SnapshotReceiver download) {
-            if (copy != this) {
-                return;
-            }
-            if (download.hasAllChunks()) {
-                complete(download);
-            } else {
-                connection.restartTimeout();
-                download.requestChunks(connection::send);
-            }
-        }
-
-        private void complete(SnapshotReceiver download) {
-            connection.close();
-            copy = null;
-            Runnable onFailure = OnlineSnapshotRepair.this::tryNextPeer;
-            onDisk(onFailure, () -> {
-                try (download) {
-                    boolean isComplete = download.complete() != null;
-                    node.loop().execute(isComplete ? OnlineSnapshotRepair.this::proceed : onFailure);
-                }
-            });
-        }
-
-        /**
-         * Runs a task on the snapshot loop.
-         *
-         * @param onFailure runs on the node's event loop after a failure that may be transient: disk space may be
-         *     freed, or the next copy may arrive intact
-         */
-        private void onDisk(Runnable onFailure, DiskTask task) {
-            resources.loops().snapshots.execute(() -> {
-                try {
-                    task.run();
-                } catch (CorruptLogException | StorageFullException e) {
-                    node.log().warn("Could not replace the corrupt snapshot: {}", e.getMessage());
-                    node.loop().execute(() -> {
-                        mayGetSnapshot = true;
-                        onFailure.run();
-                    });
-                } catch (IOException e) {
-                    node.loop().execute(() -> node.storageFailed(e));
-                }
-            });
-        }
-
-        private void fail() {
-            if (copy == this) {
-                end();
-                tryNextPeer();
-            }
-        }
-
-        @Override
-        public void lost(@Nullable CloseReason reason) {
-            mayGetSnapshot |= receiver != null; // the transfer was interrupted
-            fail();
-        }
-
-        void end() {
-            connection.close();
-            SnapshotReceiver download = receiver;
-            resources.loops().snapshots.execute(() -> {
-                if (download != null) {
-                    try {
-                        download.close();
-                    } catch (IOException e) {
-                        node.log().info("Could not discard a partly received snapshot: {}", e.toString());
-                    }
-                }
-            });
-        }
     }
 }

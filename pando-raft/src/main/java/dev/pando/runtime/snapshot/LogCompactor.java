@@ -2,6 +2,8 @@ package dev.pando.runtime.snapshot;
 
 import dev.pando.NotDoneException;
 import dev.pando.core.FollowerStatus;
+import dev.pando.core.SnapshotPoint;
+import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
@@ -14,6 +16,7 @@ import dev.pando.storage.StorageFullException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -290,6 +293,15 @@ public final class LogCompactor {
         }
         corruption.onNewSnapshot();
         deleteCovered(done);
+    }
+
+    /** Compacts the entries that a copy of another member's snapshot covers. Called on the node's event loop. */
+    public void copied(MemberId source) {
+        SnapshotPoint point =
+                Objects.requireNonNull(store.snapshots().current()).point();
+        snapshotIndex = point.index();
+        monitor.receivedSnapshot(source, point);
+        compact(new CompletableFuture<>());
     }
 
     /** @param then runs on the writer loop, unless the disk fails */

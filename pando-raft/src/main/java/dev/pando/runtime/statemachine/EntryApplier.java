@@ -6,12 +6,8 @@ import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.PayloadView;
 import dev.pando.internal.CommandOutcome;
-import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.context.OperatorEntries;
-import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.snapshot.AppliedState;
-import dev.pando.storage.LogStore;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +25,7 @@ final class EntryApplier {
 
     static final CommandOutcome<String> SKIP_DONE = new CommandOutcome<>("skipped", null);
 
-    private final MemberLogger log;
-    private final LogStore store;
+    private final SkipApplier skips;
     private final HostedMachines machines;
     private final HaltController halts;
     private final ResultWaiters resultWaiters;
@@ -41,14 +36,13 @@ final class EntryApplier {
     private final PayloadView payloads = new PayloadView();
 
     EntryApplier(
-            NodeResources resources,
+            SkipApplier skips,
             HostedMachines machines,
             HaltController halts,
             ResultWaiters resultWaiters,
             ClientResultSender clients,
             SnapshotScheduler snapshots) {
-        this.log = resources.log();
-        this.store = resources.store();
+        this.skips = skips;
         this.machines = machines;
         this.halts = halts;
         this.resultWaiters = resultWaiters;
@@ -115,7 +109,8 @@ final class EntryApplier {
         if (first.kind() == EntryKind.CONFIG) {
             machines.configure(state.point().configuration().configuration());
             if (ignoresRawEntries()) {
-                resume(halts.end(halt -> halt.reason() == Halt.Reason.RAW_ENTRY));
+                halts.end(halt -> halt.reason() == Halt.Reason.RAW_ENTRY)
+                        .forEach(halt -> machines.resume(halt.machine(), halt.index()));
             }
         }
     }
@@ -270,13 +265,13 @@ final class EntryApplier {
         return !machines.configuration().machines().isEmpty();
     }
 
-    /** Applies skip requests and rejection entries, up to the first that makes a state machine catch up. */
+    /** Applies skip requests and rejection entries, up to the first new skip. */
     private boolean applyOperatorEntries(EntryRun run, AppliedState state) {
         LogEntry first = run.first();
         machines.used().add(OperatorEntries.MACHINE);
-        List<Halt> ended = List.of();
+        long skipped = 0;
         int count = 0;
-        for (int position = 0; count < run.size() && ended.isEmpty(); count++) {
+        for (int position = 0; count < run.size() && skipped == 0; count++) {
             ByteBuffer payload = payloads.of(run, position);
             position += run.lengthAt(position);
             long target = OperatorEntries.skippedIndex(payload);
@@ -286,68 +281,19 @@ final class EntryApplier {
             } else if (target == 0) {
                 outcome = CommandOutcome.notDone(OperatorEntries.reason(payload));
             } else if (!machines.skips().isSkipped(target)) {
-                ended = skip(target, first.index() + count);
+                if (!skips.canSkip(target)) {
+                    break;
+                }
+                skipped = target;
             }
             report(first, count, outcome, false);
         }
-        advance(run.part(0, count), state);
-        resume(ended);
-        return ended.isEmpty();
-    }
-
-    /** Handles a request to skip an entry, and returns the halts that this ends. */
-    private List<Halt> skip(long target, long requestIndex) {
-        List<Halt> ended = halts.end(halt -> halt.index() == target && halt.reason() != Halt.Reason.NO_STATE);
-        boolean wasDeferred = halts.endDeferred(halt -> halt.index() == target);
-        if (wasDeferred || !ended.isEmpty()) {
-            log.warn("Skipping entry {}, as requested by entry {}.", target, requestIndex);
-            machines.skips().skip(target);
-            // Without a snapshot, a restart with a corrected state machine would apply the entry after all.
-            snapshots.requestOnLoop(requestIndex);
-            return ended;
+        if (count > 0) {
+            advance(run.part(0, count), state);
         }
-        int owner = machineOf(target);
-        Halt earlier = halts.of(owner);
-        if (owner == 0 || machines.isRetired(owner) || (earlier != null && earlier.index() < target)) {
-            machines.skips().skip(target); // the entry has had no effect on this member
-        } else {
-            haltAsDiverged(owner, target, requestIndex);
+        if (skipped != 0) {
+            skips.skip(skipped, state.index());
         }
-        return List.of();
-    }
-
-    /** Returns the id of an entry's state machine, 0 if it has none, or -1 if the entry cannot be read. */
-    private int machineOf(long index) {
-        try {
-            List<LogEntry> entries = store.read(index, index, 1);
-            int id = entries.isEmpty() ? -1 : entries.get(0).machine();
-            return id == OperatorEntries.MACHINE ? -1 : id;
-        } catch (IOException e) {
-            return -1; // halting all state machines is safe, and the scrubber reports any corruption
-        }
-    }
-
-    private void haltAsDiverged(int owner, long target, long requestIndex) {
-        String message =
-                "Entry " + target + " was to be skipped on all members, but this member has already applied it."
-                        + " If other members skipped it, this member's state has diverged: replace it with a new member. If all"
-                        + " members halt here, none of them skipped it: skip entry " + requestIndex + ".";
-        for (HostedMachine<?, ?> machine : machines.all()) {
-            if (owner < 0 || machine.id() == owner) {
-                Halt halt =
-                        new Halt(machine.id(), machine.type().name(), requestIndex, Halt.Reason.ENTRY, message, null);
-                halts.defer(halt);
-                if (halts.of(machine.id()) == null) {
-                    halts.add(halt);
-                }
-            }
-        }
-    }
-
-    private void resume(List<Halt> ended) {
-        for (Halt halt : ended) {
-            halts.addDeferred(halt.machine());
-            machines.resume(halt.machine(), halt.index());
-        }
+        return skipped == 0 && count == run.size();
     }
 }

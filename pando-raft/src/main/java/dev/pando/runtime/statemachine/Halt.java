@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param machine the state machine's id
  * @param name its name; empty if this member does not know it
- * @param index the first entry that it has not applied, or the index at which it lacks its state
+ * @param index the first entry that it has not applied, or the index at which its state is missing or wrong
  * @param cause the exception from the application's code, if there is one
  */
 record Halt(
@@ -28,7 +28,11 @@ record Halt(
         /** The entry is raw, and the cluster has not decided yet that its log belongs to state machines. */
         RAW_ENTRY,
         /** The state machine has no state to read: it could not be created, or could not restore the snapshot. */
-        NO_STATE
+        NO_STATE,
+        /** The state machine's results differ from those of the voters. */
+        DIVERGED,
+        /** The entry is a request to skip a command whose effect is already in this member's snapshot. */
+        LATE_SKIP
     }
 
     /** Returns a new exception, so that each caller can add its own stack trace. */
@@ -45,6 +49,14 @@ record Halt(
 
     /** Returns whether the state machine can serve a read that must see this index. */
     boolean allowsReadAt(long readIndex) {
-        return reason != Reason.NO_STATE && readIndex < index;
+        return reason != Reason.NO_STATE && !isStateWrong() && readIndex < index;
+    }
+
+    boolean isStateWrong() {
+        return reason == Reason.DIVERGED || reason == Reason.LATE_SKIP;
+    }
+
+    boolean isSkippable() {
+        return reason != Reason.NO_STATE && reason != Reason.DIVERGED;
     }
 }

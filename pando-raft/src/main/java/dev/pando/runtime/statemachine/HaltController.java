@@ -3,7 +3,6 @@ package dev.pando.runtime.statemachine;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.metrics.NodeMonitor;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which state machines are halted, and reports each halt. A halt ends when an operator skips its entry, a
- * snapshot covers its entry, or its state machine is retired. The state machine loop changes the halts; any thread may
+ * snapshot replaces the state, or its state machine is retired. The state machine loop changes the halts; any thread may
  * read them.
  */
 public final class HaltController {
@@ -22,9 +21,6 @@ public final class HaltController {
 
     /** At most one halt per state machine, sorted by index. Replaced on each change. */
     private volatile List<Halt> halts = List.of();
-
-    /** Halts that a state machine has yet to reach, because it is halted at an earlier entry. */
-    private final List<Halt> deferred = new ArrayList<>();
 
     HaltController(NodeContext node, NodeMonitor monitor) {
         this.node = node;
@@ -66,19 +62,9 @@ public final class HaltController {
         });
     }
 
-    /** Records a halt that takes effect once the state machine's earlier halts have ended. */
-    void defer(Halt halt) {
-        deferred.add(halt);
-    }
-
-    /** Halts a resumed state machine at its first deferred halt, if it has one. */
-    void addDeferred(int machine) {
-        deferred.stream().filter(halt -> halt.machine() == machine).findFirst().ifPresent(this::add);
-    }
-
-    /** Forgets the deferred halts that match, and returns whether there were any. */
-    boolean endDeferred(Predicate<Halt> which) {
-        return deferred.removeIf(which);
+    /** Returns whether the state of a state machine, and so perhaps the snapshot, is known to be wrong. */
+    public boolean isAnyStateWrong() {
+        return halts.stream().anyMatch(Halt::isStateWrong);
     }
 
     /** Ends the halts that match, and returns them. */
@@ -95,7 +81,7 @@ public final class HaltController {
         List<Halt> current = halts;
         List<Halt> there =
                 current.stream().filter(halt -> halt.index() == index).toList();
-        if (there.stream().anyMatch(halt -> halt.reason() != Halt.Reason.NO_STATE)) {
+        if (there.stream().anyMatch(Halt::isSkippable)) {
             return null;
         }
         if (!there.isEmpty()) {

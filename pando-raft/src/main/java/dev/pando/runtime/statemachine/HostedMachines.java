@@ -31,7 +31,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,6 +88,9 @@ final class HostedMachines {
                 .filter(id -> nextIndexOf(id) <= baseIndex)
                 .toList()
                 .forEach(this::discard);
+        halts.all().stream()
+                .filter(halt -> halt.reason() == Halt.Reason.LATE_SKIP && halt.index() <= covered)
+                .forEach(halt -> discard(halt.machine()));
         if (state != null && covered <= state.index() && discarded.isEmpty()) {
             return false;
         }
@@ -109,7 +111,7 @@ final class HostedMachines {
         state = null; // reads wait until loading completes
         isLoaded = false;
         halts.end(halt -> true);
-        halts.endDeferred(halt -> true);
+
         discarded.clear();
         replayFrom.clear();
         byId.clear();
@@ -129,9 +131,7 @@ final class HostedMachines {
     }
 
     private void rebuildDiscarded(SnapshotStore.@Nullable Reader reader, SnapshotPoint point) throws IOException {
-        Predicate<Halt> isCovered = halt -> discarded.contains(halt.machine()) && halt.index() <= point.index();
-        halts.end(isCovered);
-        halts.endDeferred(isCovered);
+        halts.end(halt -> discarded.contains(halt.machine()) && halt.index() <= point.index());
         List.copyOf(discarded).forEach(this::recreate);
         if (reader != null) {
             SnapshotCodec.Input in = new SnapshotCodec.Input(reader);
@@ -270,7 +270,7 @@ final class HostedMachines {
             }
         }
         halts.end(halt -> isRetired(halt.machine()));
-        halts.endDeferred(halt -> isRetired(halt.machine()));
+
         create(id -> byId.get(id) == null && !used.contains(id));
     }
 

@@ -16,12 +16,12 @@ import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
  * A built-in state machine that holds the indexes of the entries that an operator has skipped, so that they are part of
- * snapshots. {@link EntryApplier} decides whether a skip request adds one. Runs on the state machine loop.
+ * snapshots. {@link SkipApplier} decides whether a skip request adds one. Runs on the state machine loop.
  */
 final class SkipRegistry implements StateMachine<Long, String> {
     static final MachineType<Long, String> TYPE = MachineRegistry.SKIP_COMMANDS;
 
-    /** The indexes of all skipped commands. They are few and never removed. Read by any thread. */
+    /** The indexes of all skipped commands. They are few. Read by any thread. */
     private final SortedSet<Long> skipped = new ConcurrentSkipListSet<>();
 
     boolean isSkipped(long index) {
@@ -30,6 +30,11 @@ final class SkipRegistry implements StateMachine<Long, String> {
 
     void skip(long index) {
         skipped.add(index);
+    }
+
+    /** Withdraws a skip, because its request was itself skipped. */
+    void withdraw(long index) {
+        skipped.remove(index);
     }
 
     @Override

@@ -26,6 +26,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -46,6 +48,14 @@ public final class SnapshotScheduler {
     /** The delay after which a failed snapshot is retried even if the log has not grown. */
     private static final long RETRY_DELAY_NANOS = 60_000_000_000L;
 
+    /** During a halt, the log may reach this multiple of the size at which a snapshot is due. */
+    private static final int HALT_LIMIT_FACTOR = 2;
+
+    private static final long MIN_HALT_LIMIT_BYTES = 4 << 20;
+
+    /** The limit for a policy that makes a snapshot due by age. */
+    private static final long AGED_HALT_LIMIT_BYTES = 1 << 30;
+
     private final NodeContext node;
     private final EventLoop loop;
     private final SnapshotStore store;
@@ -56,6 +66,21 @@ public final class SnapshotScheduler {
     private final AppliedIndexWaiters applied;
     private final Runnable abortCheck;
     private final boolean quiesces;
+
+    /** Copies the leader's snapshot if it covers an index. Called on the node's loop. */
+    private final LongConsumer copier;
+
+    /** Whether the state machines are replaying stored entries, which a later one may skip. */
+    private final BooleanSupplier isReplaying;
+
+    /** The index of the last skip request, which a snapshot must cover; 0 once one does. */
+    private long skipIndex;
+
+    /** The index of the last snapshot that was started. */
+    private long startedIndex;
+
+    /** Read by any thread. */
+    private volatile boolean isAtHaltLimit;
 
     /** The timer of the next check if its interval has grown, {@link #NO_CHECK} if none is needed; otherwise null. */
     private EventLoop.@Nullable Timer slowCheck;
@@ -94,7 +119,11 @@ public final class SnapshotScheduler {
             LogCompactor compactor,
             HostedMachines machines,
             HaltController halts,
-            AppliedIndexWaiters applied) {
+            AppliedIndexWaiters applied,
+            LongConsumer copier,
+            BooleanSupplier isReplaying) {
+        this.copier = copier;
+        this.isReplaying = isReplaying;
         this.node = node;
         this.loop = resources.loops().machines;
         this.store = resources.store().snapshots();
@@ -136,6 +165,7 @@ public final class SnapshotScheduler {
                 idleNanos += intervalNanos;
                 slowCheck = null;
                 takeIfDue();
+                copyIfDue();
                 if (quiesces && !canFallDue()) {
                     slowCheck = NO_CHECK;
                 } else {
@@ -148,7 +178,9 @@ public final class SnapshotScheduler {
 
     /** Returns whether a snapshot can become due although nothing is applied or requested. */
     private boolean canFallDue() {
-        return requestedIndex >= 0 || (policy instanceof SizePolicy size ? logBytes >= size.minBytes() : entries > 0);
+        return requestedIndex >= 0
+                || skipIndex > 0
+                || (policy instanceof SizePolicy size ? logBytes >= size.minBytes() : entries > 0);
     }
 
     /** Returns to one check per second. */
@@ -240,9 +272,62 @@ public final class SnapshotScheduler {
     }
 
     /** Requests a snapshot regardless of the policy. The next {@link #takeIfDue} that can take one does. */
-    void requestOnLoop(long upTo) {
+    private void requestOnLoop(long upTo) {
         requestedIndex = Math.max(requestedIndex, upTo);
         resumeChecks();
+    }
+
+    /** Requests a snapshot after a skip, which other members may need to copy. */
+    void skipped(long requestIndex) {
+        skipIndex = requestIndex;
+        resumeChecks();
+    }
+
+    /** Returns whether the current snapshot or the one in progress covers an index. */
+    boolean mayCover(long index) {
+        return index <= Math.max(coveredIndex(), inProgress ? startedIndex : 0);
+    }
+
+    private long coveredIndex() {
+        SnapshotStore.Snapshot current = store.current();
+        return current == null ? 0 : current.point().index();
+    }
+
+    /** Called by any thread. */
+    boolean isAtHaltLimit() {
+        return isAtHaltLimit && !halts.isEmpty();
+    }
+
+    /** A halted member cannot take a snapshot, so it compacts its log with the leader's. */
+    private void copyIfDue() {
+        List<Halt> current = halts.all();
+        if (skipIndex <= coveredIndex()) {
+            skipIndex = 0;
+        }
+        if (!current.isEmpty() && (skipIndex > 0 || (entries > 0 && isDueDespiteHalt(1, age())))) {
+            long minIndex = Math.max(coveredIndex() + 1, current.get(0).index());
+            node.loop().execute(() -> copier.accept(minIndex));
+        }
+    }
+
+    private boolean isDueDespiteHalt(int divisor, Duration age) {
+        try {
+            return isDue(divisor, age);
+        } catch (Exception | Error e) {
+            return logBytes >= AGED_HALT_LIMIT_BYTES; // the policy's failure is logged once snapshots resume
+        }
+    }
+
+    /** Asks the policy about a fraction of the log since the current snapshot. */
+    private boolean isDue(int divisor, Duration age) {
+        SnapshotStore.Snapshot current = store.current();
+        CompactionPolicy.Situation situation = new CompactionPolicy.Situation(
+                logBytes / divisor, entries / divisor, current == null ? 0 : current.fileBytes(), age);
+        return Failures.callApplication(() -> policy.isDue(situation));
+    }
+
+    private Duration age() {
+        return Duration.ofNanos(loop.nanoTime() - sinceNanos);
     }
 
     /** Returns whether a snapshot is in progress. Called by any thread. */
@@ -258,25 +343,26 @@ public final class SnapshotScheduler {
 
     /** Takes a snapshot if one was requested or the policy says that one is due, unless one is in progress. */
     void takeIfDue() {
+        isAtHaltLimit = !halts.isEmpty()
+                && logBytes >= MIN_HALT_LIMIT_BYTES
+                && isDueDespiteHalt(HALT_LIMIT_FACTOR, logBytes < AGED_HALT_LIMIT_BYTES ? Duration.ZERO : age());
         AppliedState state = machines.state();
         if (state == null || !machines.isCaughtUp() || !halts.isEmpty() || inProgress) {
             return;
         }
         boolean isRequested = isRequested();
         requestedIndex = -1; // if this attempt fails, the requester retries
+        if (!isRequested && isReplaying.getAsBoolean()) {
+            return;
+        }
+        isRequested |= skipIndex > coveredIndex() && !isBackingOff();
         // Until a state machine is used, the members may still be resumed with a raw log.
         if (!isRequested && (entries == 0 || machines.used().isEmpty() || isBackingOff())) {
             return;
         }
-        SnapshotStore.Snapshot current = store.current();
-        CompactionPolicy.Situation situation = new CompactionPolicy.Situation(
-                logBytes,
-                entries,
-                current == null ? 0 : current.fileBytes(),
-                Duration.ofNanos(loop.nanoTime() - sinceNanos));
         inProgress = true;
         try {
-            if (!isRequested && !Failures.callApplication(() -> policy.isDue(situation))) {
+            if (!isRequested && !isDue(1, age())) {
                 inProgress = false;
                 return;
             }
@@ -292,6 +378,7 @@ public final class SnapshotScheduler {
 
     private void take(AppliedState state) throws IOException {
         SnapshotPoint point = state.point();
+        startedIndex = point.index();
         SessionTable sessions = state.sessions().copy();
         List<ResultCache.Result> results = machines.results().all();
         results.removeIf(result -> CommandOutcome.haltIn(result.encoded()) != null); // true only on this member

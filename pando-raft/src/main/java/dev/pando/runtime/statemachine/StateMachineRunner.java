@@ -7,13 +7,16 @@ import dev.pando.StateMachine;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Failures;
+import dev.pando.internal.MachineIds;
 import dev.pando.runtime.append.CommandResultSource;
 import dev.pando.runtime.append.CommittedCommands;
 import dev.pando.runtime.catalog.MachineProgress;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.divergence.DivergenceDetector;
 import dev.pando.runtime.divergence.ResultChecksums;
+import dev.pando.runtime.health.MachineHealth;
 import dev.pando.runtime.log.EntryDispatcher;
 import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.runtime.session.Session;
@@ -28,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -37,7 +41,8 @@ import org.slf4j.event.Level;
  * disk. This class and the state machines run on the state machine loop. The public methods hand work over to that
  * loop, and are called on the node's event loop unless they say otherwise.
  */
-public final class StateMachineRunner implements CommandResultSource, MachineProgress {
+public final class StateMachineRunner
+        implements CommandResultSource, MachineProgress, MachineHealth, DivergenceDetector.Machines {
     private final NodeContext node;
     private final CorruptionListener corruption;
     private final EventLoop loop;
@@ -49,6 +54,7 @@ public final class StateMachineRunner implements CommandResultSource, MachinePro
     private final MachineReader reader;
     private final SnapshotScheduler snapshots;
     private final EntryApplier applier;
+    private final SkipApplier skips;
 
     /** Supplies the entries to apply. It is separate from the listeners' dispatcher to avoid a thread hop. */
     private final EntryDispatcher dispatcher;
@@ -58,13 +64,20 @@ public final class StateMachineRunner implements CommandResultSource, MachinePro
     /** Whether a state machine is being restored, or is replaying entries that the others have applied. */
     private volatile boolean isRestoring = true;
 
+    private volatile Progress progress = Progress.NONE;
+
+    /** The end of the log when the member started, or after any truncation since. */
+    private volatile long replayIndex;
+
     public StateMachineRunner(
             NodeContext node,
             NodeResources resources,
             NodeMonitor monitor,
             CorruptionListener corruption,
             LogCompactor compactor,
+            LongConsumer snapshotCopier,
             BiConsumer<Long, Packet> toClient) {
+        this.replayIndex = resources.store().lastIndex();
         this.node = node;
         this.corruption = corruption;
         this.loop = resources.loops().machines;
@@ -75,8 +88,10 @@ public final class StateMachineRunner implements CommandResultSource, MachinePro
         this.clients = new ClientResultSender(
                 machines, indexWaiters, resources.config().maxEntryBytes(), node.loop(), toClient);
         this.reader = new MachineReader(resources, machines, halts, indexWaiters);
-        this.snapshots = new SnapshotScheduler(node, resources, compactor, machines, halts, indexWaiters);
-        this.applier = new EntryApplier(resources, machines, halts, resultWaiters, clients, snapshots);
+        this.snapshots = new SnapshotScheduler(
+                node, resources, compactor, machines, halts, indexWaiters, snapshotCopier, this::isReplaying);
+        this.skips = new SkipApplier(resources, machines, halts, snapshots);
+        this.applier = new EntryApplier(skips, machines, halts, resultWaiters, clients, snapshots);
         this.dispatcher = new EntryDispatcher(
                 loop,
                 resources.store(),
@@ -97,10 +112,15 @@ public final class StateMachineRunner implements CommandResultSource, MachinePro
 
     /** Passes on entries that the node has applied. */
     public void applied(List<LogEntry> entries, long durableIndex) {
+        if (node.core().lastIndex() < replayIndex) {
+            replayIndex = node.core().lastIndex();
+        }
+        skips.durable(durableIndex);
         dispatcher.applied(entries, durableIndex);
     }
 
     public void durable(long durableIndex) {
+        skips.durable(durableIndex);
         dispatcher.durable(durableIndex);
     }
 
@@ -113,6 +133,34 @@ public final class StateMachineRunner implements CommandResultSource, MachinePro
                 recover();
             }
         });
+    }
+
+    /** Notes that a copy of the leader's snapshot has become the current one. */
+    public void copied() {
+        loop.execute(() -> {
+            snapshots.reset();
+            recover();
+        });
+    }
+
+    /** Returns whether the state machines are still in the log from before this member's start or admission. */
+    private boolean isReplaying() {
+        return appliedIndex() < replayIndex || !machines.configuration().contains(node.self());
+    }
+
+    @Override
+    public Progress progress() {
+        return progress;
+    }
+
+    @Override
+    public void whenApplied(long index, Runnable task) {
+        loop.execute(() -> indexWaiters.await(index, () -> node.loop().execute(task), stopped -> {}));
+    }
+
+    @Override
+    public boolean isLogAtLimit() {
+        return snapshots.isAtHaltLimit();
     }
 
     /** Registers this member's own committed commands, in log order and before their entries are delivered. */
@@ -187,11 +235,30 @@ public final class StateMachineRunner implements CommandResultSource, MachinePro
         return reader;
     }
 
-    /** Returns the checksums of the current instances. Called on the state machine loop. */
+    @Override
+    public void diverged(ResultChecksums instance, String message) {
+        int id = MachineIds.of(instance.machine());
+        HostedMachine<?, ?> machine = machines.get(id);
+        Halt halt = halts.of(id);
+        AppliedState state = machines.state();
+        if (machine != null
+                && machine.checksums() == instance
+                && state != null
+                && machines.isCaughtUp()
+                && (halt == null || !halt.isStateWrong())) {
+            halts.add(new Halt(id, instance.machine(), state.index(), Halt.Reason.DIVERGED, message, null));
+            progressed(state);
+        }
+    }
+
+    @Override
     public List<ResultChecksums> checksums() {
         List<ResultChecksums> checksums = new ArrayList<>();
         for (HostedMachine<?, ?> machine : machines.all()) {
-            checksums.add(machine.checksums());
+            Halt halt = halts.of(machine.id());
+            if (halt == null || halt.reason() != Halt.Reason.LATE_SKIP) {
+                checksums.add(machine.checksums());
+            }
         }
         return checksums;
     }
@@ -269,6 +336,9 @@ public final class StateMachineRunner implements CommandResultSource, MachinePro
             progressed(state);
             if (mayContinue) {
                 snapshots.takeIfDue();
+            } else if (skips.isWaiting()) {
+                closeFeed();
+                loop.schedule(node.config().core().tickMs() * 1_000_000L, StateMachineRunner.this::recover);
             } else {
                 recover();
             }
@@ -289,6 +359,9 @@ public final class StateMachineRunner implements CommandResultSource, MachinePro
         indexWaiters.setHighestApplied(state.index()); // before any caller is notified
         isRestoring = !machines.isCaughtUp();
         if (machines.isCaughtUp()) {
+            long haltedIndex = halts.isEmpty() ? 0 : halts.all().get(0).index();
+            boolean hasResumed = progress.isHalted() && haltedIndex == 0;
+            progress = new Progress(state.index(), haltedIndex, hasResumed ? state.index() : progress.resumedIndex());
             clients.flush();
             indexWaiters.completeUpTo(state.index());
             resultWaiters.completeUpTo(state.index());

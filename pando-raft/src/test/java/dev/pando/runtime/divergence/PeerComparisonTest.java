@@ -93,4 +93,33 @@ final class PeerComparisonTest {
                         new Packet.Checkpoint(7, 0x29F8387078FE387L, 0x29F8387078FE387L),
                         new Packet.Checkpoint(9, 0x846BA898023AD881L, 0x870B2C1F09CABC08L));
     }
+
+    private PeerComparison compareWithOwn(long from, long to, long wrongIndex) {
+        ResultChecksums other = new ResultChecksums("m");
+        apply(other, from, to, wrongIndex);
+        PeerComparison result = new PeerComparison(1);
+        result.receive(other.after(0));
+        result.compare(own);
+        return result;
+    }
+
+    @Test
+    void peersSideWithEachOtherOnlyIfAllTheirDifferencesAreEqual() {
+        apply(own, 1, 200, 128);
+        PeerComparison right = compareWithOwn(1, 200, 0);
+
+        assertThat(right.sidesWith(compareWithOwn(1, 170, 0))).isTrue();
+        assertThat(right.sidesWith(compareWithOwn(1, 200, 10))).isFalse();
+        assertThat(right.sidesWith(compareWithOwn(1, 200, 128))).isFalse();
+    }
+
+    @Test
+    void peerThatStartedAfterTheFirstDifferenceSidesWithAnotherOnASingleResult() {
+        for (long index = 1; index <= 200; index++) {
+            own.add(index, 1);
+        }
+
+        assertThat(compareWithOwn(1, 200, 0).sidesWith(compareWithOwn(100, 200, 0)))
+                .isTrue();
+    }
 }

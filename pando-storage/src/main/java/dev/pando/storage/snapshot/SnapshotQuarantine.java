@@ -61,26 +61,30 @@ final class SnapshotQuarantine {
 
     /** See {@link SnapshotStore#replace}. */
     Transfer replace(Snapshot snapshot) throws IOException {
+        directory.create();
         return new SnapshotReplacement(
                 directory.disk,
                 directory.group,
                 snapshot,
                 directory.unfinishedPath(snapshot.point()),
                 directory.syncBytes(),
-                received -> replaceCorrupt(snapshot, received),
+                received -> replaceCurrent(snapshot, received),
                 directory::deleteUnfinished);
     }
 
-    private void replaceCorrupt(Snapshot snapshot, Path received) throws IOException {
+    private void replaceCurrent(Snapshot snapshot, Path received) throws IOException {
         synchronized (directory) {
             directory.checkOpen();
             Snapshot corrupt = current.get();
-            if (corrupt == null || !current.isCorrupt()) {
+            if (!current.isCorrupt()
+                    && snapshot.point().index() <= current.point().index()) {
                 directory.deleteUnfinished(received);
                 return;
             }
             directory.renameDurably(received, directory.pathOf(snapshot));
-            if (!directory.pathOf(corrupt).equals(directory.pathOf(snapshot))) {
+            if (corrupt != null
+                    && current.isCorrupt()
+                    && !directory.pathOf(corrupt).equals(directory.pathOf(snapshot))) {
                 // Durably, or the next start would treat the old file as the current snapshot.
                 directory.deleteDurably(corrupt);
             }

@@ -167,7 +167,7 @@ class HostStatusTest {
         s.runFor(100);
 
         assertThat(status(host).replicas()).isEqualTo(new Replicas(0, 2, 0, 1, 10_000));
-        assertThat(status(host).conditions()).isEqualTo(new Conditions(2, 0, 0, 0, 1, 1, 0, 0, 0));
+        assertThat(status(host).conditions()).isEqualTo(new Conditions(2, 0, 0, 0, 1, 1, 0, 1, 0));
     }
 
     private static final class Faulty implements StateMachine<String, Long> {

@@ -133,14 +133,16 @@ final class QuiescentWorkTest {
     }
 
     @Test
-    void aDivergenceIsReportedWhileTheGroupIsQuiescent() {
+    void divergenceInAQuiescentGroupMovesTheLeadershipOnce() {
         AtomicLong instances = new AtomicLong();
         QuiescentGroup group = new QuiescentGroup(
                 3, 1, Raft.options().machine(ALARM, () -> new Constant(instances.incrementAndGet() == 1 ? 1 : 2)));
         group.scenario.runFor(5_000);
         setAlarm(group, 0);
-        group.scenario.runFor(500);
+        group.scenario.runFor(8_000);
 
+        assertThat(replica(group.leader).status().term()).isEqualTo(2);
+        assertThat(replica(group.leader).readiness().isReady()).isFalse();
         assertThat(group.stepsDuring(10_000)).isZero();
         assertThat(group.scenario.hosts())
                 .map(host -> replica(host).status().events().stream()

@@ -266,8 +266,12 @@ final class CatalogTest {
 
         cluster.restart(all.get(2), ONLY_A);
         assertThat(catalog()).containsExactly("a", "b");
-        cluster.await(member(all.get(0))
-                .transferLeadershipAsync(member(all.get(2)).self().id()));
+        all.get(1).kill();
+        cluster.await(submit(all.get(0), A, "")); // gives the halted member the longer log
+        all.get(0).kill();
+        cluster.restart(all.get(1), BOTH);
+        cluster.runUntil(() -> SimulatedCluster.leads(all.get(2)), 10_000, "the election");
+        cluster.restart(all.get(0), BOTH);
 
         assertThat(states(all.get(2))).containsExactly("a running", "b halted");
         assertThat(cluster.await(submit(all.get(2), A, "1"))).isEqualTo("1");

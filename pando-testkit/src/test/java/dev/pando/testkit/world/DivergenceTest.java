@@ -227,7 +227,7 @@ final class DivergenceTest {
                     .map(MemberEvent::detail)
                     .containsExactly(message(index, odd + " and members " + others, whom));
             assertThat(lines.take())
-                    .hasSize(3)
+                    .hasSize(4) // a report on each member, and the halt
                     .allMatch(line -> line.contains("ERROR"))
                     .anyMatch(line -> line.contains(onFirst));
         }

@@ -21,6 +21,8 @@ import dev.pando.RaftOptions;
 import dev.pando.Readiness;
 import dev.pando.StateMachine;
 import dev.pando.Status;
+import dev.pando.core.membership.Change;
+import dev.pando.core.membership.Reconfiguration;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.transport.Packet;
 import java.io.IOException;
@@ -72,7 +74,7 @@ final class HaltTest {
     }
 
     @Test
-    void aHaltedMemberIsNotReadyButStillCountsAsAVoter() {
+    void haltedMemberIsNeitherReadyNorSpare() {
         long index = poison();
         cluster.runFor(1_000);
 
@@ -80,7 +82,7 @@ final class HaltTest {
             Member member = SimulatedCluster.member(machine);
             String trouble = member.status().machines().orElseThrow().trouble();
             assertThat(member.readiness()).isEqualTo(new Readiness(Readiness.State.HALTED, trouble));
-            assertThat(member.status().spareVoters()).isEqualTo(1);
+            assertThat(member.status().spareVoters()).isZero();
         }
         assertThat(cluster.await(SimulatedCluster.member(second).clusterStatus())
                         .members())
@@ -205,20 +207,17 @@ final class HaltTest {
         };
     }
 
-    @Test
-    void aMemberThatAppliedASkippedCommandHaltsOnlyThatStateMachine() {
+    /** A voter with the correction would take the leadership, and then reject the skip. */
+    private void makeThirdACorrectedReadReplica() {
+        cluster.await(member(first)
+                .reconfigureAsync(Reconfiguration.of(
+                        new Change.Demote(member(third).self().id()))));
         cluster.restart(third, options -> registering(List.of(B)).apply(options).machine(A, HaltTest::tolerant));
-
-        cluster.await(member(second).skipAsync(poison()));
-
-        assertThat(cluster.await(submit(third, B, "x"))).isEqualTo("x");
-        assertThat(states(third)).containsExactly("a halted", "b running");
-        assertThat(status(third).trouble()).contains("has already applied it");
     }
 
     @Test
-    void aMemberThatAppliedASkippedCommandNoticesItAlsoWhileHaltedLater() {
-        cluster.restart(third, options -> registering(List.of(B)).apply(options).machine(A, HaltTest::tolerant));
+    void memberThatAppliedASkippedCommandUndoesItAlsoWhileHaltedLater() {
+        makeThirdACorrectedReadReplica();
         long firstIndex = poison();
         cluster.failureOf(submit(first, A, "@")); // not a number, so it halts every version
         cluster.await(member(first).skipAsync(firstIndex));
@@ -226,10 +225,8 @@ final class HaltTest {
         assertThat(status(third).haltedIndex()).isEqualTo(status(first).haltedIndex());
 
         cluster.await(member(first).skipAsync(status(first).haltedIndex()));
-        cluster.runFor(500);
 
-        assertThat(states(second)).containsExactly("a running", "b running");
-        assertThat(status(third).trouble()).startsWith("Entry " + firstIndex + " was to be skipped");
+        assertEverywhere(A, "");
     }
 
     @Test

@@ -117,4 +117,13 @@ final class RestoredSeedTest {
 
         assertThat(cluster.await(SumMachine.on(seed).submitAsync(1L))).isEqualTo(1L);
     }
+
+    @Test
+    void aHaltedSeedCanSkipSoThatASecondVoterCanJoin() {
+        cluster.appendUnchecked(SumMachine.TYPE.id(), new byte[1]);
+
+        cluster.await(member(seed).skipAsync(JournalMachine.status(seed).haltedIndex()));
+
+        assertWaitsForSecondVoter(SumMachine.on(seed).submitAsync(1L));
+    }
 }

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** Receives a peer's snapshot to replace a corrupt local one. Does not resume after a crash. Not thread-safe. */
+/** Receives a peer's snapshot to replace the local one. Does not resume after a crash. Not thread-safe. */
 public final class SnapshotReplacement implements SnapshotStore.Transfer {
     private final long group;
     private final SnapshotStore.Snapshot snapshot;

@@ -1,0 +1,180 @@
+package dev.pando.runtime.health;
+
+import dev.pando.Readiness;
+import dev.pando.core.membership.MemberId;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.metrics.StatusPoller;
+import dev.pando.transport.Packet;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The definition of a healthy member: its disk is not full, and none of its state machines is halted. A state machine
+ * halts if it fails to apply an entry or to restore a snapshot, or has diverged from a majority of the voters.
+ *
+ * <p>A member knows its own health, and learns that of its leader or followers from the {@link StatusPoller}. Health
+ * holds only up to an index, because a member may yet fail on an entry that it has not reached. Runs on the node's event
+ * loop, except where a method says otherwise.
+ */
+public final class ClusterHealth {
+    // States in which a member lists itself.
+    public static final String OK = "ok";
+    public static final String HALTED = "halted";
+    public static final String DISK_FULL = "disk-full";
+
+    private static final Readiness FULL =
+            new Readiness(Readiness.State.DISK_UNWRITABLE, "This member's disk is full. Free some space.");
+
+    private final NodeContext node;
+    private final StatusPoller poller;
+    private final Supplier<@Nullable MachineHealth> machines;
+    private final BooleanSupplier isDiskFull;
+
+    /** @param machines supplies null if the member has no state machines */
+    public ClusterHealth(
+            NodeContext node,
+            StatusPoller poller,
+            Supplier<@Nullable MachineHealth> machines,
+            BooleanSupplier isDiskFull) {
+        this.node = node;
+        this.poller = poller;
+        this.machines = machines;
+        this.isDiskFull = isDiskFull;
+    }
+
+    // This member
+
+    /** Returns why this member is unhealthy; null if it is healthy. */
+    public @Nullable Readiness problem() {
+        return isDiskFull.getAsBoolean() ? FULL : halt();
+    }
+
+    public boolean isHealthy() {
+        return problem() == null;
+    }
+
+    /** Returns the part of the {@link #problem} that any thread may read. */
+    public @Nullable Readiness halt() {
+        MachineHealth own = machines.get();
+        String message = own == null ? null : own.haltMessage(false);
+        return message == null ? null : new Readiness(Readiness.State.HALTED, message);
+    }
+
+    /** Returns {@link #OK}, {@link #DISK_FULL} or {@link #HALTED}. */
+    public String state() {
+        return isDiskFull.getAsBoolean() ? DISK_FULL : isHealthy() ? OK : HALTED;
+    }
+
+    /** Returns whether this member is halted at an entry that its leader has passed without a skip. */
+    public boolean isHaltedUnlikeLeader() {
+        MachineHealth.Progress own = progress();
+        HealthReport leader = ofLeader();
+        return own.isHalted()
+                && leader != null
+                && leader.isHealthyAt(own.haltedIndex())
+                && own.index() >= leader.checkedIndex();
+    }
+
+    /**
+     * Returns the metrics that complete this member's health in its status.
+     *
+     * @param isComparing whether the member has yet to find out if its results match the voters'
+     */
+    public Map<String, Long> metrics(boolean isComparing, boolean isLogAtLimit) {
+        MachineHealth.Progress own = progress();
+        return hasMachines()
+                ? HealthReport.metrics(isComparing && !own.isHalted() ? MachineHealth.Progress.NONE : own, isLogAtLimit)
+                : Map.of();
+    }
+
+    /** Runs a task once this member's health is known up to an index that the node has applied. */
+    public void whenChecked(long index, Runnable task) {
+        MachineHealth own = machines.get();
+        if (own == null) {
+            task.run();
+        } else {
+            own.whenApplied(index, task);
+        }
+    }
+
+    boolean hasMachines() {
+        return machines.get() != null;
+    }
+
+    boolean isLogAtLimit() {
+        MachineHealth own = machines.get();
+        return own != null && own.isLogAtLimit();
+    }
+
+    MachineHealth.Progress progress() {
+        MachineHealth own = machines.get();
+        return own == null ? MachineHealth.Progress.NONE : own.progress();
+    }
+
+    // Other members
+
+    /** Returns the state in which a member last listed itself; {@link #OK} if that is unknown. */
+    public String stateOf(MemberId member) {
+        HealthReport report = of(member);
+        return report == null ? OK : report.state();
+    }
+
+    public boolean isKnownUnhealthy(MemberId member) {
+        HealthReport report = of(member);
+        return report != null && report.problem() != null;
+    }
+
+    /** Returns whether a member has applied the log up to an index, and is neither unhealthy, stalled nor under repair. */
+    public boolean isFitToLead(MemberId member, long index) {
+        HealthReport report = of(member);
+        return report != null && report.state().equals(OK) && report.isHealthyAt(index);
+    }
+
+    /**
+     * Returns why another member is unhealthy although this one is healthy; otherwise null. It ignores a halt that this
+     * member has not reached yet, and one that was reported before the skip that ended it.
+     */
+    public @Nullable String problemOnlyOf(MemberId member) {
+        HealthReport report = of(member);
+        MachineHealth.Progress own = progress();
+        return report != null
+                        && report.problem() != null
+                        && isHealthy()
+                        && own.index() >= report.haltedIndex()
+                        && report.checkedIndex() >= own.resumedIndex()
+                ? describe(member, report)
+                : null;
+    }
+
+    String describe(MemberId member, HealthReport report) {
+        String address = node.configuration()
+                .server(member)
+                .map(server -> " at " + server.address())
+                .orElse("");
+        return "Member " + member.brief() + address + " is unhealthy: " + report.problem();
+    }
+
+    @Nullable HealthReport of(MemberId member) {
+        return parse(poller.of(member));
+    }
+
+    @Nullable HealthReport ofLeader() {
+        return parse(poller.ofLeader());
+    }
+
+    /** Returns a member's report if that arrived after a time and covers an index. Otherwise polls, and returns null. */
+    @Nullable HealthReport await(MemberId member, long index, long sinceNanos) {
+        HealthReport report = parse(poller.since(member, sinceNanos));
+        if (report == null || report.checkedIndex() < index) {
+            poller.pollSoon(member);
+            return null;
+        }
+        return report;
+    }
+
+    private static @Nullable HealthReport parse(Packet.@Nullable StatusReply status) {
+        return status == null ? null : HealthReport.of(status);
+    }
+}

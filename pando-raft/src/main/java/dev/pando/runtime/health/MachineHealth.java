@@ -1,0 +1,32 @@
+package dev.pando.runtime.health;
+
+import org.jspecify.annotations.Nullable;
+
+/** What a member's health depends on in its state machines. Called on the node's event loop, except where stated. */
+public interface MachineHealth {
+
+    /**
+     * The outcome of applying the log up to an index. It leaves out halts that a skip up to that index has ended.
+     *
+     * @param haltedIndex the lowest index at which a state machine is halted; 0 if none is
+     * @param resumedIndex the applied index when the last halt ended; 0 if none has
+     */
+    record Progress(long index, long haltedIndex, long resumedIndex) {
+        public static final Progress NONE = new Progress(0, 0, 0);
+
+        public boolean isHalted() {
+            return haltedIndex != 0;
+        }
+    }
+
+    Progress progress();
+
+    /** Runs a task on the node's event loop once the progress has reached an index, unless the member stops. */
+    void whenApplied(long index, Runnable task);
+
+    /** Returns why a state machine is halted, or null if none is. Called by any thread. */
+    @Nullable String haltMessage(boolean ignoringRawEntries);
+
+    /** Whether a halt has prevented snapshots for so long that the log must not grow further. */
+    boolean isLogAtLimit();
+}

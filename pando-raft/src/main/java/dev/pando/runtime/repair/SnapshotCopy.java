@@ -1,0 +1,169 @@
+package dev.pando.runtime.repair;
+
+import dev.pando.core.RaftCore;
+import dev.pando.core.SnapshotPoint;
+import dev.pando.core.membership.Server;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.peer.PeerDialer;
+import dev.pando.runtime.snapshot.DiskTask;
+import dev.pando.runtime.snapshot.SnapshotReceiver;
+import dev.pando.storage.CorruptLogException;
+import dev.pando.storage.StorageFullException;
+import dev.pando.transport.ConnectionHandler.CloseReason;
+import dev.pando.transport.Packet;
+import dev.pando.transport.Verdict;
+import java.io.IOException;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt to replace this member's snapshot by another member's, from which the local log continues. Runs on the
+ * node's event loop; the snapshot is written on the snapshot loop.
+ */
+final class SnapshotCopy implements RepairConnection.Handler {
+    private final NodeContext node;
+    private final NodeResources resources;
+    private final long minIndex;
+    private final LongSupplier maxIndex;
+    private final Consumer<Result> onResult;
+    private final RepairConnection connection;
+
+    /** Null until the member offers a usable snapshot. */
+    private @Nullable SnapshotReceiver receiver;
+
+    private boolean isEnded;
+
+    enum Result {
+        COPIED,
+        /** The transfer failed, or the snapshot will become usable. */
+        RETRY,
+        UNUSABLE,
+        NO_RESPONSE
+    }
+
+    /** @param maxIndex supplies the highest index that the snapshot may cover, which must be committed */
+    SnapshotCopy(
+            NodeContext node,
+            NodeResources resources,
+            PeerDialer dialer,
+            Server source,
+            long minIndex,
+            LongSupplier maxIndex,
+            Consumer<Result> onResult) {
+        this.node = node;
+        this.resources = resources;
+        this.minIndex = minIndex;
+        this.maxIndex = maxIndex;
+        this.onResult = onResult;
+        this.connection = RepairConnection.open(node, dialer, source, this);
+    }
+
+    @Override
+    public void opened(Verdict.Welcome welcome) {
+        connection.send(id -> new Packet.SnapshotQuery(id, minIndex));
+    }
+
+    @Override
+    public void received(Packet packet) {
+        SnapshotReceiver download = receiver;
+        if (packet instanceof Packet.SnapshotOffer offer && download == null && isUsable(offer.point())) {
+            SnapshotReceiver created = new SnapshotReceiver(offer, SnapshotReceiver.ONE_REQUEST);
+            receiver = created;
+            writeThenContinue(created, () -> created.open(resources.store().snapshots()::replace)); // never resumes
+        } else if (packet instanceof Packet.SnapshotPiece chunk && download != null && download.accept(chunk)) {
+            writeThenContinue(download, () -> download.write(chunk));
+        } else {
+            boolean maySucceed = download != null
+                    || (packet instanceof Packet.SnapshotOffer offer
+                            && (isInLog(offer.point()) || isAhead(offer.point())));
+            finish(maySucceed ? Result.RETRY : Result.UNUSABLE);
+        }
+    }
+
+    /**
+     * Returns whether this member will still catch up to the snapshot, through the log or by installing that snapshot.
+     * This holds only while it knows a leader, since it may have been removed.
+     */
+    private boolean isAhead(SnapshotPoint point) {
+        return point.index() > node.core().durableIndex() && node.core().leader() != null;
+    }
+
+    private boolean isUsable(SnapshotPoint point) {
+        return isInLog(point) && point.index() <= maxIndex.getAsLong();
+    }
+
+    /** Returns whether the local log continues from the snapshot. */
+    private boolean isInLog(SnapshotPoint point) {
+        RaftCore core = node.core();
+        return point.index() >= core.baseIndex()
+                && point.index() <= core.durableIndex()
+                && core.termAt(point.index()) == point.term();
+    }
+
+    private void writeThenContinue(SnapshotReceiver download, DiskTask write) {
+        connection.cancelTimeout(); // local disk time does not count against the other member
+        onDisk(() -> {
+            write.run();
+            node.loop().execute(() -> requestNext(download));
+        });
+    }
+
+    private void requestNext(SnapshotReceiver download) {
+        if (isEnded) {
+            return;
+        }
+        if (download.hasAllChunks()) {
+            connection.close();
+            onDisk(() -> {
+                Result result = download.complete() == null ? Result.RETRY : Result.COPIED;
+                node.loop().execute(() -> finish(result));
+            });
+        } else {
+            connection.restartTimeout();
+            download.requestChunks(connection::send);
+        }
+    }
+
+    private void onDisk(DiskTask task) {
+        resources.loops().snapshots.execute(() -> {
+            try {
+                task.run();
+            } catch (CorruptLogException | StorageFullException e) {
+                node.log().warn("Could not copy another member's snapshot: {}", e.getMessage());
+                node.loop().execute(() -> finish(Result.RETRY));
+            } catch (IOException e) {
+                node.loop().execute(() -> node.storageFailed(e));
+            }
+        });
+    }
+
+    @Override
+    public void lost(@Nullable CloseReason reason) {
+        finish(receiver == null ? Result.NO_RESPONSE : Result.RETRY);
+    }
+
+    private void finish(Result result) {
+        if (!isEnded) {
+            end();
+            onResult.accept(result);
+        }
+    }
+
+    /** Ends the attempt without a result. */
+    void end() {
+        isEnded = true;
+        connection.close();
+        SnapshotReceiver download = receiver;
+        if (download != null) {
+            resources.loops().snapshots.execute(() -> {
+                try {
+                    download.close();
+                } catch (IOException e) {
+                    node.log().info("Could not discard a partly received snapshot: {}", e.toString());
+                }
+            });
+        }
+    }
+}

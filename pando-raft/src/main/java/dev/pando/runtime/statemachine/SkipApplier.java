@@ -1,0 +1,110 @@
+package dev.pando.runtime.statemachine;
+
+import dev.pando.core.entry.LogEntry;
+import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.OperatorEntries;
+import dev.pando.runtime.env.MemberLogger;
+import dev.pando.storage.LogStore;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies skip requests. A request follows the entry that it skips, so a member with a corrected state machine may have
+ * applied that entry already. It then rebuilds the state machine without it. Runs on the state machine loop.
+ */
+final class SkipApplier {
+    private final MemberLogger log;
+    private final LogStore store;
+    private final HostedMachines machines;
+    private final HaltController halts;
+    private final SnapshotScheduler snapshots;
+
+    /** Written by the node's loop. */
+    private volatile long durableIndex;
+
+    private boolean isWaiting;
+
+    SkipApplier(NodeResources resources, HostedMachines machines, HaltController halts, SnapshotScheduler snapshots) {
+        this.log = resources.log();
+        this.store = resources.store();
+        this.machines = machines;
+        this.halts = halts;
+        this.snapshots = snapshots;
+    }
+
+    void durable(long index) {
+        durableIndex = index;
+    }
+
+    /** Returns whether a request can be applied now. It may have to read its target, which may not be on disk yet. */
+    boolean canSkip(long target) {
+        isWaiting = target > durableIndex
+                && halts.all().stream()
+                        .noneMatch(halt -> halt.index() == target && halt.isSkippable() && !halt.isStateWrong());
+        return !isWaiting;
+    }
+
+    /** Returns whether the last request could not be applied yet. */
+    boolean isWaiting() {
+        return isWaiting;
+    }
+
+    /** Skips an entry, and makes the affected state machines catch up. The request must be the last applied entry. */
+    void skip(long target, long requestIndex) {
+        log.warn("Skipping entry {}, as requested by entry {}.", target, requestIndex);
+        machines.skips().skip(target);
+        snapshots.skipped(requestIndex);
+        List<Halt> ended = halts.end(halt -> halt.index() == target && halt.isSkippable());
+        if (!ended.isEmpty() && ended.stream().noneMatch(Halt::isStateWrong)) {
+            ended.forEach(halt -> machines.resume(halt.machine(), target));
+            return;
+        }
+        LogEntry entry = read(target);
+        long withdrawn = entry != null && entry.machine() == OperatorEntries.MACHINE
+                ? OperatorEntries.skippedIndex(ByteBuffer.wrap(entry.payload()))
+                : 0;
+        machines.skips().withdraw(withdrawn);
+        if (ended.isEmpty()) {
+            rebuildFrom(withdrawn == 0 ? target : withdrawn, requestIndex);
+        } else {
+            ended.forEach(halt -> machines.discard(halt.machine())); // the snapshot is right after all
+        }
+    }
+
+    /** Rebuilds an entry's state machine if that has passed the entry; or all of them, if the entry is unreadable. */
+    private void rebuildFrom(long index, long requestIndex) {
+        LogEntry entry = read(index);
+        for (HostedMachine<?, ?> machine : machines.all()) {
+            int id = machine.id();
+            Halt halt = halts.of(id);
+            boolean hasPassed = halt == null
+                    || (halt.index() >= index
+                            && (halt.reason() == Halt.Reason.ENTRY || halt.reason() == Halt.Reason.DIVERGED));
+            if (!hasPassed || (entry != null && entry.machine() != id)) {
+                continue;
+            }
+            if (snapshots.mayCover(index)) {
+                String message =
+                        "Entry " + index + " was to be skipped on all members, but this member has already applied it"
+                                + " and taken a snapshot. It resumes once it has copied the snapshot of a healthy leader. If all"
+                                + " members halt here, none of them skipped it: skip entry " + requestIndex + ".";
+                halts.add(new Halt(id, machine.type().name(), requestIndex, Halt.Reason.LATE_SKIP, message, null));
+            } else {
+                halts.end(later -> later.machine() == id); // the entry may have caused it
+                machines.discard(id);
+            }
+        }
+    }
+
+    /** Returns null if the entry is compacted or corrupt. The scrubber reports any corruption. */
+    private @Nullable LogEntry read(long index) {
+        try {
+            List<LogEntry> entries = store.read(index, index, 1);
+            return entries.isEmpty() ? null : entries.get(0);
+        } catch (IOException e) {
+            return null;
+        }
+    }
+}

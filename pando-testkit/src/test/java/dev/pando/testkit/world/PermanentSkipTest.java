@@ -1,0 +1,105 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.JournalMachine.A;
+import static dev.pando.testkit.world.JournalMachine.read;
+import static dev.pando.testkit.world.JournalMachine.status;
+import static dev.pando.testkit.world.JournalMachine.submit;
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Codec;
+import dev.pando.Consistency;
+import dev.pando.Readiness;
+import dev.pando.internal.MachineIds;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A member with a corrected state machine reaches the state of those that skipped the command. */
+final class PermanentSkipTest extends BuildsScenario {
+
+    /** The log fits one segment, so other members replay it although the skip causes a snapshot. */
+    PermanentSkipTest() {
+        super(options -> Build.USUAL.apply(options).segmentBytes(4 << 20));
+    }
+
+    private void assertSameAsTheOthers(Machine machine) {
+        cluster.runFor(6_000);
+        assertThat(cluster.await(submit(machine, A, "2"))).isEqualTo("2");
+        assertThat(member(machine).readiness()).isEqualTo(Readiness.READY);
+        assertThat(member(first).status().vitals().divergedMachines()).isZero();
+    }
+
+    private void skipAfter(int snapshotsDue) {
+        cluster.await(requestSkipAfter(snapshotsDue));
+    }
+
+    private CompletableFuture<Void> requestSkipAfter(int snapshotsDue) {
+        long index = poison();
+        cluster.failureOf(submit(first, A, "1"));
+        write(snapshotsDue);
+        return member(first).skipAsync(index);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 8})
+    void newMemberSkipsTheCommand(int snapshotsDue) {
+        skipAfter(snapshotsDue);
+
+        Machine joiner = join(Build.CORRECTED, false);
+
+        assertSameAsTheOthers(joiner);
+        assertThat(member(joiner).status().vitals().storage().snapshotsReceived())
+                .isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 8})
+    void memberThatWasDownSkipsTheCommand(int snapshotsDue) {
+        third.kill();
+        skipAfter(snapshotsDue);
+
+        cluster.restart(third, Build.CORRECTED);
+
+        assertSameAsTheOthers(third);
+    }
+
+    @Test
+    void clusterThatRestartsBeforeItsSnapshotSkipsTheCommand() {
+        requestSkipAfter(8);
+        long before = member(first).status().commitIndex();
+        cluster.runUntil(() -> member(first).status().commitIndex() > before, 1_000, "the commit of the skip");
+        all.forEach(Machine::kill);
+
+        all.forEach(machine -> cluster.restart(machine, Build.CORRECTED));
+
+        assertSameAsTheOthers(first);
+    }
+
+    @Test
+    void memberWhoseSnapshotHasTheCommandHaltsUntilItHasCopiedTheLeaders() {
+        Machine replica = join(Build.CORRECTED, true);
+        skipAfter(2);
+        cluster.runUntil(() -> status(replica).haltedIndex() != 0, 1_000, "the halt");
+        assertThat(cluster.failureOf(member(replica).machine(A).readAsync("", Consistency.LOCAL)))
+                .hasMessageContaining("has already applied it");
+
+        cluster.runFor(8_000);
+
+        assertThat(cluster.await(read(replica, A))).isEqualTo("1");
+    }
+
+    @Test
+    void skippingTheRequestKeepsTheCommand() {
+        cluster.await(submit(first, A, "1"));
+        long command = member(first).status().lastIndex();
+        all.forEach(machine -> cluster.await(read(machine, A)));
+        all.forEach(machine -> cluster.await(member(machine).compactAsync()));
+        cluster.appendUnchecked(MachineIds.of("pando/operator"), Codec.longs().encode(command));
+
+        cluster.await(member(first).skipAsync(status(first).haltedIndex()));
+
+        assertSameAsTheOthers(join(Build.USUAL, false));
+    }
+}

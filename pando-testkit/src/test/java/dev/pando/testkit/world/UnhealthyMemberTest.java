@@ -1,0 +1,196 @@
+package dev.pando.testkit.world;
+
+import static dev.pando.testkit.world.JournalMachine.A;
+import static dev.pando.testkit.world.JournalMachine.B;
+import static dev.pando.testkit.world.JournalMachine.read;
+import static dev.pando.testkit.world.JournalMachine.submit;
+import static dev.pando.testkit.world.SimulatedCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Consistency;
+import dev.pando.JoinException;
+import dev.pando.MachineHaltedException;
+import dev.pando.NotDoneException;
+import dev.pando.RaftOptions;
+import dev.pando.Readiness;
+import dev.pando.core.membership.Change;
+import dev.pando.core.membership.Reconfiguration;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.transport.Packet;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A member that cannot apply the log votes, but serves nothing wrong, gets no vote and leads only if it must. */
+final class UnhealthyMemberTest extends BuildsScenario {
+
+    /** Leaves state machine A with a snapshot and one later command, so that every defect shows. */
+    UnhealthyMemberTest() {
+        cluster.await(submit(first, A, "1"));
+        write(2);
+        cluster.await(submit(first, A, "2"));
+    }
+
+    private void deploy(Machine machine, UnaryOperator<RaftOptions> build) {
+        cluster.restart(machine, build);
+        cluster.runFor(5_000);
+    }
+
+    private static String cause(Build build) {
+        return build == Build.DIVERGES ? "has diverged" : "a bug";
+    }
+
+    private long term() {
+        return member(second).term().number();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"THROWS", "DIVERGES", "CANNOT_RESTORE"})
+    void unhealthyFollowerIsNotReadyAnswersNoReadAndIsNotSpare(Build build) {
+        deploy(third, build);
+
+        assertThat(member(third).readiness().state()).isEqualTo(Readiness.State.HALTED);
+        assertThat(member(third).readiness().reason()).contains(cause(build));
+        for (Consistency consistency : List.of(Consistency.LINEARIZABLE, Consistency.LEASE)) {
+            assertThat(cluster.failureOf(member(third).machine(A).readAsync("", consistency)))
+                    .isInstanceOf(MachineHaltedException.class);
+        }
+        assertThat(member(first).status().spareVoters()).isZero();
+        assertThat(cluster.failureOf(member(second).transferLeadershipAsync(id(third))))
+                .isInstanceOf(NotDoneException.class)
+                .hasMessageContaining(cause(build));
+
+        deploy(third, Build.USUAL);
+        assertThat(cluster.await(read(third, A))).isEqualTo("2");
+        assertThat(member(first).status().spareVoters()).isOne();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"THROWS", "DIVERGES", "CANNOT_RESTORE"})
+    void unhealthyMemberWinsTheElectionIfItMustAndThenTransfersOnce(Build build) {
+        deploy(third, options -> build.apply(options).priority(9));
+        long before = term();
+        second.kill();
+        cluster.await(submit(first, A, "3"));
+        first.kill();
+        cluster.up(second, MemberBootstrap.Intent.RESUME);
+
+        assertThat(cluster.await(submit(second, A, "4"))).isEqualTo("4");
+        cluster.runFor(20_000);
+        assertThat(cluster.leader()).isSameAs(second);
+        assertThat(List.of(before, term())).containsExactly(1L, 3L);
+    }
+
+    @Test
+    void leaderStaysWhenACommandHaltsEveryMemberAndIsSkipped() {
+        long index = poison();
+        cluster.runFor(10_000);
+        cluster.await(member(second).skipAsync(index));
+        cluster.runFor(10_000);
+
+        assertThat(term()).isOne();
+    }
+
+    @Test
+    void leaderWithAFullDiskTransfersToTheHealthyVoter() {
+        deploy(second, Build.THROWS);
+        first.disk().setCapacity(first.disk().used());
+        cluster.await(submit(third, B, "x".repeat(200_000)));
+        cluster.runFor(10_000);
+
+        assertThat(member(first).readiness().state()).isEqualTo(Readiness.State.DISK_UNWRITABLE);
+        assertThat(cluster.leader()).isSameAs(third);
+        assertThat(term()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void transferWithoutATargetChoosesTheHealthyVoter(int unhealthy) {
+        deploy(all.get(unhealthy), Build.THROWS);
+
+        cluster.await(member(first).transferLeadershipAsync());
+
+        assertThat(cluster.leader()).isSameAs(all.get(3 - unhealthy));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"THROWS", "DIVERGES", "CANNOT_RESTORE"})
+    void joinOfAnUnhealthyMemberFailsWithTheCause(Build build) {
+        startJoining(build, false);
+
+        assertThat(cluster.await(joinFailure)).isInstanceOf(JoinException.class).hasMessageContaining(cause(build));
+        cluster.await(member(first).transferLeadershipAsync());
+        cluster.runFor(5_000);
+        assertThat(member(first).roster().voters()).hasSize(3);
+    }
+
+    @Test
+    void joinWaitsForTheEndOfAHaltOnAllMembers() {
+        long index = poison();
+        Machine joiner = startJoining(Build.USUAL, false);
+        cluster.runFor(5_000);
+        assertThat(member(first).roster().voters()).hasSize(3);
+        assertThat(member(joiner).lastJoinErrors()).contains("a bug");
+
+        cluster.await(member(first).skipAsync(index));
+
+        cluster.runUntil(joiner::isReady, 5_000, "the join");
+    }
+
+    @Test
+    void healthyMemberJoinsWithoutWaitingForAPeriodicComparison() {
+        Machine joiner = startJoining(Build.USUAL, false);
+
+        cluster.runUntil(joiner::isReady, 700, "the join");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"THROWS", "DIVERGES", "CANNOT_RESTORE"})
+    void unhealthyReadReplicaCannotReplaceAVoter(Build build) {
+        Machine replica = join(build, true);
+        Reconfiguration move = Reconfiguration.of(new Change.Promote(id(replica)), new Change.Remove(id(third)));
+
+        assertThat(cluster.failureOf(member(second).reconfigureAsync(move.forced())))
+                .isInstanceOf(NotDoneException.class)
+                .hasMessageContaining(cause(build));
+        assertThat(cluster.configuration(first).isVoter(id(third))).isTrue();
+    }
+
+    @Test
+    void lastHealthyVoterCannotLeave() {
+        deploy(second, Build.THROWS);
+        deploy(third, Build.CANNOT_RESTORE);
+
+        assertThat(cluster.failureOf(member(first).leaveAsync()))
+                .isInstanceOf(NotDoneException.class)
+                .hasMessageContaining("no healthy voter");
+        cluster.await(member(third).leaveAsync());
+    }
+
+    @Test
+    void divergedMemberServesNeitherItsSnapshotNorABackup() {
+        deploy(third, Build.DIVERGES);
+        Asker backup = Asker.asks(cluster.machine(), third, new Packet.ExportOpen(1, true));
+        second.kill();
+        cluster.runFor(2_000);
+        Machine joiner = cluster.machine();
+        joiner.tune(Build.USUAL);
+        cluster.up(joiner, MemberBootstrap.Intent.JOIN, first);
+
+        assertThat(cluster.sources(joiner)).containsExactly(first);
+        assertThat(backup.answers()).first().isInstanceOf(Packet.Refused.class);
+    }
+
+    @Test
+    void twoVotersThatDifferBothKeepServing() {
+        cluster.await(member(third).leaveAsync());
+        deploy(second, Build.DIVERGES);
+
+        assertThat(member(first).status().vitals().divergedMachines()).isOne();
+        assertThat(List.of(member(first).readiness(), member(second).readiness()))
+                .containsOnly(Readiness.READY);
+    }
+}
