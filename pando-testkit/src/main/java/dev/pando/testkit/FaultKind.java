@@ -118,11 +118,26 @@ public enum FaultKind {
     /** A group's next writes are so large that they may bypass the journal. */
     LARGE_WRITES,
     /** A host loses power in the middle of its next write to the journal. */
-    TORN_JOURNAL;
+    TORN_JOURNAL,
+    /** A state machine throws on one member, which may be joining, replacing another or asked to lead. */
+    LOCAL_HALT,
+    /** Like {@link #LOCAL_HALT}, but the state machine returns wrong results. */
+    DIVERGENCE,
+    /** Like {@link #LOCAL_HALT}, but the state machine fails to restore snapshots. */
+    FAILED_RESTORE;
 
     /** The faults that an application or its operator causes. All but the mismatches need state machines. */
-    public static final Set<FaultKind> MISTAKES =
-            Collections.unmodifiableSet(EnumSet.range(BAD_COMMAND, IDLE_DEADLINE));
+    public static final Set<FaultKind> MISTAKES = Collections.unmodifiableSet(EnumSet.of(
+            BAD_COMMAND,
+            POISON_COMMAND,
+            MISMATCHED_RESUME,
+            MISMATCHED_JOIN,
+            UNUSED_MACHINE,
+            THROWING_SNAPSHOT,
+            IDLE_DEADLINE,
+            LOCAL_HALT,
+            DIVERGENCE,
+            FAILED_RESTORE));
 
     /** The faults that change the membership, the leader or a member's address. */
     public static final Set<FaultKind> MEMBERSHIP = Collections.unmodifiableSet(

@@ -1,5 +1,6 @@
 package dev.pando.testkit;
 
+import dev.pando.MemberEvent;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.Status;
@@ -22,6 +23,7 @@ import dev.pando.testkit.situation.Situations;
 import dev.pando.testkit.trace.Trace;
 import dev.pando.testkit.workload.Clients;
 import dev.pando.testkit.workload.Load;
+import dev.pando.testkit.workload.LocalDefects;
 import dev.pando.testkit.workload.Mistakes;
 import dev.pando.testkit.workload.Registrations;
 import dev.pando.testkit.world.Machine;
@@ -71,6 +73,7 @@ final class Run implements Cluster.Host {
     private final ClusterHistory history;
     private final Cluster cluster;
     private final Load load;
+    private final LocalDefects defects;
 
     /** Null if the run tests an application, which registers its own state machines and makes its own mistakes. */
     private final @Nullable Registrations registrations;
@@ -100,12 +103,13 @@ final class Run implements Cluster.Host {
                 plan.faults().isEmpty() ? 0 : PREFERRED_PER_MILLE; // without faults, only elections choose the leader
         cluster = new Cluster(world, preferred, plan.olderPerMille(), history, this, reached, this::violated);
         int operations = options.plan().operations();
+        defects = new LocalDefects(world, cluster, history, reached, this::violated);
         MistakeFaults mistakeFaults = null;
         if (application == null) {
-            registrations = new Registrations(world, plan.workload(), reached, this::violated);
-            mistakes = new Mistakes(world, cluster, history, plan, reached, this::violated);
+            registrations = new Registrations(world, plan.workload(), defects, reached, this::violated);
+            mistakes = new Mistakes(world, cluster, history, plan, defects, reached, this::violated);
             mistakeFaults = new MistakeFaults(
-                    world, cluster, history, registrations, mistakes, reporter, reached, this::violated);
+                    world, cluster, history, registrations, mistakes, defects, reporter, reached, this::violated);
             load = new Clients(
                     world, cluster, plan.workload(), operations, this::termAt, mistakes, reached, this::violated);
         } else {
@@ -229,6 +233,7 @@ final class Run implements Cluster.Host {
 
     private void heal() {
         faults.healAll();
+        defects.end();
         if (plan.leavesMinorityDead()) {
             cluster.quorumGuard().crashMinorityPermanently(world.newRandom("burial"));
         }
@@ -247,6 +252,8 @@ final class Run implements Cluster.Host {
         if (mistakes != null) {
             mistakes.repeatAfterHealing(faults.counts().keySet(), this::await);
             await(this::isSettled, SETTLE_NANOS, "all members to have the same state after the last mistakes");
+            mistakes.repeatDefect(faults.counts().keySet(), this::await);
+            await(this::isSettled, SETTLE_NANOS, "all members to have the same state after the last defect");
         }
         await(this::isQuiet, SETTLE_NANOS, "the task and network queues to drain");
     }
@@ -427,5 +434,10 @@ final class Run implements Cluster.Host {
     @Override
     public void noted(Machine machine, String what) {
         reporter.happened(machine, what);
+    }
+
+    @Override
+    public boolean isExpected(MemberEvent divergence) {
+        return defects.explains(divergence);
     }
 }

@@ -28,6 +28,7 @@ final class Catalogue {
                     FsyncMutants.ALL,
                     FsyncRaceMutants.ALL,
                     MixedReadMutants.ALL,
+                    HealthMutants.ALL,
                     PagingMutants.ALL,
                     RecipeMutants.ALL,
                     HttpMutants.ALL,

@@ -99,6 +99,9 @@ public final class Cluster implements Machine.Owner, FaultTargets {
 
         /** Reports an event on a machine for the trace. */
         void noted(Machine machine, String what);
+
+        /** Returns whether an injected fault explains a divergence. */
+        boolean isExpected(MemberEvent divergence);
     }
 
     /**
@@ -581,7 +584,7 @@ public final class Cluster implements Machine.Owner, FaultTargets {
         member.onEvent(event -> {
             if (event.kind() == MemberEvent.Kind.MENDED) {
                 repairedOnline(machine);
-            } else if (event.kind() == MemberEvent.Kind.DIVERGED) {
+            } else if (event.kind() == MemberEvent.Kind.DIVERGED && !host.isExpected(event)) {
                 onViolation.accept(new Violation("SameResults", machine + " reports: " + event.detail()));
             }
         });

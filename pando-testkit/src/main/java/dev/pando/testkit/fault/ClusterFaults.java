@@ -46,7 +46,7 @@ public final class ClusterFaults extends Faults {
     @Override
     boolean inject(Injection injection) {
         if (FaultKind.MISTAKES.contains(injection.kind())) {
-            return mistakes != null && mistakes.inject(injection);
+            return mistakes != null && mistakes.inject(injection, membership);
         }
         if (FaultKind.MEMBERSHIP.contains(injection.kind())) {
             return membership.inject(injection);

@@ -65,31 +65,32 @@ final class MembershipFaults {
 
     boolean inject(Injection injection) {
         return switch (injection.kind()) {
-            case JOIN -> join(injection);
+            case JOIN -> join(injection) != null;
             case LEAVE -> leave(injection);
             case WIPE -> wipe(injection);
             case TRANSFER -> transfer(injection);
             case REMOVE -> remove(injection);
             case REMOVE_DEAD -> removeDead(injection);
             case RECONFIGURE -> reconfigure(injection);
-            case REPLACE -> replace(injection);
+            case REPLACE -> replace(injection) != null;
             case MOVE -> move(injection);
             default -> throw new IllegalArgumentException(injection.kind() + " is not a membership fault.");
         };
     }
 
-    private boolean join(Injection injection) {
+    /** Returns the host of the new member; null if there is none. */
+    @Nullable Machine join(Injection injection) {
         long members = cluster.memberships().values().stream()
                 .filter(membership -> membership != MembershipStatus.LEFT)
                 .count();
         if (members >= MAX_MEMBERS) {
-            return false;
+            return null;
         }
         boolean isReplica = injection.random().happens(REPLICA_PER_MILLE);
         Machine machine = cluster.join(isReplica);
         listener.happened(machine, isReplica ? "joins as a replica" : "joins");
         maybeCrashDuringChange(injection, machine);
-        return true;
+        return machine;
     }
 
     private boolean leave(Injection injection) {
@@ -114,18 +115,19 @@ final class MembershipFaults {
         return true;
     }
 
-    private boolean replace(Injection injection) {
+    /** Returns the host of the new member; null if there is none. */
+    @Nullable Machine replace(Injection injection) {
         Machine victim = injection.victim(running(), cluster.leader());
         if (victim == null
                 || cluster.isReplacement(victim)
                 || history.isSuspect(victim)
                 || !cluster.quorumGuard().mayLoseData(victim)) {
-            return false;
+            return null;
         }
         listener.happened(victim, "loses its disk, and is replaced");
         cluster.replace(victim);
         maybeCrashDuringChange(injection, victim);
-        return true;
+        return victim;
     }
 
     private boolean move(Injection injection) {

@@ -15,6 +15,7 @@ import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.history.Observer;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
+import dev.pando.testkit.workload.LocalDefects;
 import dev.pando.testkit.workload.Mistakes;
 import dev.pando.testkit.workload.Registrations;
 import dev.pando.testkit.workload.Registrations.Variant;
@@ -36,6 +37,7 @@ public final class MistakeFaults implements Observer {
     private final ClusterHistory history;
     private final Registrations registrations;
     private final Mistakes mistakes;
+    private final LocalDefects defects;
     private final FaultListener listener;
     private final SituationCounter reached;
     private final Consumer<Violation> onViolation;
@@ -51,6 +53,7 @@ public final class MistakeFaults implements Observer {
             ClusterHistory history,
             Registrations registrations,
             Mistakes mistakes,
+            LocalDefects defects,
             FaultListener listener,
             SituationCounter reached,
             Consumer<Violation> onViolation) {
@@ -59,12 +62,13 @@ public final class MistakeFaults implements Observer {
         this.history = history;
         this.registrations = registrations;
         this.mistakes = mistakes;
+        this.defects = defects;
         this.listener = listener;
         this.reached = reached;
         this.onViolation = onViolation;
     }
 
-    boolean inject(Injection injection) {
+    boolean inject(Injection injection, MembershipFaults membership) {
         long nanos = injection.lastsNanos();
         return switch (injection.kind()) {
             case BAD_COMMAND -> report(mistakes.sendBadCommands(injection.random()), "sends bad commands");
@@ -72,6 +76,7 @@ public final class MistakeFaults implements Observer {
             case IDLE_DEADLINE ->
                 report(mistakes.idleWithDeadline(injection.random(), nanos), "sets a deadline, and all clients idle");
             case THROWING_SNAPSHOT -> throwInSnapshots(injection);
+            case LOCAL_HALT, DIVERGENCE, FAILED_RESTORE -> giveDefect(injection, membership);
             case MISMATCHED_RESUME -> resumeMismatched(injection);
             case MISMATCHED_JOIN -> joinMismatched(injection);
             case UNUSED_MACHINE -> restartWithoutSpare(injection);
@@ -89,6 +94,31 @@ public final class MistakeFaults implements Observer {
             listener.happened(host, what);
         }
         return host != null;
+    }
+
+    /** Gives a defect to a member that joins, to one that replaces another, or to one that is then asked to lead. */
+    private boolean giveDefect(Injection injection, MembershipFaults membership) {
+        if (defects.isActive()) {
+            return false;
+        }
+        defects.submit();
+        int choice = injection.random().nextInt(4);
+        Machine added = choice == 0 ? membership.join(injection) : choice == 1 ? membership.replace(injection) : null;
+        Machine victim = added != null ? added : injection.victim(established(), cluster.leader());
+        if (victim == null) {
+            return false;
+        }
+        long number = listener.began(victim, "has the defect " + injection.kind());
+        defects.begin(injection.kind(), victim, added != null, injection.lastsNanos());
+        world.time().schedule(injection.lastsNanos(), () -> listener.ended(number));
+        if (choice == 2) {
+            world.time().schedule(injection.random().nextLong(injection.lastsNanos()), () -> {
+                if (!isOver) {
+                    cluster.administration().transfer(victim, history.on(victim));
+                }
+            });
+        }
+        return true;
     }
 
     /** A bug in a snapshot method usually affects all members, so half of these faults do. */

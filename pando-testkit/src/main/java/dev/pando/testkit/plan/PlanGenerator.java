@@ -254,7 +254,10 @@ public final class PlanGenerator {
                     SLOW_DISK,
                     SLOW_PROCESSOR,
                     CLOCK_DRIFT,
-                    THROWING_SNAPSHOT -> random.skewed(SECOND, 8 * SECOND);
+                    THROWING_SNAPSHOT,
+                    LOCAL_HALT,
+                    DIVERGENCE,
+                    FAILED_RESTORE -> random.skewed(SECOND, 8 * SECOND);
             case FULL_DISK, POISON_COMMAND, UNUSED_MACHINE, IDLE_DEADLINE -> random.skewed(100 * MILLI, 5 * SECOND);
             default -> random.skewed(10 * MILLI, 5 * SECOND);
         };

@@ -139,6 +139,16 @@ public enum Situation {
     DEADLINE_FIRED_WITHOUT_COMMAND,
     /** A timer entry fired a deadline that was set in an earlier term. */
     DEADLINE_FIRED_BY_ANOTHER_LEADER,
+    /** A join failed because a state machine halted on the new member alone. */
+    UNHEALTHY_JOIN_FAILED,
+    /** An unhealthy leader transferred its leadership to a healthy voter. */
+    UNHEALTHY_LEADER_REPLACED,
+    /** A state machine halted because its results differed from the voters'. */
+    DIVERGED_MEMBER_HALTED,
+    /** A state machine halted because it could not restore a snapshot. */
+    RESTORE_FAILED,
+    /** A new member with a corrected state machine applied a command that a later entry skips. */
+    SKIPPED_COMMAND_UNDONE,
     /** A follower suspected that its leader was down, because it could not connect, while that leader was running. */
     LEADER_FALSELY_SUSPECTED,
 
@@ -235,7 +245,12 @@ public enum Situation {
             UNUSED_MACHINE_WITHDRAWN,
             SNAPSHOT_THREW,
             DEADLINE_FIRED_WITHOUT_COMMAND,
-            DEADLINE_FIRED_BY_ANOTHER_LEADER);
+            DEADLINE_FIRED_BY_ANOTHER_LEADER,
+            UNHEALTHY_JOIN_FAILED,
+            UNHEALTHY_LEADER_REPLACED,
+            DIVERGED_MEMBER_HALTED,
+            RESTORE_FAILED,
+            SKIPPED_COMMAND_UNDONE);
     private static final Set<Situation> OF_LISTENERS = EnumSet.of(LISTENER_FELL_BEHIND);
 
     /** Returns whether a long series of runs of hosts must reach this situation. */

@@ -24,6 +24,7 @@ final class MachineOperator {
 
     private final World world;
     private final HealthyOperations healthy;
+    private final HealthRules rules;
     private final SituationCounter reached;
     private final Consumer<Violation> onViolation;
 
@@ -33,9 +34,15 @@ final class MachineOperator {
     /** Whether the remedy for {@link TallyMachine#RETIRABLE} is to retire it. */
     private boolean retires;
 
-    MachineOperator(World world, HealthyOperations healthy, SituationCounter reached, Consumer<Violation> onViolation) {
+    MachineOperator(
+            World world,
+            HealthyOperations healthy,
+            HealthRules rules,
+            SituationCounter reached,
+            Consumer<Violation> onViolation) {
         this.world = world;
         this.healthy = healthy;
+        this.rules = rules;
         this.reached = reached;
         this.onViolation = onViolation;
     }
@@ -74,6 +81,12 @@ final class MachineOperator {
             CompletableFuture<?> inFlight = before;
             for (MachineStatus halted : haltedOn(member)) {
                 reached.reached(Situation.MACHINES_HALTED);
+                rules.checkHalted(host, member, halted);
+                if (host.member() != member) {
+                    return;
+                } else if (halted.name().equals(TallyMachine.LOCAL.name())) {
+                    continue;
+                }
                 if (!healthy.isPoison(MachineIds.of(halted.name()), halted.haltedIndex())) {
                     onViolation.accept(new Violation(
                             HealthyOperations.NAME,

@@ -55,6 +55,7 @@ public final class Mistakes {
     private final ExpectedTallies expected;
     private final HealthyOperations healthy;
     private final MachineOperator operator;
+    private final HealthRules rules;
     private final TallyCalls calls;
     private final List<Caller> clients = new ArrayList<>();
     private long idleUntilNanos;
@@ -73,6 +74,7 @@ public final class Mistakes {
             Cluster cluster,
             ClusterHistory history,
             Plan plan,
+            LocalDefects defects,
             SituationCounter reached,
             Consumer<Violation> onViolation) {
         this.world = world;
@@ -83,10 +85,12 @@ public final class Mistakes {
         this.hasMachines = plan.workload().hasMachines();
         this.expected = new ExpectedTallies(reached);
         this.healthy = new HealthyOperations(cluster, history, plan, onViolation);
-        this.operator = new MachineOperator(world, healthy, reached, onViolation);
+        this.rules = new HealthRules(world, cluster, history, defects, reached, onViolation);
+        this.operator = new MachineOperator(world, healthy, rules, reached, onViolation);
         this.calls = new TallyCalls(expected, healthy, reached, onViolation);
         if (hasMachines) {
             history.add(expected);
+            history.add(rules);
         }
     }
 
@@ -204,6 +208,14 @@ public final class Mistakes {
         if (injected.contains(FaultKind.POISON_COMMAND)) {
             serveBesideHalt(waiter);
         }
+    }
+
+    /** Repeats a defect of one member on the leader of the settled cluster, which must then settle again. */
+    public void repeatDefect(Set<FaultKind> injected, Waiter waiter) {
+        Stream.of(FaultKind.DIVERGENCE, FaultKind.LOCAL_HALT)
+                .filter(injected::contains)
+                .findFirst()
+                .ifPresent(kind -> rules.checkLeaderIsReplaced(kind, waiter));
     }
 
     private void awaitCalls(Waiter waiter, String what) {

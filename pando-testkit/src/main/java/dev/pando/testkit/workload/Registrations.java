@@ -29,6 +29,7 @@ public final class Registrations {
 
     private final World world;
     private final Plan.Workload plan;
+    private final LocalDefects defects;
     private final SituationCounter reached;
     private final Consumer<Violation> onViolation;
     private final SeededRandom random;
@@ -52,9 +53,15 @@ public final class Registrations {
         OTHER_LOG_USE
     }
 
-    public Registrations(World world, Plan.Workload plan, SituationCounter reached, Consumer<Violation> onViolation) {
+    public Registrations(
+            World world,
+            Plan.Workload plan,
+            LocalDefects defects,
+            SituationCounter reached,
+            Consumer<Violation> onViolation) {
         this.world = world;
         this.plan = plan;
+        this.defects = defects;
         this.reached = reached;
         this.onViolation = onViolation;
         this.random = world.newRandom("snapshot failures");
@@ -95,9 +102,11 @@ public final class Registrations {
                     () -> new KeyValueMachine(givesViews));
         }
         HealthyHooks healthy = new HealthyHooks(host);
+        TallyMachine.Hooks corrected = defects.corrected(host);
         TallyMachine.Hooks none = new TallyMachine.Hooks() {};
         options = options.machine(TallyMachine.HEALTHY, () -> new TallyMachine(healthy, givesViews))
-                .machine(TallyMachine.FRAGILE, () -> new TallyMachine(none, givesViews))
+                .machine(TallyMachine.FRAGILE, () -> new TallyMachine(corrected, givesViews))
+                .machine(TallyMachine.LOCAL, () -> new TallyMachine(defects.hooks(host), givesViews))
                 .machine(TallyMachine.RETIRABLE, () -> new TallyMachine(none, givesViews));
         return variant == Variant.WITHOUT_SPARE
                 ? options

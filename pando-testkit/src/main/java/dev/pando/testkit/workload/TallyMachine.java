@@ -30,10 +30,13 @@ final class TallyMachine implements StateMachine<TallyMachine.Command, Long> {
     /** Halts at poison. An operator may retire it instead of skipping the command. */
     static final MachineType<Command, Long> RETIRABLE = type("retirable", "tally");
 
+    /** Fails or diverges on one member at a time: see {@link LocalDefects}. */
+    static final MachineType<Command, Long> LOCAL = type("local", "tally");
+
     /** Never used, so a member may start without it. */
     static final MachineType<Command, Long> SPARE = type("spare", "tally");
 
-    static final List<MachineType<Command, Long>> USED = List.of(HEALTHY, FRAGILE, RETIRABLE);
+    static final List<MachineType<Command, Long>> USED = List.of(HEALTHY, FRAGILE, RETIRABLE, LOCAL);
 
     private final Hooks hooks;
     private final boolean givesView;
@@ -97,6 +100,19 @@ final class TallyMachine implements StateMachine<TallyMachine.Command, Long> {
         /** Called with the index of each command. */
         default void applies(long index) {}
 
+        /** Returns whether the poison at an index has no failure, as in a corrected version. */
+        default boolean tolerates(long index) {
+            return false;
+        }
+
+        /** Returns the result to report in place of the right one. */
+        default long result(long right) {
+            return right;
+        }
+
+        /** Called before a snapshot is restored. May throw. */
+        default void restores() {}
+
         /** Called if {@link #onDeadline} is called before any deadline is due. */
         default void firedEarly(long index) {}
 
@@ -135,12 +151,12 @@ final class TallyMachine implements StateMachine<TallyMachine.Command, Long> {
     public Long apply(CommandContext context, Command command) {
         hooks.applies(context.index());
         count(command.id(), context);
-        if (command.action() == Action.POISON) {
+        if (command.action() == Action.POISON && !hooks.tolerates(context.index())) {
             command.fail("Command " + command.id() + " is poison.");
         } else if (command.action() == Action.SET_DEADLINE) {
             deadlinesMs.put(command.id(), context.timeMs() + command.delayMs());
         }
-        return context.index();
+        return hooks.result(context.index());
     }
 
     private void count(long value, CommandContext context) {
@@ -199,6 +215,7 @@ final class TallyMachine implements StateMachine<TallyMachine.Command, Long> {
 
     @Override
     public void restore(InputStream in) throws IOException {
+        hooks.restores();
         DataInputStream data = new DataInputStream(in);
         digest = data.readLong();
         deadlinesMs.clear();

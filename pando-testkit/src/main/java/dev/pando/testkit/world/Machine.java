@@ -207,6 +207,11 @@ public final class Machine {
         return member != null && ready.isDone() && !ready.isCompletedExceptionally();
     }
 
+    /** Returns whether the running member has failed to join. */
+    public boolean hasFailedToJoin() {
+        return member != null && ready.isCompletedExceptionally();
+    }
+
     /** Returns the number of processes started on this machine. */
     public int processes() {
         return processes;

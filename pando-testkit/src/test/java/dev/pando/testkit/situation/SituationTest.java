@@ -29,6 +29,11 @@ final class SituationTest {
                         Situation.MACHINE_RETIRED,
                         Situation.UNUSED_MACHINE_WITHDRAWN,
                         Situation.SNAPSHOT_THREW,
+                        Situation.UNHEALTHY_JOIN_FAILED,
+                        Situation.UNHEALTHY_LEADER_REPLACED,
+                        Situation.DIVERGED_MEMBER_HALTED,
+                        Situation.RESTORE_FAILED,
+                        Situation.SKIPPED_COMMAND_UNDONE,
                         Situation.DEADLINE_FIRED_WITHOUT_COMMAND,
                         Situation.DEADLINE_FIRED_BY_ANOTHER_LEADER));
     }
