@@ -313,7 +313,7 @@ public final class SnapshotScheduler {
     private boolean isDueDespiteHalt(int divisor, Duration age) {
         try {
             return isDue(divisor, age);
-        } catch (Exception | Error e) {
+        } catch (Exception | Error ofPolicy) {
             return logBytes >= AGED_HALT_LIMIT_BYTES; // the policy's failure is logged once snapshots resume
         }
     }
