@@ -42,6 +42,7 @@ final class RestoredSeedTest {
     void restore(@TempDir Path folder) throws IOException {
         Machine original = cluster.grow(1, ProtocolLevel.HIGHEST, RestoredSeedTest::withSum)
                 .get(0);
+        cluster.await(SumMachine.on(original).submitAsync(1L));
         String session = cluster.await(member(original).openClientSession(Duration.ofMinutes(10)))
                 .id();
         Path backup = folder.resolve("backup");
@@ -93,7 +94,7 @@ final class RestoredSeedTest {
 
     @Test
     void aCommandWaitsAfterACompactionAndARestart() {
-        cluster.await(member(seed).compactAsync());
+        assertThat(cluster.await(member(seed).compactAsync()).snapshotIndex()).isPositive();
         restartSeed();
 
         assertWaitsForSecondVoter(SumMachine.on(seed).submitAsync(1L));
@@ -112,10 +113,10 @@ final class RestoredSeedTest {
     void aClusterThatShrankToItsSeedAcceptsWritesAfterACompactionAndARestart() {
         cluster.up(second, Intent.JOIN, seed);
         cluster.await(member(second).leaveAsync());
-        cluster.await(member(seed).compactAsync());
+        assertThat(cluster.await(member(seed).compactAsync()).snapshotIndex()).isPositive();
         restartSeed();
 
-        assertThat(cluster.await(SumMachine.on(seed).submitAsync(1L))).isEqualTo(1L);
+        assertThat(cluster.await(SumMachine.on(seed).submitAsync(1L))).isEqualTo(2L);
     }
 
     @Test
