@@ -4,6 +4,8 @@ import dev.pando.compatibility.api.ApiCheck;
 import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Check;
 import dev.pando.compatibility.harness.Sandbox;
+import dev.pando.compatibility.hosts.HostDataCheck;
+import dev.pando.compatibility.hosts.HostUpgradeCheck;
 import dev.pando.compatibility.mistakes.MismatchedJoinCheck;
 import dev.pando.compatibility.mistakes.MixedLogCheck;
 import dev.pando.compatibility.storage.StoredDataCheck;
@@ -57,9 +59,11 @@ public final class Gate implements Callable<Integer> {
     public static void main(String[] args) {
         Map<String, Check> checks = new LinkedHashMap<>(); // the slowest first
         checks.put("surface", new SurfaceCheck());
+        checks.put("upgrade-hosts", new HostUpgradeCheck());
         checks.put("upgrade-log", new UpgradeCheck(new LogWorkload()));
         checks.put("upgrade-map", new UpgradeCheck(new MapWorkload()));
         checks.put("stored-data", new StoredDataCheck());
+        checks.put("host-data", new HostDataCheck());
         checks.put("mismatched-join", new MismatchedJoinCheck());
         checks.put("mixed-log", new MixedLogCheck());
         checks.put("api", new ApiCheck());
@@ -77,7 +81,7 @@ public final class Gate implements Callable<Integer> {
         List<Callable<Boolean>> runs = new ArrayList<>();
         for (Path release : releases) {
             checks.forEach((name, check) -> {
-                if (names.contains(name)) {
+                if (names.contains(name) && check.appliesTo(new Build(release))) {
                     runs.add(() -> run(name, check, new Build(release)));
                 }
             });

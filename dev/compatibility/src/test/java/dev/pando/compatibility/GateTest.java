@@ -3,6 +3,7 @@ package dev.pando.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.compatibility.harness.Check;
+import dev.pando.compatibility.hosts.HostDataCheck;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -36,6 +37,13 @@ class GateTest {
 
         assertThat(gate(Map.of("a", finds, "b", PASSES), "--release=one")).isEqualTo(1);
         assertThat(output.toString()).contains("FAIL a", "lost a flag", "PASS b");
+    }
+
+    @Test
+    void skipsReleasesThatACheckDoesNotApplyTo() {
+        assertThat(gate(Map.of("a", PASSES, "hosts", new HostDataCheck()), "--release=0.1"))
+                .isZero();
+        assertThat(output.toString()).contains("1 of 1").doesNotContain("hosts");
     }
 
     @Test

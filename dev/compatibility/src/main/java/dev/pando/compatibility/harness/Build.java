@@ -13,12 +13,14 @@ import java.util.stream.Stream;
 
 /** The jars of one version of Pando: {@code pando.jar}, and the published jars in {@code lib/}. */
 public record Build(Path directory) {
-    private static final int SHORT_HASH_LENGTH = 8;
-
-    /** The abbreviated commit hash of a release, or "current". */
+    /** The version of a release, such as "0.2", or "current". */
     public String name() {
-        String name = directory.getFileName().toString();
-        return name.substring(0, Math.min(name.length(), SHORT_HASH_LENGTH));
+        return directory.getFileName().toString();
+    }
+
+    /** Whether this is 0.1, which has no hosts, no backups of compacted logs and only protocol level 1. */
+    public boolean isFirstRelease() {
+        return name().equals("0.1");
     }
 
     /** The executable jar of the CLI, which also contains the library and all its dependencies. */

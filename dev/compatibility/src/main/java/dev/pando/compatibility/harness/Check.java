@@ -7,6 +7,11 @@ import java.util.List;
 public interface Check {
     Result run(Build release, Build current, Sandbox sandbox) throws Exception;
 
+    /** Whether the release has the features that this check covers. */
+    default boolean appliesTo(Build release) {
+        return true;
+    }
+
     /**
      * The outcome of a check.
      *

@@ -45,7 +45,7 @@ public record RunningMember(Child process, Path data, JsonNode announcement, Htt
         }
     }
 
-    private static Child spawn(Sandbox sandbox, Build build, Path data, String listen, List<String> command)
+    static Child spawn(Sandbox sandbox, Build build, Path data, String listen, List<String> command)
             throws IOException {
         List<String> arguments = new ArrayList<>(command);
         arguments.addAll(List.of("--data", data.toString(), "--listen", listen, "--http", ANY_PORT));

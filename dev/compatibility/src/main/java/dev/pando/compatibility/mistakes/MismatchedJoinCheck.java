@@ -1,7 +1,6 @@
 package dev.pando.compatibility.mistakes;
 
 import static dev.pando.compatibility.harness.RunningMember.ANY_PORT;
-import static dev.pando.compatibility.harness.RunningMember.CATALOG_LEVEL;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.compatibility.harness.Build;
@@ -23,12 +22,14 @@ public final class MismatchedJoinCheck implements Check {
     private static final int MAX_PUTS = 500;
 
     @Override
+    public boolean appliesTo(Build release) {
+        return release.isFirstRelease();
+    }
+
+    @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
         List<String> start = List.of("start", "--map", "map", "--compact-after", "8KiB");
         RunningMember leader = RunningMember.launch(sandbox, release, sandbox.path("leader"), ANY_PORT, start);
-        if (leader.protocolLevel() >= CATALOG_LEVEL) {
-            return new Result("the release checks joining members itself", List.of());
-        }
         put(leader, "first");
         expectFailedJoin(sandbox, current, leader, "from-log");
 

@@ -21,11 +21,13 @@ public final class MixedLogCheck implements Check {
     private static final int APPENDS_PER_START = 10;
 
     @Override
+    public boolean appliesTo(Build release) {
+        return release.isFirstRelease();
+    }
+
+    @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
         RunningMember member = RunningMember.launch(sandbox, release, sandbox.path("data"), ANY_PORT, List.of("start"));
-        if (member.protocolLevel() >= CATALOG_LEVEL) {
-            return new Result("the release cannot mix a log", List.of());
-        }
         List<String> acknowledged = new ArrayList<>();
         append(member, acknowledged);
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.pando.Appended;
 import dev.pando.PandoClient;
 import dev.pando.recipes.ReplicatedMap;
+import dev.pando.recipes.ShardedMap;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -17,14 +18,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Writes to a cluster until standard input ends. Arguments: {@code log} or {@code map}, the number of the first write,
- * and the members' addresses.
+ * Writes to a cluster until standard input ends. Arguments: {@code log}, {@code map} or {@code shards}, the number of
+ * the first write, and the addresses of the members or hosts.
  *
  * <p>Prints "index payload" for each acknowledged write, in the order of submission. In a map, the payload is both key
  * and value, and the index is the value's version. A write that fails ends the process with exit code 1.
  */
 public final class Load {
     public static final String MAP_NAME = "load";
+    public static final int SHARDS = 2;
 
     private static final int WRITES_IN_FLIGHT = 4;
 
@@ -60,11 +62,22 @@ public final class Load {
     }
 
     private static Function<String, CompletableFuture<Long>> writer(String target, PandoClient client) {
+        if (target.equals("shards")) {
+            return Shards.writer(client);
+        }
         if (target.equals("map")) {
             ReplicatedMap map = ReplicatedMap.of(client, MAP_NAME);
             return payload -> map.putAsync(payload, payload.getBytes(UTF_8));
         }
         return payload -> client.appendAsync(payload.getBytes(UTF_8)).thenApply(Appended::index);
+    }
+
+    /** A separate class, so that a release without sharded maps can load {@link Load}. */
+    private static final class Shards {
+        static Function<String, CompletableFuture<Long>> writer(PandoClient hosts) {
+            ShardedMap map = ShardedMap.of(hosts, MAP_NAME, SHARDS, TIMEOUT);
+            return payload -> map.putAsync(payload, payload.getBytes(UTF_8));
+        }
     }
 
     private void writeBatch() {

@@ -12,7 +12,7 @@ import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.Replay;
-import dev.pando.compatibility.harness.RunningMember;
+import dev.pando.core.membership.ProtocolLevel;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -26,7 +26,8 @@ import java.util.stream.IntStream;
  * Writes or reads a raw log, and prints its content. Arguments: the action and the scenario's directory.
  *
  * <p>{@code write} leaves a whole log and a backup of it; {@code write-compacted} leaves a snapshot and entries after
- * it. {@code read} resumes the data directory; {@code restore} starts a new cluster from the backup.
+ * it, and {@code write-compacted-backup} also a backup of them.
+ * {@code read} resumes the data directory; {@code restore} starts a new cluster from the backup.
  * {@code back-up-compacted} leaves a backup with a snapshot, and prints its path. {@code extend} resumes the data
  * directory and appends several segments at the newest protocol level.
  */
@@ -44,7 +45,8 @@ public final class LogData {
         LogData data = new LogData(Path.of(args[1]));
         switch (args[0]) {
             case "write" -> data.writeWithBackup();
-            case "write-compacted" -> data.writeCompacted();
+            case "write-compacted" -> data.writeCompacted(false);
+            case "write-compacted-backup" -> data.writeCompacted(true);
             case "back-up-compacted" -> data.backUpCompacted();
             case "extend" -> data.extend();
             case "read" -> data.read();
@@ -76,7 +78,7 @@ public final class LogData {
         }
     }
 
-    private void writeCompacted() throws IOException {
+    private void writeCompacted(boolean withBackup) throws IOException {
         Member member = options(StoredData.dataDirectory(directory)).start(LISTEN);
         appendInSession(member);
         Appended last = append(member, 1);
@@ -86,6 +88,9 @@ public final class LogData {
         content.add(snapshotLine(last.index(), last.term()));
         events.forEach(event -> content.add(eventLine(event)));
         append(member, 1 + 2 * BATCH);
+        if (withBackup) {
+            backUp(member);
+        }
         StoredData.reportAndAwaitKill(content);
     }
 
@@ -101,7 +106,7 @@ public final class LogData {
 
     private void extend() {
         try (Member member = options(StoredData.dataDirectory(directory)).resume(LISTEN)) {
-            while (member.status().protocolLevel() < RunningMember.CATALOG_LEVEL) {
+            while (member.status().protocolLevel() < ProtocolLevel.HIGHEST) {
                 append(member, 1);
             }
             append(member, 1);

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Writes or reads the state of every recipe, and prints the state. Arguments: {@code write} or {@code read}, and the
  * scenario's directory. The writer leaves a snapshot, a compacted log, and commands of every recipe after the snapshot.
+ * With the suffix {@code -level-2}, an action covers the state that needs protocol level 2 instead.
  */
 public final class RecipeData {
     /** A snapshot follows each round but the last. Only the second snapshot lets the member compact its log. */
@@ -25,20 +26,22 @@ public final class RecipeData {
 
     public static void main(String[] args) throws IOException, InterruptedException {
         Path directory = Path.of(args[1]);
-        List<RecipeSample> samples = List.of(
-                new MapSample(),
-                new CounterSample(),
-                new LockSample(),
-                new ElectionSample(),
-                new QueueSample(directory.resolve("leases")));
+        List<RecipeSample> samples = args[0].endsWith("-level-2")
+                ? List.of(new MapHistorySample(), new DeadLetterSample())
+                : List.of(
+                        new MapSample(),
+                        new CounterSample(),
+                        new LockSample(),
+                        new ElectionSample(),
+                        new QueueSample(directory.resolve("leases")));
         RaftOptions options =
                 Raft.options().dataDir(StoredData.dataDirectory(directory)).segmentBytes(StoredData.SEGMENT_BYTES);
         for (RecipeSample sample : samples) {
             options = sample.register(options);
         }
         switch (args[0]) {
-            case "write" -> write(options, samples);
-            case "read" -> read(options, samples);
+            case "write", "write-level-2" -> write(options, samples);
+            case "read", "read-level-2" -> read(options, samples);
             default -> throw new IllegalArgumentException("Unknown action: " + args[0]);
         }
     }

@@ -16,10 +16,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Has the release write data and be killed, then compares what the current build reads with what was acknowledged. Also
- * gives the release a backup with a snapshot, which it must restore or reject by its format, and a log in a newer
+ * gives the release a backup with a snapshot, which it must restore or reject as too new, and a log in a newer
  * format, which it must reject unchanged.
  */
 public final class StoredDataCheck implements Check {
@@ -32,11 +33,22 @@ public final class StoredDataCheck implements Check {
             new Scenario("backup", LogData.class, "write", "restore"),
             new Scenario("recipes", RecipeData.class, "write", "read"));
 
+    private static final List<Scenario> AFTER_FIRST_RELEASE = List.of(
+            new Scenario("compacted-backup", LogData.class, "write-compacted-backup", "restore"),
+            new Scenario("level-2-recipes", RecipeData.class, "write-level-2", "read-level-2"));
+
+    private static final Pattern BACKUP_REJECTION =
+            Pattern.compile("is a backup of format|has format version|protocol level");
+
     @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws InterruptedException {
         List<String> counts = new ArrayList<>();
         List<String> problems = new ArrayList<>();
-        for (Scenario scenario : SCENARIOS) {
+        List<Scenario> scenarios = new ArrayList<>(SCENARIOS);
+        if (!release.isFirstRelease()) {
+            scenarios.addAll(AFTER_FIRST_RELEASE);
+        }
+        for (Scenario scenario : scenarios) {
             try {
                 Path directory = Files.createDirectory(sandbox.path(scenario.name()));
                 List<String> acknowledged = readUntilWrittenAndKill(
@@ -114,8 +126,9 @@ public final class StoredDataCheck implements Check {
         sandbox.pando(current, List.of("verify", printed.get(0))).finishSuccessfully();
         Child restore = sandbox.program(release, LogData.class, List.of("restore", directory.toString()));
         restore.finish();
-        if (restore.exitCode() != 0 && !restore.errorOutput().contains("is a backup of format")) {
-            throw new IOException(restore.describe("neither restored the backup nor named its format"));
+        if (restore.exitCode() != 0
+                && !BACKUP_REJECTION.matcher(restore.errorOutput()).find()) {
+            throw new IOException(restore.describe("neither restored the backup nor named its format or level"));
         }
     }
 

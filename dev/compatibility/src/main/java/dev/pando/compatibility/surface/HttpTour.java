@@ -10,7 +10,7 @@ import java.net.http.HttpResponse;
 import java.util.Map;
 import java.util.Set;
 
-/** Calls the HTTP routes of a running member and collects the fields of the responses. */
+/** Calls the HTTP routes of a running member or host and collects the fields of the responses. */
 final class HttpTour {
     private static final String CONTENT_TYPE = "Content-Type";
     private static final String JSON = "application/json";
@@ -91,6 +91,22 @@ final class HttpTour {
         call(200, "GET /status", "", "");
         call(204, "DELETE /map/{}", "key", "");
         call(404, "GET /map/{}", "key", "");
+    }
+
+    /** For a host with a sharded map whose only shard is {@code group}. */
+    void visitHost(String group) throws IOException, InterruptedException {
+        visitDocumentedRoutes();
+        call(200, "PUT /map/{}", "other", "value");
+        call(200, "GET /map/{}", "other", "");
+        call(204, "DELETE /map/{}", "other", "");
+        call(200, "GET /status", "", "");
+        call(200, "GET /health/ready", "", "");
+        call(200, "GET /groups", "", "");
+        call(200, "GET /groups/{}", group, "");
+        call(404, "GET /groups/{}", "unknown", "");
+        call(200, "GET /groups/{}/keys", group, "");
+        call(200, "GET /groups/{}/members", group, "");
+        Metrics.add(http.get("/metrics"), surface);
     }
 
     /** Sends a request to a route, with {@code parameter} in place of "{}". Returns the last object of the response. */

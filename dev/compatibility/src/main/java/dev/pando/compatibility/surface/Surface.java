@@ -50,6 +50,14 @@ final class Surface {
         types(category, item).add(type);
     }
 
+    /** Adds another server's surface under a prefix, so that an equal name here cannot hide a loss there. */
+    void addAll(String prefix, Surface other) {
+        other.items.forEach((category, names) ->
+                names.forEach((item, types) -> types(category, prefix + item).addAll(types)));
+        other.requirements.forEach(each -> require(each.category(), prefix + each.item(), each.input()));
+        other.failures.forEach(failure -> fail(prefix + failure));
+    }
+
     void require(Category category, String item, String input) {
         requirements.add(new Requirement(category, item, input));
     }

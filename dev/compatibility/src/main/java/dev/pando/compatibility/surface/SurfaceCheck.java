@@ -11,19 +11,24 @@ import java.nio.file.Path;
 public final class SurfaceCheck implements Check {
     @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
-        Surface released = collect(release, sandbox);
+        Surface released = collect(release, release, sandbox);
         JsonKeys.addWrittenKeys(release.cliJar(), released);
-        Surface present = collect(current, sandbox);
+        Surface present = collect(current, release, sandbox);
         JsonKeys.addPossibleKeys(current.cliJar(), present);
         Files.write(sandbox.path("released-surface.txt"), released.lines());
         return new Result(released.summary(), released.breaksIn(present));
     }
 
-    private static Surface collect(Build build, Sandbox sandbox) throws IOException, InterruptedException {
+    private static Surface collect(Build build, Build release, Sandbox sandbox)
+            throws IOException, InterruptedException {
         Surface surface = new Surface();
         JarMetadata.add(build, surface);
         Path directory = Files.createDirectory(sandbox.path(build.name()));
-        new Tour(sandbox, build, directory, surface).run();
+        Tour tour = new Tour(sandbox, build, directory, surface);
+        tour.run();
+        if (!release.isFirstRelease()) {
+            tour.visitHosts();
+        }
         return surface;
     }
 }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Child;
 import dev.pando.compatibility.harness.Json;
+import dev.pando.compatibility.harness.RunningHost;
 import dev.pando.compatibility.harness.RunningMember;
 import dev.pando.compatibility.harness.Sandbox;
 import dev.pando.compatibility.surface.Surface.Category;
@@ -15,6 +16,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -25,6 +27,8 @@ import java.util.stream.Stream;
 final class Tour {
     /** The payload of the entry that is corrupted on disk. */
     private static final String MARKER = "q7Zk2Xw9Lp4Vb8Rt";
+
+    private static final String SHARD = "map-0-of-1";
 
     private final Sandbox sandbox;
     private final Build build;
@@ -43,6 +47,51 @@ final class Tour {
         visitOfflineTools(data);
         visitMapCluster();
         visitStandaloneCommands();
+    }
+
+    /** Visits hosts, and the other commands that the first release lacks. */
+    void visitHosts() throws IOException, InterruptedException {
+        RunningHost first = host("host-1");
+        String via = "--via=" + first.address();
+        String backups = directory.resolve("backups").toString();
+        groups("create", via, "map", "--shards=1", "--replicas=1");
+        pando(0, "put", via, "--json", "--ttl=1h", "key", "value");
+        pando(9, "put", via, "--json", "--if-version=0", "key", "value");
+        pando(0, "get", via, "--json", "key");
+        pando(0, "list", via, "--json");
+        Surface ofHost = new Surface();
+        new HttpTour(first.http(), ofHost).visitHost(SHARD);
+        surface.addAll("host ", ofHost);
+        pando(0, "delete", via, "--json", "key");
+        pando(8, "get", via, "--json", "key");
+        pando(0, "compact", via, "--json", "--group", SHARD);
+        groups("backup", via, SHARD, "--to", backups);
+        collect(0, "verify BACKUPS", sandbox.pando(build, List.of("verify", "--json", backups)));
+        groups("delete", via, SHARD);
+        groups("restore", via, SHARD, "--from", backups, "--replicas=1");
+        groups("list", via);
+
+        RunningHost second = host("host-2");
+        groups("drain", via + "," + second.address(), first.address());
+        groups("wait-to-stop", via, first.address());
+        first.process().kill();
+        collect(0, "host", second.process());
+        collect(
+                0,
+                "verify HOST",
+                sandbox.pando(build, List.of("verify", "--json", second.data().toString())));
+        pando(0, "certs", "--json", "--out", directory.resolve("tls").toString(), "localhost");
+    }
+
+    private RunningHost host(String name) throws IOException, InterruptedException {
+        List<String> options = List.of("--map=map", "--shards=1", "--group-metrics=" + SHARD);
+        return RunningHost.launch(sandbox, build, directory.resolve(name), RunningMember.ANY_PORT, options);
+    }
+
+    private void groups(String command, String... arguments) throws IOException, InterruptedException {
+        List<String> all = new ArrayList<>(List.of("groups", command, "--json"));
+        all.addAll(List.of(arguments));
+        collect(0, "groups " + command, sandbox.pando(build, all));
     }
 
     /** Returns the data directory of the cluster's last member, which is closed. */

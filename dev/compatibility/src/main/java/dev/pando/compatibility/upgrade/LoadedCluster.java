@@ -5,6 +5,7 @@ import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Child;
 import dev.pando.compatibility.harness.RunningMember;
 import dev.pando.compatibility.harness.Sandbox;
+import dev.pando.compatibility.harness.Statuses;
 import dev.pando.compatibility.harness.Transcripts;
 import dev.pando.compatibility.programs.Load;
 import java.io.IOException;
@@ -79,7 +80,7 @@ final class LoadedCluster {
             restart(i, build, List.of());
         }
         long deadlineNanos = System.nanoTime() + Child.TIMEOUT.toNanos();
-        while (!isAtHighestLevel()) {
+        while (!Statuses.isAtHighestLevel(members.get(0).http().getJson("/status"))) {
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw new IOException(members.get(SIZE - 1).process().describe("did not raise the protocol level"));
             }
@@ -120,7 +121,7 @@ final class LoadedCluster {
         String write = workload.writeAndRead(client, acknowledged);
         acknowledged.add(write);
         awaitOnAllMembers(write);
-        return workload.allowsBackup() ? restoreAndCompare(restorer, client.backup()) : List.of();
+        return workload.allowsBackup(release) ? restoreAndCompare(restorer, client.backup()) : List.of();
     }
 
     /** Stops a member, and fails unless the release then rejects its data without changing it. */
@@ -128,7 +129,8 @@ final class LoadedCluster {
         RunningMember member = members.get(0);
         member.process().terminate();
         // The release names the level, unless the member has already started a segment in a newer format.
-        member.expectRejectedResume(sandbox, release, workload.memberOptions(), "protocol level|\\.log is of format");
+        member.expectRejectedResume(
+                sandbox, release, workload.memberOptions(), "protocol level|is of format|has format version");
     }
 
     /** Returns a problem for each member that does not hold exactly the acknowledged writes, in their order. */
@@ -172,16 +174,6 @@ final class LoadedCluster {
         members.set(position, RunningMember.launch(sandbox, build, stopped.data(), stopped.address(), command));
         awaitWritesOnAllMembers();
         makeLeader(members.get(position));
-    }
-
-    private boolean isAtHighestLevel() throws IOException, InterruptedException {
-        JsonNode status = members.get(0).http().getJson("/status");
-        for (JsonNode member : status.required("members")) {
-            if (!member.path("protocolLevel").equals(status.required("protocolLevel"))) {
-                return false;
-            }
-        }
-        return true;
     }
 
     private void awaitEnoughWrites(RunningMember member) throws IOException, InterruptedException {

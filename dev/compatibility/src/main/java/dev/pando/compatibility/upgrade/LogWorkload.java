@@ -1,5 +1,6 @@
 package dev.pando.compatibility.upgrade;
 
+import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Http;
 import dev.pando.compatibility.harness.Json;
 import dev.pando.compatibility.harness.Transcripts;
@@ -38,7 +39,7 @@ public final class LogWorkload implements Workload {
     }
 
     @Override
-    public boolean allowsBackup() {
+    public boolean allowsBackup(Build release) {
         return true;
     }
 

@@ -1,5 +1,6 @@
 package dev.pando.compatibility.upgrade;
 
+import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Http;
 import dev.pando.compatibility.harness.RunningMember;
 import dev.pando.compatibility.programs.Load;
@@ -43,8 +44,8 @@ public final class MapWorkload implements Workload {
     }
 
     @Override
-    public boolean allowsBackup() {
-        return false;
+    public boolean allowsBackup(Build release) {
+        return !release.isFirstRelease();
     }
 
     @Override

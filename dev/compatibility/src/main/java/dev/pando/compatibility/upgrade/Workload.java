@@ -1,5 +1,6 @@
 package dev.pando.compatibility.upgrade;
 
+import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Http;
 import java.io.IOException;
 import java.util.List;
@@ -21,8 +22,8 @@ public interface Workload {
     /** Reads all writes from the own state of the client's member, in order. The load has stopped. */
     List<String> read(Client client) throws IOException, InterruptedException;
 
-    /** Whether the log stays complete, which a backup requires. */
-    boolean allowsBackup();
+    /** Whether the release can back up and restore this workload. */
+    boolean allowsBackup(Build release);
 
     /** The state machines that the catalog must list, as lines of "name kind state". */
     List<String> catalog();

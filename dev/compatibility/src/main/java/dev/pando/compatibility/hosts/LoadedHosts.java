@@ -1,0 +1,227 @@
+package dev.pando.compatibility.hosts;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.compatibility.harness.Build;
+import dev.pando.compatibility.harness.Child;
+import dev.pando.compatibility.harness.Json;
+import dev.pando.compatibility.harness.RunningHost;
+import dev.pando.compatibility.harness.RunningMember;
+import dev.pando.compatibility.harness.Sandbox;
+import dev.pando.compatibility.harness.Statuses;
+import dev.pando.compatibility.harness.Transcripts;
+import dev.pando.compatibility.programs.Load;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Three host processes with a sharded map, to which a client of each build writes continuously, and an idle group with
+ * a compacted log. Writes are lines of "version value". A parameter named {@code cli} is the build whose CLI performs an
+ * operation. A wrong result throws.
+ */
+final class LoadedHosts {
+    static final int SIZE = 3;
+
+    private static final String IDLE_GROUP = "idle";
+    private static final List<String> SHARDS = IntStream.range(0, Load.SHARDS)
+            .mapToObj(shard -> Load.MAP_NAME + "-" + shard + "-of-" + Load.SHARDS)
+            .toList();
+    private static final List<String> GROUPS = concat(SHARDS, IDLE_GROUP);
+
+    /** How many writes of each client each combination of builds and leaders must acknowledge. */
+    private static final int WRITES_PER_STEP = 20;
+
+    /** Keeps the keys of the clients apart. */
+    private static final int KEYS_PER_CLIENT = 1_000_000;
+
+    private final Sandbox sandbox;
+    private final List<RunningHost> hosts = new ArrayList<>();
+    private final List<Child> loads = new ArrayList<>();
+    private final List<String> shardWrites = new ArrayList<>();
+    private final List<String> idleWrites = new ArrayList<>();
+    private int directories;
+
+    private LoadedHosts(Sandbox sandbox) {
+        this.sandbox = sandbox;
+    }
+
+    /** Starts hosts of the release. Each build's CLI creates some of the groups. */
+    static LoadedHosts start(Sandbox sandbox, Build release, Build current) throws IOException, InterruptedException {
+        LoadedHosts started = new LoadedHosts(sandbox);
+        for (int i = 0; i < SIZE; i++) {
+            started.hosts.add(started.launch(release, started.newDirectory("host"), RunningMember.ANY_PORT));
+        }
+        started.pando(release, "groups", "create", IDLE_GROUP);
+        started.fillIdleGroup();
+        started.pando(current, "compact", "--group", IDLE_GROUP);
+        started.fillIdleGroup();
+        started.pando(current, "groups", "create", Load.MAP_NAME, "--shards=" + Load.SHARDS);
+        started.startLoad(release);
+        started.startLoad(current);
+        started.awaitWrites();
+        return started;
+    }
+
+    int protocolLevel() throws IOException, InterruptedException {
+        return hosts.get(0).protocolLevel(IDLE_GROUP);
+    }
+
+    /** Restarts a host with another build. The host first follows and then leads. */
+    void restart(int position, Build cli, Build build, String... options) throws IOException, InterruptedException {
+        RunningHost stopped = hosts.get(position);
+        pando(cli, "groups", "wait-to-stop", stopped.address());
+        stopped.process().terminate();
+        hosts.set(position, launch(build, stopped.data(), stopped.address(), options));
+        followAndLead(hosts.get(position));
+    }
+
+    /** Moves a host's replicas to an empty host, which takes its position. */
+    void drainToNewHost(int position, Build cli, Build build, String... options)
+            throws IOException, InterruptedException {
+        RunningHost drained = hosts.set(position, launch(build, newDirectory("host"), RunningMember.ANY_PORT, options));
+        pando(cli, "groups", "drain", drained.address());
+        drained.process().terminate();
+        followAndLead(hosts.get(position));
+    }
+
+    void awaitHighestLevel() throws IOException, InterruptedException {
+        long deadlineNanos = System.nanoTime() + Child.TIMEOUT.toNanos();
+        for (String group : GROUPS) {
+            while (!Statuses.isAtHighestLevel(hosts.get(0).status(group))) {
+                if (System.nanoTime() - deadlineNanos > 0) {
+                    throw new IOException("The protocol level of group " + group + " did not rise.");
+                }
+                awaitWrites();
+            }
+        }
+        awaitWrites();
+    }
+
+    /** Backs up the idle group, and returns the file. */
+    Path backUp(Build cli) throws IOException, InterruptedException {
+        Path directory = newDirectory("backups");
+        pando(cli, "groups", "backup", IDLE_GROUP, "--to", directory.toString());
+        return directory.resolve(IDLE_GROUP + ".backup");
+    }
+
+    /** Restores a backup of the idle group under another name, checks every replica, and deletes the copy. */
+    void restoreAndCompare(Build cli, Path backup) throws IOException, InterruptedException {
+        pando(cli, "groups", "restore", "copy", "--from", backup.toString());
+        expectOnAllHosts(List.of("copy"), idleWrites);
+        pando(cli, "groups", "delete", "copy");
+    }
+
+    /** Checks that every host, and the CLI, has exactly the acknowledged writes. Returns their number. */
+    int stopLoadAndCompare(Build cli) throws IOException, InterruptedException {
+        for (Child load : loads) {
+            shardWrites.addAll(load.finishSuccessfully());
+        }
+        expectOnAllHosts(SHARDS, shardWrites);
+        expectOnAllHosts(List.of(IDLE_GROUP), idleWrites);
+        expect("`list` of build " + cli.name(), shardWrites, Json.parseAll(pando(cli, "list", "--json")));
+        return shardWrites.size() + idleWrites.size();
+    }
+
+    private void expectOnAllHosts(List<String> groups, List<String> writes) throws IOException, InterruptedException {
+        for (RunningHost host : hosts) {
+            List<JsonNode> entries = new ArrayList<>();
+            for (String group : groups) {
+                String cursor = "";
+                do {
+                    JsonNode page = host.http().getJson("/groups/" + group + "/keys?limit=1000" + cursor);
+                    page.required("entries").forEach(entries::add);
+                    cursor = page.required("more").asBoolean()
+                            ? "&after="
+                                    + entries.get(entries.size() - 1)
+                                            .required("key")
+                                            .asText()
+                            : "";
+                } while (!cursor.isEmpty());
+            }
+            expect(groups + " on " + host.data().getFileName(), writes, entries);
+        }
+    }
+
+    private static void expect(String source, List<String> writes, List<JsonNode> entries) throws IOException {
+        List<String> read = entries.stream()
+                .map(entry -> entry.required("version") + " "
+                        + entry.required("value").asText())
+                .sorted()
+                .toList();
+        var difference = Transcripts.difference(writes.stream().sorted().toList(), read);
+        if (difference.isPresent()) {
+            throw new IOException(source + ": " + difference.get());
+        }
+    }
+
+    /** Writes more than a segment, so that a compaction deletes the start of the log. */
+    private void fillIdleGroup() throws IOException, InterruptedException {
+        for (int i = 0; i < WRITES_PER_STEP; i++) {
+            String key = Load.payload(idleWrites.size());
+            String value = key.repeat(100);
+            String response = hosts.get(0)
+                    .http()
+                    .send("PUT", "/groups/" + IDLE_GROUP + "/map/" + key, value)
+                    .body();
+            idleWrites.add(Json.parse(response).required("version") + " " + value);
+        }
+    }
+
+    private void followAndLead(RunningHost host) throws IOException, InterruptedException {
+        awaitWrites();
+        for (String group : GROUPS) {
+            for (JsonNode member : host.status(group).required("members")) {
+                if (member.required("address").asText().equals(host.address())) {
+                    host.http().postJson("/groups/" + group + "/leadership", "{\"to\": " + member.required("id") + "}");
+                }
+            }
+        }
+        awaitWrites();
+    }
+
+    /** Waits for new acknowledgements, and then, with linearizable reads, until every replica has applied them. */
+    private void awaitWrites() throws IOException, InterruptedException {
+        for (Child load : loads) {
+            shardWrites.addAll(load.availableLines());
+            for (int i = 0; i < WRITES_PER_STEP; i++) {
+                shardWrites.add(load.line());
+            }
+        }
+        for (RunningHost host : hosts) {
+            for (String group : GROUPS) {
+                host.http().get("/groups/" + group + "/keys?limit=1");
+            }
+        }
+    }
+
+    private void startLoad(Build build) throws IOException {
+        List<String> arguments = List.of("shards", Integer.toString(loads.size() * KEYS_PER_CLIENT));
+        loads.add(sandbox.program(build, Load.class, concat(arguments, addresses())));
+    }
+
+    private RunningHost launch(Build build, Path data, String listen, String... options)
+            throws IOException, InterruptedException {
+        List<String> all = concat(List.of("--map", Load.MAP_NAME, "--compact-after", "64KiB"), options);
+        return RunningHost.launch(sandbox, build, data, listen, all);
+    }
+
+    private String pando(Build cli, String... command) throws IOException, InterruptedException {
+        List<String> all = concat(List.of(command), "--timeout=1m", "--via=" + String.join(",", addresses()));
+        return String.join("\n", sandbox.pando(cli, all).finishSuccessfully());
+    }
+
+    private String[] addresses() {
+        return hosts.stream().map(RunningHost::address).toArray(String[]::new);
+    }
+
+    private Path newDirectory(String kind) {
+        return sandbox.path(kind + "-" + directories++);
+    }
+
+    private static List<String> concat(List<String> first, String... more) {
+        return Stream.concat(first.stream(), Stream.of(more)).toList();
+    }
+}

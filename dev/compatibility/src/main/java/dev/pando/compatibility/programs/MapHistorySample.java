@@ -1,0 +1,64 @@
+package dev.pando.compatibility.programs;
+
+import dev.pando.Member;
+import dev.pando.RaftOptions;
+import dev.pando.recipes.MapEvent;
+import dev.pando.recipes.MapSubscription;
+import dev.pando.recipes.MapValue;
+import dev.pando.recipes.ReplicatedMap;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Transactions on a map that has been watched, so that its snapshots include the history of changes. */
+final class MapHistorySample implements RecipeSample {
+    private static final String NAME = "watched";
+    private static final String FIRST_KEY = "first";
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private final List<String> changes = new ArrayList<>();
+
+    @Override
+    public RaftOptions register(RaftOptions options) {
+        return ReplicatedMap.register(options, NAME);
+    }
+
+    @Override
+    public void write(Member member, int round) {
+        ReplicatedMap map = ReplicatedMap.of(member, NAME);
+        map.putIfAbsent(FIRST_KEY, new byte[0]);
+        String key = "key-" + round;
+        byte[] value = StoredData.payload(round);
+        long version = map.transaction().ifAbsent(key).put(key, value).commit().version();
+        changes.add(line(version, key, value));
+        read(member); // the first watch makes the history persistent
+    }
+
+    @Override
+    public List<String> acknowledged() {
+        return changes;
+    }
+
+    @Override
+    public List<String> read(Member member) {
+        ReplicatedMap map = ReplicatedMap.of(member, NAME);
+        List<String> lines = new ArrayList<>();
+        try (MapSubscription<MapValue> watch =
+                map.watchPrefix("", map.get(FIRST_KEY).orElseThrow().version())) {
+            for (long left = map.size() - 1; left > 0; left--) {
+                MapEvent<MapValue> event = watch.next(TIMEOUT).orElseThrow();
+                for (MapEvent.Change<MapValue> change : event.changes()) {
+                    lines.add(line(
+                            event.version(),
+                            change.key(),
+                            change.value().orElseThrow().bytes()));
+                }
+            }
+        }
+        return lines;
+    }
+
+    private static String line(long version, String key, byte[] value) {
+        return "change " + version + " of " + key + ": " + StoredData.digest(value);
+    }
+}
