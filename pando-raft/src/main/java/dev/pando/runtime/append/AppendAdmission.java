@@ -16,6 +16,7 @@ import dev.pando.runtime.session.SessionTable;
 import dev.pando.transport.Packet.Append;
 import dev.pando.transport.Packet.AppendRefused;
 import dev.pando.transport.Packet.Refusal;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
@@ -156,6 +157,9 @@ final class AppendAdmission {
             return;
         }
         Refusal unusable = validator.checkMachine(append.machine(), append.target(), session.owner());
+        for (int i = 0; append.machine() == OperatorEntries.MACHINE && unusable == null && i < fresh.size(); i++) {
+            unusable = validator.skipCheck().check(OperatorEntries.skippedIndex(ByteBuffer.wrap(fresh.get(i))));
+        }
         if (unusable != null && unusable.code() != Refusal.Code.INVALID) {
             reject.accept(rejection(append, unusable, next));
             return;
@@ -187,7 +191,7 @@ final class AppendAdmission {
         if (failure != null) {
             reject.accept(rejection(append, failure, session.lastSequence() + 1));
         } else if (append.machine() == OperatorEntries.MACHINE) {
-            validator.haltLimit().skipAppended();
+            validator.skipCheck().appended();
         }
     }
 

@@ -12,7 +12,9 @@ import dev.pando.internal.MachineIds;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.OperatorEntries;
+import dev.pando.runtime.health.ClusterHealth;
 import dev.pando.runtime.health.HaltLimit;
+import dev.pando.runtime.health.SkipCheck;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.nio.ByteBuffer;
@@ -35,6 +37,7 @@ public final class CommandValidator {
     private final MemberRegistrations members;
     private final LogUsage usage;
     private final HaltLimit haltLimit;
+    private final SkipCheck skipCheck;
 
     /** The catalog that {@link #byId} indexes. */
     private List<CatalogEntry> indexed = List.of();
@@ -46,8 +49,9 @@ public final class CommandValidator {
             MachineRegistry registry,
             MemberRegistrations members,
             LogUsage usage,
-            HaltLimit haltLimit) {
-        this.haltLimit = haltLimit;
+            ClusterHealth health) {
+        this.skipCheck = new SkipCheck(node, health);
+        this.haltLimit = new HaltLimit(node, health, skipCheck);
         this.node = node;
         this.registry = registry;
         this.members = members;
@@ -239,6 +243,10 @@ public final class CommandValidator {
 
     public boolean isHalted() {
         return usage.isHalted();
+    }
+
+    public SkipCheck skipCheck() {
+        return skipCheck;
     }
 
     public HaltLimit haltLimit() {

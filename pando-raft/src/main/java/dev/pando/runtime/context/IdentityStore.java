@@ -69,6 +69,19 @@ public final class IdentityStore {
         }
     }
 
+    /** Returns whether a snapshot of this member, up to an index, is known to hold a wrong state of a state machine. */
+    public boolean isSnapshotWrong(int machine, long index) {
+        return index <= identity.wrongSnapshots().getOrDefault(machine, -1L);
+    }
+
+    /** Records that, so that a restart does not end the halt. If the disk is full, it retries every second. */
+    public void snapshotIsWrong(int machine, long index) {
+        save(
+                identity.withWrongSnapshot(machine, index),
+                () -> {},
+                full -> loops.node.schedule(1_000_000_000L, () -> snapshotIsWrong(machine, index)));
+    }
+
     /** Records that the log has a durable entry, provided that the member belongs to the configuration. */
     public void established(boolean belongs) {
         if (belongs && !identity.hasHistory()) {

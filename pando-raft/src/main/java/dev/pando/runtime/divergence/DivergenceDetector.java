@@ -79,8 +79,8 @@ public final class DivergenceDetector {
         /** Returns the checksums of the current instances. */
         List<ResultChecksums> checksums();
 
-        /** Halts an instance whose state is wrong. May be called again in each round. */
-        void diverged(ResultChecksums instance, String message);
+        /** Halts an instance whose results are wrong from an index on. May be called again in each round. */
+        void diverged(ResultChecksums instance, long fromIndex, String message);
     }
 
     /** A packet with its sender or recipient. */
@@ -284,7 +284,9 @@ public final class DivergenceDetector {
                 configuration, input.isOverdue() && !hasSupport && !configuration.isVoter(node.self()));
         if (wrong != null) {
             instances.diverged(
-                    machine.own(), Divergence.describeOwn(machine.own().machine(), wrong));
+                    machine.own(),
+                    wrong.fromIndex(),
+                    Divergence.describeOwn(machine.own().machine(), wrong));
         }
         return hasSupport;
     }

@@ -44,7 +44,7 @@ final class MachineComparison {
     private int waitedRounds;
 
     /** The index of the last command when the comparison began. */
-    private final long initialIndex;
+    private long initialIndex;
 
     MachineComparison(ResultChecksums own, long instance, LogThrottle throttle) {
         this.own = own;
@@ -60,6 +60,7 @@ final class MachineComparison {
     /** Starts over with an instance that was restored or rebuilt, because its sums have another origin. */
     void restart(ResultChecksums next, long nextInstance) {
         own = next;
+        initialIndex = next.lastIndex();
         instance = nextInstance;
         peers.clear();
         sentIndexes.clear();

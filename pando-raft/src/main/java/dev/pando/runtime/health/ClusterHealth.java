@@ -82,10 +82,11 @@ public final class ClusterHealth {
      *
      * @param isComparing whether the member has yet to find out if its results match the voters'
      */
-    public Map<String, Long> metrics(boolean isComparing, boolean isLogAtLimit) {
+    public Map<String, Long> metrics(boolean isComparing, boolean isLogAtLimit, boolean reachesQuorum) {
         MachineHealth.Progress own = progress();
         return hasMachines()
-                ? HealthReport.metrics(isComparing && !own.isHalted() ? MachineHealth.Progress.NONE : own, isLogAtLimit)
+                ? HealthReport.metrics(
+                        isComparing && !own.isHalted() ? MachineHealth.Progress.NONE : own, isLogAtLimit, reachesQuorum)
                 : Map.of();
     }
 
@@ -97,6 +98,10 @@ public final class ClusterHealth {
         } else {
             own.whenApplied(index, task);
         }
+    }
+
+    @Nullable MachineHealth machines() {
+        return machines.get();
     }
 
     boolean hasMachines() {
@@ -126,10 +131,14 @@ public final class ClusterHealth {
         return report != null && report.problem() != null;
     }
 
-    /** Returns whether a member has applied the log up to an index, and is neither unhealthy, stalled nor under repair. */
+    /** Returns whether a member is healthy at an index, is not stalled or under repair, and could win an election. */
     public boolean isFitToLead(MemberId member, long index) {
-        HealthReport report = of(member);
-        return report != null && report.state().equals(OK) && report.isHealthyAt(index);
+        Packet.StatusReply status = poller.of(member);
+        if (status == null) {
+            return false;
+        }
+        HealthReport report = HealthReport.of(status);
+        return report.state().equals(OK) && report.isHealthyAt(index) && HealthReport.reachesQuorum(status);
     }
 
     /**

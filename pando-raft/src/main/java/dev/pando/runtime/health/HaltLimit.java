@@ -14,13 +14,22 @@ public final class HaltLimit {
                     + " Commands are rejected until the halt ends: deploy a fix, skip the failing command, or retire the state"
                     + " machine. The cluster's status names it.";
 
+    /** For how many election timeouts past the limit a leader waits for a healthy voter to take over. */
+    private static final int TRANSFER_TIMEOUTS = 10;
+
     private final NodeContext node;
     private final ClusterHealth health;
 
-    /** The index of the last skip request that this member appended as the leader. */
-    private long skipIndex;
+    private final SkipCheck skips;
 
-    public HaltLimit(NodeContext node, ClusterHealth health) {
+    /** When this leader reached the limit: in which term, after which earlier halt, and at what time. */
+    private long reachedTerm;
+
+    private long reachedAfterIndex;
+    private long reachedNanos;
+
+    public HaltLimit(NodeContext node, ClusterHealth health, SkipCheck skips) {
+        this.skips = skips;
         this.node = node;
         this.health = health;
     }
@@ -33,19 +42,23 @@ public final class HaltLimit {
     /** A follower relies on its leader's report, but not on one from before the end of its own halt. */
     public boolean isReached() {
         MachineHealth.Progress own = health.progress();
-        if (!own.isHalted()
-                || own.index() < Math.max(skipIndex, node.core().configuration().index())) {
+        if (skips.hasUnapplied() || own.index() < node.core().configuration().index()) {
             return false; // an unapplied skip or retirement may end the halt
         } else if (node.isLeader()) {
-            return health.isLogAtLimit() && !mayHaveHealthyVoter();
+            return health.isLogAtLimit() && !mayTransferSoon(own);
         }
-        HealthReport leader = health.ofLeader();
-        return leader != null && leader.isLogAtLimit();
+        HealthReport leader = own.isHalted() || !node.configuration().isVoter(node.self()) ? health.ofLeader() : null;
+        return leader != null && leader.isLogAtLimit() && leader.checkedIndex() >= own.resumedIndex();
     }
 
-    /** Notes that the log now ends with a skip request, whose caller may get its response before this leader applies it. */
-    public void skipAppended() {
-        skipIndex = node.core().lastIndex();
+    private boolean mayTransferSoon(MachineHealth.Progress own) {
+        long now = node.loop().nanoTime();
+        if (reachedTerm != node.term() || reachedAfterIndex != own.resumedIndex()) {
+            reachedTerm = node.term();
+            reachedAfterIndex = own.resumedIndex();
+            reachedNanos = now;
+        }
+        return now - reachedNanos < TRANSFER_TIMEOUTS * node.config().electionTimeoutNanos() && mayHaveHealthyVoter();
     }
 
     private boolean mayHaveHealthyVoter() {

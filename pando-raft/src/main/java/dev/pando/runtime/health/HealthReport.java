@@ -19,9 +19,10 @@ record HealthReport(String state, @Nullable String problem, long checkedIndex, l
     private static final String CHECKED_INDEX = "health.checkedIndex";
     private static final String HALTED_INDEX = "health.haltedIndex";
     private static final String LOG_AT_LIMIT = "health.logAtLimit";
+    private static final String NO_QUORUM = "health.noQuorum";
 
     /** Returns the metrics that add to a status what it does not otherwise state. */
-    static Map<String, Long> metrics(MachineHealth.Progress progress, boolean isLogAtLimit) {
+    static Map<String, Long> metrics(MachineHealth.Progress progress, boolean isLogAtLimit, boolean reachesQuorum) {
         Map<String, Long> metrics = new TreeMap<>();
         metrics.put(CHECKED_INDEX, progress.index());
         if (progress.isHalted()) {
@@ -30,7 +31,14 @@ record HealthReport(String state, @Nullable String problem, long checkedIndex, l
         if (isLogAtLimit) {
             metrics.put(LOG_AT_LIMIT, 1L);
         }
+        if (!reachesQuorum) {
+            metrics.put(NO_QUORUM, 1L);
+        }
         return metrics;
+    }
+
+    static boolean reachesQuorum(Packet.StatusReply status) {
+        return !status.vitals().figures().containsKey(NO_QUORUM);
     }
 
     static HealthReport of(Packet.StatusReply status) {

@@ -29,4 +29,9 @@ public interface MachineHealth {
 
     /** Whether a halt has prevented snapshots for so long that the log must not grow further. */
     boolean isLogAtLimit();
+
+    /** Returns why an entry cannot be skipped through this member, or null if it can. Called by any thread. */
+    @Nullable String whyNotSkippable(long index);
+
+    boolean isSkipped(long index);
 }

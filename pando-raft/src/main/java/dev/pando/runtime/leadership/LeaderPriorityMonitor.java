@@ -40,8 +40,10 @@ public final class LeaderPriorityMonitor {
     /** The index that a successor must have applied: a recent commit index, or that at which this leader failed. */
     private long requiredIndex;
 
-    /** The commit index that becomes the {@link #requiredIndex} after an election timeout. */
-    private long nextRequiredIndex;
+    /** The commit index at the last two samples, which are a quarter of an election timeout apart. */
+    private long sampledIndex;
+
+    private long earlierIndex;
 
     private boolean wasHealthy = true;
 
@@ -67,6 +69,10 @@ public final class LeaderPriorityMonitor {
             return;
         }
         ticks++;
+        if (ticks == 1 || ticks % (node.config().electionTicks() / 4) == 0) {
+            earlierIndex = ticks == 1 ? node.commitIndex() : sampledIndex;
+            sampledIndex = node.commitIndex();
+        }
         boolean isHealthy = health.isHealthy();
         if (isHealthy != wasHealthy) {
             wasHealthy = isHealthy;
@@ -78,8 +84,7 @@ public final class LeaderPriorityMonitor {
             return;
         }
         if (ticks % node.config().electionTicks() == 0) {
-            requiredIndex = nextRequiredIndex;
-            nextRequiredIndex = node.commitIndex();
+            requiredIndex = earlierIndex;
         }
         if (ticks < MIN_LEADER_ELECTION_TIMEOUTS * node.config().electionTicks()) {
             return;
@@ -142,11 +147,12 @@ public final class LeaderPriorityMonitor {
         return best == null ? null : best.member();
     }
 
+    /** Under load, the slowest voter never has all committed entries, but it may be the only healthy one. */
     private boolean isReady(FollowerStatus follower) {
         return node.configuration().isLastingVoter(follower.member())
                 && follower.state() == FollowerStatus.State.PIPELINE
                 && follower.silentTicks() < node.config().electionTicks() / 2
-                && follower.matchIndex() >= node.commitIndex()
+                && follower.matchIndex() >= (health.isHealthy() ? node.commitIndex() : earlierIndex)
                 && health.isFitToLead(follower.member(), requiredIndex);
     }
 }

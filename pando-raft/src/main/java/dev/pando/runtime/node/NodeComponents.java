@@ -18,7 +18,6 @@ import dev.pando.runtime.context.SeedWriteGate;
 import dev.pando.runtime.divergence.DivergenceDetector;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.health.ClusterHealth;
-import dev.pando.runtime.health.HaltLimit;
 import dev.pando.runtime.health.VoterChecks;
 import dev.pando.runtime.leadership.LeaderPriorityMonitor;
 import dev.pando.runtime.leadership.StalledLeaderMonitor;
@@ -165,7 +164,7 @@ public final class NodeComponents {
         health = new ClusterHealth(node, poller, this::machines, () -> writer.diskFull() != null);
         voterChecks = new VoterChecks(node, health);
         readiness = new ReadinessCheck(node, this);
-        validator = new CommandValidator(node, registry, registrations, usage, new HaltLimit(node, health));
+        validator = new CommandValidator(node, registry, registrations, usage, health);
         level = new ProtocolLevelManager(node, peers, config.highestLevel());
         dialer = new PeerDialer(node, resources, level);
         repairCoordinator = new RepairCoordinator(node, resources, monitor, dialer, pipeline, this::machines);

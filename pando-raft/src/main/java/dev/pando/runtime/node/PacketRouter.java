@@ -172,20 +172,22 @@ final class PacketRouter {
     }
 
     /**
-     * Keeps a wrong state from spreading to other members and into backups. A leader still serves its snapshot, because
-     * it leads only while no healthy voter can, and may need the requester for its quorum.
+     * Keeps a wrong state from spreading to other members and into backups. A leader still serves a snapshot from
+     * before its first wrong result, because it leads only while no healthy voter can.
      */
     private boolean rejectsSnapshotRequest(Packet packet, Consumer<Packet> reply) {
         long requestId;
-        if (packet instanceof Packet.SnapshotQuery query && !node.isLeader()) {
+        if (packet instanceof Packet.SnapshotQuery query) {
             requestId = query.requestId();
         } else if (packet instanceof Packet.ExportOpen open) {
             requestId = open.requestId();
         } else {
             return false;
         }
-        boolean isWrong =
-                components.machines != null && components.machines.halts().isAnyStateWrong();
+        boolean isWrong = components.machines != null
+                && (node.isLeader()
+                        ? components.machines.isSnapshotWrong()
+                        : components.machines.halts().isAnyStateWrong());
         if (isWrong) {
             reply.accept(new Packet.Refused(
                     requestId,

@@ -10,6 +10,7 @@ import dev.pando.Vitals;
 import dev.pando.core.RaftCore;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Quorum;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.env.Notifier;
 import dev.pando.runtime.metrics.AvailabilityMonitor;
@@ -271,7 +272,10 @@ public final class StatusPublisher {
                 status(requestId != StatusPoller.PING_ID, node.committedLevel()), // clients gate commands by it
                 leader != null && components.peers.isOutboundBusy(leader),
                 components.health.metrics(
-                        isComparing(), components.validator.haltLimit().isReached()));
+                        isComparing(),
+                        components.validator.haltLimit().isReached(),
+                        Quorum.isQuorum(
+                                node.configuration(), id -> id.equals(node.self()) || components.peers.isOpen(id))));
     }
 
     boolean isComparing() {

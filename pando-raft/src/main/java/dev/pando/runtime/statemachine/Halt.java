@@ -31,6 +31,8 @@ record Halt(
         NO_STATE,
         /** The state machine's results differ from those of the voters. */
         DIVERGED,
+        /** The snapshot was taken after the state machine had diverged. */
+        WRONG_SNAPSHOT,
         /** The entry is a request to skip a command whose effect is already in this member's snapshot. */
         LATE_SKIP
     }
@@ -53,10 +55,15 @@ record Halt(
     }
 
     boolean isStateWrong() {
-        return reason == Reason.DIVERGED || reason == Reason.LATE_SKIP;
+        return reason == Reason.DIVERGED || awaitsSnapshot();
+    }
+
+    /** Returns whether a copy of another member's snapshot ends the halt. */
+    boolean awaitsSnapshot() {
+        return reason == Reason.LATE_SKIP || reason == Reason.WRONG_SNAPSHOT;
     }
 
     boolean isSkippable() {
-        return reason != Reason.NO_STATE && reason != Reason.DIVERGED;
+        return reason == Reason.ENTRY || reason == Reason.RAW_ENTRY || reason == Reason.LATE_SKIP;
     }
 }

@@ -24,7 +24,7 @@ final class HostedMachine<C, R> {
     private final int id;
     private final StateMachine<C, R> machine;
     private final Context context = new Context();
-    private final ResultChecksums checksums;
+    private ResultChecksums checksums;
 
     /** The outcome of the last command. It is reused when consecutive commands return the same object. */
     private @Nullable CommandOutcome<R> last;
@@ -88,6 +88,10 @@ final class HostedMachine<C, R> {
 
     ResultChecksums checksums() {
         return checksums;
+    }
+
+    void restartChecksums() {
+        checksums = new ResultChecksums(type.name());
     }
 
     /** Applies a timer entry. Any exception comes from the state machine. */

@@ -89,7 +89,7 @@ final class HostedMachines {
                 .toList()
                 .forEach(this::discard);
         halts.all().stream()
-                .filter(halt -> halt.reason() == Halt.Reason.LATE_SKIP && halt.index() <= covered)
+                .filter(halt -> halt.awaitsSnapshot() && halt.index() <= covered)
                 .forEach(halt -> discard(halt.machine()));
         if (state != null && covered <= state.index() && discarded.isEmpty()) {
             return false;
@@ -136,7 +136,10 @@ final class HostedMachines {
         if (reader != null) {
             SnapshotCodec.Input in = new SnapshotCodec.Input(reader);
             in.sessions();
-            readResults(in, point);
+            // A copied snapshot has the right results for commands that this member missed or got wrong.
+            readResults(in, point)
+                    .all()
+                    .forEach(result -> results.replace(result.session(), result.sequence(), result.encoded()));
             restore(in, point, id -> discarded.contains(id) || id == OperatorEntries.MACHINE);
         }
         discarded.forEach(id -> replay(id, point.index() + 1));
@@ -223,6 +226,13 @@ final class HostedMachines {
         if (machine == null || !machine.type().name().equals(name)) {
             String message = "The snapshot up to index " + index + " contains " + describeMissing(id, name);
             halts.add(new Halt(id, name, index, Halt.Reason.NO_STATE, message, null));
+            return;
+        }
+        if (resources.identity().isSnapshotWrong(id, index)) {
+            String message = "State machine " + name + " is halted on this member, because it had diverged before the"
+                    + " member's snapshot was taken. Replace the member with an empty data directory, or compact the"
+                    + " leader's log after entry " + index + ", so that the member can copy that snapshot.";
+            halts.add(new Halt(id, name, index + 1, Halt.Reason.WRONG_SNAPSHOT, message, null));
             return;
         }
         try {

@@ -56,7 +56,15 @@ final class SkipApplier {
         log.warn("Skipping entry {}, as requested by entry {}.", target, requestIndex);
         machines.skips().skip(target);
         snapshots.skipped(requestIndex);
+        // Checksums that have arrived from other members may include the entry.
+        machines.all().stream()
+                .filter(machine -> halts.of(machine.id()) != null)
+                .forEach(HostedMachine::restartChecksums);
         List<Halt> ended = halts.end(halt -> halt.index() == target && halt.isSkippable());
+        if (!ended.isEmpty() && target <= snapshots.latestIndex()) { // a copy from a member that applied the entry
+            rebuildFrom(target, requestIndex);
+            return;
+        }
         if (!ended.isEmpty() && ended.stream().noneMatch(Halt::isStateWrong)) {
             ended.forEach(halt -> machines.resume(halt.machine(), target));
             return;
@@ -85,7 +93,7 @@ final class SkipApplier {
             if (!hasPassed || (entry != null && entry.machine() != id)) {
                 continue;
             }
-            if (snapshots.mayCover(index)) {
+            if (index <= snapshots.latestIndex()) {
                 String message =
                         "Entry " + index + " was to be skipped on all members, but this member has already applied it"
                                 + " and taken a snapshot. It resumes once it has copied the snapshot of a healthy leader. If all"

@@ -42,9 +42,7 @@ public final class SkipHandler {
 
     /** Returns why the entry cannot be skipped through this member, or null if it can. Called by any thread. */
     public @Nullable String whyNotSkippable(long index) {
-        return runner == null
-                ? "this member has no state machines."
-                : runner.halts().whyNotSkippable(index);
+        return runner == null ? "this member has no state machines." : runner.whyNotSkippable(index);
     }
 
     /** Handles a client's request, which may be a retry. */

@@ -73,7 +73,7 @@ public final class SnapshotScheduler {
     /** Whether the state machines are replaying stored entries, which a later one may skip. */
     private final BooleanSupplier isReplaying;
 
-    /** The index of the last skip request, which a snapshot must cover; 0 once one does. */
+    /** The index of the last skip request, which a snapshot must cover. */
     private long skipIndex;
 
     /** The index of the last snapshot that was started. */
@@ -179,7 +179,8 @@ public final class SnapshotScheduler {
     /** Returns whether a snapshot can become due although nothing is applied or requested. */
     private boolean canFallDue() {
         return requestedIndex >= 0
-                || skipIndex > 0
+                || skipIndex > coveredIndex()
+                || isCopyAwaited()
                 || (policy instanceof SizePolicy size ? logBytes >= size.minBytes() : entries > 0);
     }
 
@@ -283,12 +284,13 @@ public final class SnapshotScheduler {
         resumeChecks();
     }
 
-    /** Returns whether the current snapshot or the one in progress covers an index. */
-    boolean mayCover(long index) {
-        return index <= Math.max(coveredIndex(), inProgress ? startedIndex : 0);
+    /** Returns the index of the current snapshot, or of the one in progress. */
+    long latestIndex() {
+        return Math.max(coveredIndex(), inProgress ? startedIndex : 0);
     }
 
-    private long coveredIndex() {
+    /** Returns the index of the current snapshot. Called by any thread. */
+    long coveredIndex() {
         SnapshotStore.Snapshot current = store.current();
         return current == null ? 0 : current.point().index();
     }
@@ -301,13 +303,15 @@ public final class SnapshotScheduler {
     /** A halted member cannot take a snapshot, so it compacts its log with the leader's. */
     private void copyIfDue() {
         List<Halt> current = halts.all();
-        if (skipIndex <= coveredIndex()) {
-            skipIndex = 0;
-        }
-        if (!current.isEmpty() && (skipIndex > 0 || (entries > 0 && isDueDespiteHalt(1, age())))) {
+
+        if (!current.isEmpty() && (isCopyAwaited() || (entries > 0 && isDueDespiteHalt(1, age())))) {
             long minIndex = Math.max(coveredIndex() + 1, current.get(0).index());
             node.loop().execute(() -> copier.accept(minIndex));
         }
+    }
+
+    private boolean isCopyAwaited() {
+        return halts.all().stream().anyMatch(Halt::awaitsSnapshot);
     }
 
     private boolean isDueDespiteHalt(int divisor, Duration age) {

@@ -12,6 +12,7 @@ import dev.pando.runtime.append.CommandResultSource;
 import dev.pando.runtime.append.CommittedCommands;
 import dev.pando.runtime.catalog.MachineProgress;
 import dev.pando.runtime.context.CorruptionListener;
+import dev.pando.runtime.context.IdentityStore;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.divergence.DivergenceDetector;
@@ -44,6 +45,7 @@ import org.slf4j.event.Level;
 public final class StateMachineRunner
         implements CommandResultSource, MachineProgress, MachineHealth, DivergenceDetector.Machines {
     private final NodeContext node;
+    private final IdentityStore identity;
     private final CorruptionListener corruption;
     private final EventLoop loop;
     private final HostedMachines machines;
@@ -79,6 +81,7 @@ public final class StateMachineRunner
             BiConsumer<Long, Packet> toClient) {
         this.replayIndex = resources.store().lastIndex();
         this.node = node;
+        this.identity = resources.identity();
         this.corruption = corruption;
         this.loop = resources.loops().machines;
         this.halts = new HaltController(node, monitor);
@@ -213,8 +216,23 @@ public final class StateMachineRunner
                 .orElse(null);
     }
 
-    /** Called by any thread. */
-    boolean isSkipped(long index) {
+    /** Returns whether the current snapshot is known to hold a wrong state. */
+    public boolean isSnapshotWrong() {
+        return halts.all().stream()
+                .anyMatch(halt ->
+                        halt.awaitsSnapshot() || identity.isSnapshotWrong(halt.machine(), snapshots.coveredIndex()));
+    }
+
+    @Override
+    public @Nullable String whyNotSkippable(long index) {
+        String obstacle = halts.whyNotSkippable(index);
+        return obstacle == null && index <= snapshots.coveredIndex()
+                ? "another member has applied it, and this member has a copy of its snapshot. Restart this member."
+                : obstacle;
+    }
+
+    @Override
+    public boolean isSkipped(long index) {
         return machines.skips().isSkipped(index);
     }
 
@@ -236,7 +254,7 @@ public final class StateMachineRunner
     }
 
     @Override
-    public void diverged(ResultChecksums instance, String message) {
+    public void diverged(ResultChecksums instance, long fromIndex, String message) {
         int id = MachineIds.of(instance.machine());
         HostedMachine<?, ?> machine = machines.get(id);
         Halt halt = halts.of(id);
@@ -246,6 +264,10 @@ public final class StateMachineRunner
                 && state != null
                 && machines.isCaughtUp()
                 && (halt == null || !halt.isStateWrong())) {
+            long snapshotIndex = snapshots.latestIndex();
+            if (snapshotIndex >= fromIndex) {
+                node.loop().execute(() -> identity.snapshotIsWrong(id, snapshotIndex));
+            }
             halts.add(new Halt(id, instance.machine(), state.index(), Halt.Reason.DIVERGED, message, null));
             progressed(state);
         }
@@ -256,7 +278,7 @@ public final class StateMachineRunner
         List<ResultChecksums> checksums = new ArrayList<>();
         for (HostedMachine<?, ?> machine : machines.all()) {
             Halt halt = halts.of(machine.id());
-            if (halt == null || halt.reason() != Halt.Reason.LATE_SKIP) {
+            if (halt == null || !halt.awaitsSnapshot()) {
                 checksums.add(machine.checksums());
             }
         }

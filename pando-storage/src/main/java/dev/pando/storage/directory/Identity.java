@@ -3,6 +3,9 @@ package dev.pando.storage.directory;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *     as a new member in the same directory
  * @param isLoneSeed whether the member is known to have bootstrapped or restored a cluster that never had another voter
  * @param raisedEntryLimit the maximum entry size of the member's latest start, in bytes; 0 unless it was above the default
+ * @param wrongSnapshots by state machine id, the index up to which the member's snapshot holds a diverged state
  * @hidden Internal.
  * @since 0.1
  */
@@ -29,7 +33,8 @@ public record Identity(
         Admission admission,
         boolean mayRejoin,
         boolean isLoneSeed,
-        int raisedEntryLimit) {
+        int raisedEntryLimit,
+        Map<Integer, Long> wrongSnapshots) {
 
     /**
      * A member's lifecycle state.
@@ -53,6 +58,7 @@ public record Identity(
 
     public Identity {
         checkLine(advertised);
+        wrongSnapshots = Collections.unmodifiableMap(new TreeMap<>(wrongSnapshots));
         mayRejoin = mayRejoin && state == State.REMOVED;
     }
 
@@ -64,7 +70,7 @@ public record Identity(
             String advertised,
             Admission admission,
             boolean mayRejoin) {
-        this(member, cluster, state, advertised, admission, mayRejoin, false, 0);
+        this(member, cluster, state, advertised, admission, mayRejoin, false, 0, Map.of());
     }
 
     /** Creates the identity of a member that may not rejoin. */
@@ -106,28 +112,56 @@ public record Identity(
 
     /** Returns a copy with another state. */
     public Identity withState(State newState) {
-        return new Identity(member, cluster, newState, advertised, admission, mayRejoin, isLoneSeed, raisedEntryLimit);
+        return new Identity(
+                member,
+                cluster,
+                newState,
+                advertised,
+                admission,
+                mayRejoin,
+                isLoneSeed,
+                raisedEntryLimit,
+                wrongSnapshots);
     }
 
     /** Returns a copy for a member that has left or was removed. */
     public Identity asRemoved(boolean mayJoinAgain) {
         return new Identity(
-                member, cluster, State.REMOVED, advertised, admission, mayJoinAgain, isLoneSeed, raisedEntryLimit);
+                member,
+                cluster,
+                State.REMOVED,
+                advertised,
+                admission,
+                mayJoinAgain,
+                isLoneSeed,
+                raisedEntryLimit,
+                wrongSnapshots);
     }
 
     /** Returns a copy with the ID of the cluster that the member is joining. */
     public Identity withCluster(ClusterId newCluster) {
-        return new Identity(member, newCluster, state, advertised, admission, mayRejoin, isLoneSeed, raisedEntryLimit);
+        return new Identity(
+                member,
+                newCluster,
+                state,
+                advertised,
+                admission,
+                mayRejoin,
+                isLoneSeed,
+                raisedEntryLimit,
+                wrongSnapshots);
     }
 
     /** Returns a copy with another advertised address. */
     public Identity withAdvertised(String address) {
-        return new Identity(member, cluster, state, address, admission, mayRejoin, isLoneSeed, raisedEntryLimit);
+        return new Identity(
+                member, cluster, state, address, admission, mayRejoin, isLoneSeed, raisedEntryLimit, wrongSnapshots);
     }
 
     /** Returns a copy with another admission. */
     public Identity withAdmission(Admission other) {
-        return new Identity(member, cluster, state, advertised, other, mayRejoin, isLoneSeed, raisedEntryLimit);
+        return new Identity(
+                member, cluster, state, advertised, other, mayRejoin, isLoneSeed, raisedEntryLimit, wrongSnapshots);
     }
 
     /**
@@ -136,7 +170,8 @@ public record Identity(
      * @since 0.3
      */
     public Identity withLoneSeed(boolean isAlone) {
-        return new Identity(member, cluster, state, advertised, admission, mayRejoin, isAlone, raisedEntryLimit);
+        return new Identity(
+                member, cluster, state, advertised, admission, mayRejoin, isAlone, raisedEntryLimit, wrongSnapshots);
     }
 
     /**
@@ -145,7 +180,20 @@ public record Identity(
      * @since 0.3
      */
     public Identity withRaisedEntryLimit(int bytes) {
-        return new Identity(member, cluster, state, advertised, admission, mayRejoin, isLoneSeed, bytes);
+        return new Identity(
+                member, cluster, state, advertised, admission, mayRejoin, isLoneSeed, bytes, wrongSnapshots);
+    }
+
+    /**
+     * Returns a copy with a further entry in {@link #wrongSnapshots}.
+     *
+     * @since 0.3
+     */
+    public Identity withWrongSnapshot(int machine, long index) {
+        Map<Integer, Long> wrong = new TreeMap<>(wrongSnapshots);
+        wrong.put(machine, index);
+        return new Identity(
+                member, cluster, state, advertised, admission, mayRejoin, isLoneSeed, raisedEntryLimit, wrong);
     }
 
     static void checkLine(String address) {

@@ -10,6 +10,8 @@ import dev.pando.storage.internal.Failures;
 import dev.pando.storage.internal.Remedies;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the file that holds a member's {@link Identity}, as {@link ChecksummedText}. */
@@ -28,6 +30,7 @@ final class IdentityFile {
     // Older versions ignore these lines too.
     private static final String LONE_SEED = "seed alone";
     private static final String ENTRY_LIMIT = "max-entry";
+    private static final String DIVERGED = "diverged";
 
     private IdentityFile() {}
 
@@ -66,6 +69,8 @@ final class IdentityFile {
         if (identity.raisedEntryLimit() != 0) {
             text.append(ENTRY_LIMIT + " ").append(identity.raisedEntryLimit()).append('\n');
         }
+        identity.wrongSnapshots()
+                .forEach((machine, index) -> text.append(DIVERGED + " " + machine + " " + index + "\n"));
         return ChecksummedText.encode(text.toString());
     }
 
@@ -102,7 +107,17 @@ final class IdentityFile {
                 new Admission(text.values("via"), isReplica(text), replaced(text)),
                 text.lines().contains(MAY_REJOIN),
                 text.lines().contains(LONE_SEED),
-                entryLimit == null ? 0 : Integer.parseInt(entryLimit));
+                entryLimit == null ? 0 : Integer.parseInt(entryLimit),
+                wrongSnapshots(text));
+    }
+
+    private static Map<Integer, Long> wrongSnapshots(ChecksummedText text) {
+        Map<Integer, Long> wrong = new TreeMap<>();
+        for (String value : text.values(DIVERGED)) {
+            int space = Math.max(0, value.indexOf(' '));
+            wrong.put(Integer.valueOf(value.substring(0, space)), Long.valueOf(value.substring(space + 1)));
+        }
+        return wrong;
     }
 
     private static boolean isReplica(ChecksummedText text) {

@@ -103,7 +103,6 @@ final class HealthRules implements Observer {
                         }
                     });
         }
-        defects.halted(host);
     }
 
     /** Gives the leader of the healed cluster a defect. It must transfer its leadership, and not get it back. */

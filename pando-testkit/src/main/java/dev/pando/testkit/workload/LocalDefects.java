@@ -1,5 +1,6 @@
 package dev.pando.testkit.workload;
 
+import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.MemberEvent;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.MachineIds;
@@ -119,17 +120,36 @@ public final class LocalDefects {
     }
 
     /** Handles a halt of the state machine, which the operator has noticed. */
-    void halted(Machine host) {
+    void halted(Machine host, MachineStatus halted) {
         Defect defect = active;
         if (defect != null && defect.host == host) {
             reached.reachedIf(defect.kind == FaultKind.DIVERGENCE, Situation.DIVERGED_MEMBER_HALTED);
             reached.reachedIf(defect.kind == FaultKind.FAILED_RESTORE, Situation.RESTORE_FAILED);
             reached.reachedIf(host.hasFailedToJoin(), Situation.UNHEALTHY_JOIN_FAILED);
+        } else if (hasDiverged && hasWrongSnapshot(halted)) {
+            submit();
+            Machine leader = cluster.leader();
+            LocalMember member = leader == null ? null : leader.member();
+            if (member != null) {
+                member.compactAsync();
+            }
         } else if (hasDiverged) {
             restart(host);
         } else {
             onViolation.accept(
                     new Violation(HealthyOperations.NAME, "'local' halted on " + host + " without a defect"));
+        }
+    }
+
+    /** Such a member needs a newer snapshot from the leader, not a restart. */
+    private static boolean hasWrongSnapshot(MachineStatus halted) {
+        return halted.trouble().contains("compact the leader's log");
+    }
+
+    /** Repeats a join that has failed because of a wrong snapshot, which the member has since replaced. */
+    void running(Machine host) {
+        if (hasDiverged && host.hasFailedToJoin()) {
+            restart(host);
         }
     }
 

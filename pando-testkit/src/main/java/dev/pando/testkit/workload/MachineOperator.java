@@ -25,6 +25,7 @@ final class MachineOperator {
     private final World world;
     private final HealthyOperations healthy;
     private final HealthRules rules;
+    private final LocalDefects defects;
     private final SituationCounter reached;
     private final Consumer<Violation> onViolation;
 
@@ -38,11 +39,13 @@ final class MachineOperator {
             World world,
             HealthyOperations healthy,
             HealthRules rules,
+            LocalDefects defects,
             SituationCounter reached,
             Consumer<Violation> onViolation) {
         this.world = world;
         this.healthy = healthy;
         this.rules = rules;
+        this.defects = defects;
         this.reached = reached;
         this.onViolation = onViolation;
     }
@@ -79,15 +82,19 @@ final class MachineOperator {
                 return;
             }
             CompletableFuture<?> inFlight = before;
-            for (MachineStatus halted : haltedOn(member)) {
+            List<MachineStatus> halts = haltedOn(member);
+            if (halts.isEmpty()) {
+                defects.running(host);
+            }
+            for (MachineStatus halted : halts) {
                 reached.reached(Situation.MACHINES_HALTED);
-                rules.checkHalted(host, member, halted);
                 if (host.member() != member) {
                     return;
-                } else if (halted.name().equals(TallyMachine.LOCAL.name())) {
-                    continue;
                 }
-                if (!healthy.isPoison(MachineIds.of(halted.name()), halted.haltedIndex())) {
+                rules.checkHalted(host, member, halted);
+                if (halted.name().equals(TallyMachine.LOCAL.name())) {
+                    defects.halted(host, halted);
+                } else if (!healthy.isPoison(MachineIds.of(halted.name()), halted.haltedIndex())) {
                     onViolation.accept(new Violation(
                             HealthyOperations.NAME,
                             "'" + halted.name() + "' halted on " + host + " without poison: " + halted.trouble()));

@@ -67,6 +67,10 @@ abstract class BuildsScenario {
         }
     }
 
+    String outcome(CompletableFuture<?> call) {
+        return cluster.await(call.handle((value, failure) -> failure == null ? String.valueOf(value) : "failed"));
+    }
+
     static MemberId id(Machine machine) {
         return member(machine).self().id();
     }
