@@ -76,7 +76,7 @@ final class MachineCommandsTest {
                 ö \\u001b[2J    -     running
 
                 ledger: %s
-                If the command halts every member, skip it with `%s`.
+                If a command causes this on every member, skip it with `%s`.
 
                 """.formatted(halt.index(), halt.getMessage(), skip));
         assertThat(cli.run("status", "--via", via, "--json")).isZero();

@@ -48,7 +48,7 @@ final class StatusCommandTest {
 
         assertThat(cli.run("status", "--via", "h:1")).isZero();
 
-        assertThat(cli.out()).contains("\ncan lose    no voter: the quorum needs every responding voter\n");
+        assertThat(cli.out()).contains("\ncan lose    no voter: no healthy voter is spare\n");
     }
 
     @Test
@@ -99,7 +99,7 @@ final class StatusCommandTest {
                         leader      1a2b3c4d (127.0.0.1:10240)
                         committed   2 of 2
                         can commit  yes
-                        can lose    no voter: the quorum needs every responding voter
+                        can lose    no voter: no healthy voter is spare
                         protocol    level 1
 
                         member    address          role    state        match  lag  heard  round trip

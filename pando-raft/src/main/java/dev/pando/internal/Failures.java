@@ -74,4 +74,9 @@ public final class Failures {
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         return cause instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(cause);
     }
+
+    /** Ends a text with a period. An application's exception message may lack one. */
+    public static String sentence(String text) {
+        return text.endsWith(".") ? text : text + ".";
+    }
 }

@@ -372,4 +372,16 @@ final class CommandFailuresTest {
 
         assertThat(client.close(null)).isDone();
     }
+
+    @Test
+    void clientFindsAMemberThatWasFixedAfterAHaltOnAll() {
+        ClientEngine client = world.connected(world.a);
+        members.forEach(member -> respond(member, BAD.id(), HALTED));
+        assertThat(world.failure(submit(client, BAD, "halted"))).isInstanceOf(MachineHaltedException.class);
+
+        world.b.behave();
+        world.pass(seconds(4));
+
+        assertThat(world.await(submit(client, BAD, "fixed"))).isEqualTo("fixed");
+    }
 }

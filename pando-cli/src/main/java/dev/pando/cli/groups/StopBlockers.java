@@ -30,7 +30,7 @@ final class StopBlockers {
                 continue;
             }
             long required = committed.getOrDefault(group.cluster(), group.commitIndex());
-            // Unhealthy replicas do not wait for each other, or no fix could be deployed.
+            // Unhealthy replicas do not wait for each other or for learners, or no fix could be deployed.
             boolean isHealthy = group.replicas().stream()
                     .noneMatch(replica ->
                             replica.host().equals(host) && !replica.problem().isEmpty());
@@ -71,7 +71,7 @@ final class StopBlockers {
     /** A learner counts as missing, because it may be replacing a voter that is already removed. */
     private static String fault(Replica replica, long requiredIndex, boolean mustBeHealthy) {
         boolean isLearner = replica.role().equals("learner");
-        if (!isVoter(replica) && !isLearner) {
+        if (!isVoter(replica) && !(isLearner && mustBeHealthy)) {
             return "";
         }
         if (!isRunning(replica)) {

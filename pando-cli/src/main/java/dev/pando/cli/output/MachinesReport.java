@@ -59,7 +59,7 @@ final class MachinesReport {
                 table.row(List.of(name, kind, machine.state()));
             } else {
                 table.row(List.of(name, kind, Colours.ofThisProcess().error("halted at " + machine.haltedIndex())));
-                halts.append("%s: %s%nIf the command halts every member, skip it with `%s`.%n%n"
+                halts.append("%s: %s%nIf a command causes this on every member, skip it with `%s`.%n%n"
                         .formatted(name, TerminalText.escape(machine.trouble()), skipCommand(machine)));
             }
         }

@@ -89,7 +89,17 @@ public final class StatusReport {
                 + table
                 + System.lineSeparator()
                 + machines(status).map(MachinesReport::details).orElse("")
+                + haltsElsewhere(status)
                 + VitalsReport.text(status, before);
+    }
+
+    /** The status has the state machines of the reporting member only. */
+    private static String haltsElsewhere(Status status) {
+        return status.members().stream()
+                        .anyMatch(member ->
+                                member.state().equals("halted") && !member.id().equals(status.self()))
+                ? "The log and the readiness of each halted member give its reason.%n%n".formatted()
+                : "";
     }
 
     private static Optional<MachinesReport> machines(Status status) {
@@ -132,7 +142,7 @@ public final class StatusReport {
 
     private static String failureTolerance(int voters) {
         if (voters == 0) {
-            return "no voter: the quorum needs every responding voter";
+            return "no voter: no healthy voter is spare";
         }
         return voters == 1 ? "any 1 voter" : "any " + voters + " voters";
     }

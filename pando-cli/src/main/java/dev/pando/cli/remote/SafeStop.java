@@ -82,6 +82,7 @@ final class SafeStop {
         return status.members().stream()
                 .filter(member ->
                         !member.role().equals("replica") && !member.id().equals(except))
+                .filter(member -> isHealthy || isVoter(member)) // no learner is promoted during a halt on all voters
                 .filter(member -> !isVoter(member)
                         || !keepsUp(member, earlierCommitIndex)
                         || (isHealthy && UNHEALTHY.contains(member.state())))

@@ -50,6 +50,7 @@ final class StopBlockersTest {
         a voter running 9; b voter failed 0; c voter unreachable 0                        | ''
         a leader running 9; b voter running 9; c voter running 9 halted                   | c (unhealthy in g)
             a voter running 9 halted; b leader running 9; c voter running 9 halted            | ''
+            a leader running 9 halted; b learner unreachable 0                                | ''
             a voter failed 0; b leader running 9; c voter running 1                           | ''
         a replica running 9; b leader running 9; c voter running 9; d voter failed 0      | ''
         b leader running 9; c voter running 9; d voter failed 0                           | ''

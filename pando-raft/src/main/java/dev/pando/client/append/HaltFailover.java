@@ -20,6 +20,9 @@ final class HaltFailover {
     /** The least time that the client stays with a member that reported a halt, so that other commands complete. */
     private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    /** How long the finding that all members have halted holds. One of them may have been fixed since. */
+    private static final long EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private final EventLoop loop;
     private final FailoverConnection link;
 
@@ -37,6 +40,7 @@ final class HaltFailover {
 
         private boolean isFromThisConnection;
         private boolean isEverywhere;
+        private long foundNanos;
     }
 
     HaltFailover(EventLoop loop, FailoverConnection link) {
@@ -47,13 +51,17 @@ final class HaltFailover {
     /** Records the connected member's report. Returns true if no member is left to try. */
     boolean isHaltedEverywhere(int machine, MachineHaltedException halt) {
         Reports reports = halts.get(machine);
-        if (reports == null || (reports.isEverywhere && !reports.indexes.contains(halt.index()))) {
+        if (reports == null
+                || (reports.isEverywhere
+                        && (!reports.indexes.contains(halt.index())
+                                || loop.nanoTime() - reports.foundNanos > EXPIRY_NANOS))) {
             reports = new Reports();
             halts.put(machine, reports);
         }
         reports.indexes.add(halt.index());
         if (!reports.isEverywhere && !reports.isFromThisConnection) {
             reports.isFromThisConnection = true;
+            reports.foundNanos = loop.nanoTime();
             reports.isEverywhere =
                     !reports.addresses.add(Objects.requireNonNull(link.peer()).address());
         }

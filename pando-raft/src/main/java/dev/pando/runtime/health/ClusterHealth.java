@@ -2,6 +2,7 @@ package dev.pando.runtime.health;
 
 import dev.pando.Readiness;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.Failures;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.transport.Packet;
@@ -162,7 +163,8 @@ public final class ClusterHealth {
                 .server(member)
                 .map(server -> " at " + server.address())
                 .orElse("");
-        return "Member " + member.brief() + address + " is unhealthy: " + report.problem();
+        return "Member " + member.brief() + address + " is unhealthy: "
+                + Failures.sentence(String.valueOf(report.problem()));
     }
 
     @Nullable HealthReport of(MemberId member) {

@@ -8,6 +8,7 @@ import dev.pando.StaleRosterException;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
+import dev.pando.internal.Failures;
 import dev.pando.internal.GroupNames;
 import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.runtime.local.LocalMember;
@@ -142,8 +143,8 @@ final class ReplicaOperations {
         CompletableFuture<Void> change = isAppended || problem.isEmpty() // a leader of an older version does not check
                 ? local.reconfigureAsync(Reconfiguration.of(new Change.Promote(self), new Change.Remove(predecessor))
                         .ifCurrentIs(roster.index()))
-                : CompletableFuture.failedFuture(
-                        new NotDoneException("Only a healthy member can become a voter. " + problem));
+                : CompletableFuture.failedFuture(new NotDoneException("Only a healthy member can become a voter. "
+                        + Failures.sentence(problem) + " Fix that first."));
         return change.exceptionallyCompose(failure -> abandonIfUnhealthy(local).thenCompose(removed -> change));
     }
 

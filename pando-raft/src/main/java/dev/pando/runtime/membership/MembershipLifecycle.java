@@ -5,6 +5,7 @@ import dev.pando.RaftException;
 import dev.pando.Readiness;
 import dev.pando.RemovedException;
 import dev.pando.core.membership.Configuration;
+import dev.pando.internal.Failures;
 import dev.pando.runtime.append.MemberSession;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
@@ -118,7 +119,10 @@ public final class MembershipLifecycle {
     /** The leader promotes no unhealthy learner. A full disk, or a halt on all members, may end before the timeout. */
     private void checkJoiningHealth() {
         Readiness problem = health.problem();
-        joinProblem = problem == null ? "" : " Only a healthy member can become a voter. " + problem.reason();
+        joinProblem = problem == null
+                ? ""
+                : " Only a healthy member can become a voter. " + Failures.sentence(problem.reason())
+                        + " Fix that first.";
         if (problem != null && node.configuration().isLearner(node.self()) && health.isHaltedUnlikeLeader()) {
             resources.voting().completeExceptionally(new JoinException("The join has failed." + joinProblem));
         }
