@@ -26,12 +26,25 @@ final class MapHistorySample implements RecipeSample {
     @Override
     public void write(Member member, int round) {
         ReplicatedMap map = ReplicatedMap.of(member, NAME);
-        map.putIfAbsent(FIRST_KEY, new byte[0]);
+        if (round == 0) {
+            persistHistory(map);
+            map.put(FIRST_KEY, new byte[0]);
+        }
         String key = "key-" + round;
         byte[] value = StoredData.payload(round);
         long version = map.transaction().ifAbsent(key).put(key, value).commit().version();
         changes.add(line(version, key, value));
-        read(member); // the first watch makes the history persistent
+    }
+
+    /** Snapshots include only the changes after a map's first watch. */
+    private static void persistHistory(ReplicatedMap map) {
+        long version = map.put(FIRST_KEY, new byte[0]);
+        try (MapSubscription<MapValue> watch = map.watch(FIRST_KEY, version)) {
+            for (int i = 0; i < 2; i++) { // the watch has asked for persistence before it fetches a second time
+                map.put(FIRST_KEY, new byte[0]);
+                watch.next(TIMEOUT).orElseThrow();
+            }
+        }
     }
 
     @Override
