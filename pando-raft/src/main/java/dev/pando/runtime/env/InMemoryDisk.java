@@ -105,6 +105,7 @@ public final class InMemoryDisk implements Disk {
     /** A file stored in chunks. A chunk that holds only zeros is null. */
     private static final class HeapFile implements File {
         private static final int CHUNK_BYTES = 64 << 10;
+        private static final byte[] ZEROS = new byte[CHUNK_BYTES];
 
         private final List<byte @Nullable []> chunks = new ArrayList<>();
         private long size;
@@ -117,7 +118,7 @@ public final class InMemoryDisk implements Disk {
                 int offset = (int) (at % CHUNK_BYTES);
                 int length = Math.min(count - done, CHUNK_BYTES - offset);
                 byte[] chunk = chunks.get((int) (at / CHUNK_BYTES));
-                target.put(chunk == null ? new byte[CHUNK_BYTES] : chunk, offset, length);
+                target.put(chunk == null ? ZEROS : chunk, offset, length);
                 done += length;
             }
             return count;
@@ -151,12 +152,7 @@ public final class InMemoryDisk implements Disk {
         }
 
         private static boolean isZero(ByteBuffer source, int length) {
-            for (int i = source.position(); i < source.position() + length; i++) {
-                if (source.get(i) != 0) {
-                    return false;
-                }
-            }
-            return true;
+            return source.slice(source.position(), length).equals(ByteBuffer.wrap(ZEROS, 0, length));
         }
 
         @Override
