@@ -1,44 +1,12 @@
 package dev.pando.cli;
 
 import dev.pando.JoinException;
-import dev.pando.cli.certs.CertsCommand;
-import dev.pando.cli.groups.GroupsCommand;
-import dev.pando.cli.lab.bench.BenchCommand;
-import dev.pando.cli.lab.bench.JoinBenchCommand;
-import dev.pando.cli.lab.bench.SnapshotBenchCommand;
-import dev.pando.cli.lab.chaos.ChaosCommand;
-import dev.pando.cli.lab.demo.DemoCommand;
-import dev.pando.cli.lab.sim.ExploreCommand;
-import dev.pando.cli.lab.sim.SimCommand;
 import dev.pando.cli.logging.Logging;
-import dev.pando.cli.map.DeleteCommand;
-import dev.pando.cli.map.GetCommand;
-import dev.pando.cli.map.ListCommand;
-import dev.pando.cli.map.PutCommand;
-import dev.pando.cli.map.WatchCommand;
-import dev.pando.cli.member.HostCommand;
-import dev.pando.cli.member.MemberCommand;
-import dev.pando.cli.member.RunCommand;
-import dev.pando.cli.offline.DumpCommand;
-import dev.pando.cli.offline.RecoverCommand;
-import dev.pando.cli.offline.RepairCommand;
-import dev.pando.cli.offline.VerifyCommand;
 import dev.pando.cli.options.Counts;
 import dev.pando.cli.options.DurationConverter;
 import dev.pando.cli.options.PathConverter;
 import dev.pando.cli.options.SizeConverter;
-import dev.pando.cli.remote.AppendCommand;
-import dev.pando.cli.remote.BackupCommand;
-import dev.pando.cli.remote.CompactCommand;
-import dev.pando.cli.remote.LeaveCommand;
-import dev.pando.cli.remote.MembersCommand;
-import dev.pando.cli.remote.ReconfigureCommand;
-import dev.pando.cli.remote.RemoveCommand;
-import dev.pando.cli.remote.RetireCommand;
-import dev.pando.cli.remote.SkipCommand;
-import dev.pando.cli.remote.StatusCommand;
-import dev.pando.cli.remote.TailCommand;
-import dev.pando.cli.remote.TransferCommand;
+import dev.pando.cli.settings.SettingKeys;
 import dev.pando.cli.settings.Settings;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommonFlags;
@@ -71,6 +39,9 @@ public final class Main implements Runnable {
     private static final int HELP_COLUMNS = 100;
     private static final Set<Class<?>> COUNT_TYPES = Set.of(int.class, Integer.class, long.class, Long.class);
 
+    /** The keys of all commands, which do not depend on the invocation; null until a setting is read. */
+    private static @Nullable SettingKeys settingKeys;
+
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
@@ -102,62 +73,40 @@ public final class Main implements Runnable {
 
     /** Runs a command and returns its exit code. */
     static int execute(CliContext environment, String... args) {
-        Settings settings = new Settings(environment);
-        return ListArguments.execute(() -> commandLine(environment, settings), args);
+        Settings settings = settings(environment);
+        String first = args.length == 0 ? "" : args[0];
+        return ListArguments.execute(
+                () -> commandLine(environment, settings, Commands.neededBy(first, environment)), args);
     }
 
     /** Builds the full command tree. The CLI reference and the completion script are generated from it. */
     public static CommandLine commandLine(CliContext environment) {
-        return commandLine(environment, new Settings(environment));
+        return commandLine(environment, settings(environment), Commands.all(environment));
     }
 
-    /** A new command also needs a line in {@link Overview}. */
-    private static CommandLine commandLine(CliContext environment, Settings settings) {
-        CommandLine commands = new CommandLine(new Main())
-                .addSubcommand(new RunCommand(environment))
-                .addSubcommand(new MemberCommand.Start(environment))
-                .addSubcommand(new MemberCommand.Resume(environment))
-                .addSubcommand(new MemberCommand.Join(environment))
-                .addSubcommand(new HostCommand(environment))
-                .addSubcommand(new AppendCommand(environment))
-                .addSubcommand(new TailCommand(environment))
-                .addSubcommand(new GetCommand(environment))
-                .addSubcommand(new PutCommand(environment))
-                .addSubcommand(new DeleteCommand(environment))
-                .addSubcommand(new ListCommand(environment))
-                .addSubcommand(new WatchCommand(environment))
-                .addSubcommand(new StatusCommand(environment))
-                .addSubcommand(new MembersCommand(environment))
-                .addSubcommand(new LeaveCommand(environment))
-                .addSubcommand(new RemoveCommand(environment))
-                .addSubcommand(new TransferCommand(environment))
-                .addSubcommand(new ReconfigureCommand(environment))
-                .addSubcommand(new SkipCommand(environment))
-                .addSubcommand(new RetireCommand(environment))
-                .addSubcommand(GroupsCommand.tree(environment))
-                .addSubcommand(new MemberCommand.Replace(environment))
-                .addSubcommand(new RecoverCommand(environment))
-                .addSubcommand(new BackupCommand(environment))
-                .addSubcommand(new CompactCommand(environment))
-                .addSubcommand(new VerifyCommand(environment))
-                .addSubcommand(new DumpCommand(environment))
-                .addSubcommand(new RepairCommand(environment))
-                .addSubcommand(new CertsCommand(environment))
-                .addSubcommand(new DemoCommand(environment))
-                .addSubcommand(new ChaosCommand(environment))
-                .addSubcommand(new CommandLine(new BenchCommand(environment))
-                        .addSubcommand(new SnapshotBenchCommand(environment))
-                        .addSubcommand(new JoinBenchCommand(environment)))
-                .addSubcommand(new SimCommand(environment))
-                .addSubcommand(new ExploreCommand(environment))
-                .addSubcommand(new ShellCommand(environment))
-                .addSubcommand(new CompletionCommand(environment))
-                .addSubcommand(new VersionCommand(environment))
-                .addSubcommand(new HelpCommand());
-        prepared(commands, environment);
-        settings.install(commands);
-        Overview.install(commands);
-        return commands;
+    private static CommandLine commandLine(CliContext environment, Settings settings, List<CommandLine> commands) {
+        CommandLine root = root(environment, commands);
+        settings.install(root);
+        Overview.install(root);
+        return root;
+    }
+
+    private static CommandLine root(CliContext environment, List<CommandLine> commands) {
+        CommandLine root = new CommandLine(new Main());
+        commands.forEach(root::addSubcommand);
+        return prepared(root, environment);
+    }
+
+    private static Settings settings(CliContext environment) {
+        return new Settings(environment, () -> settingKeys(environment));
+    }
+
+    private static synchronized SettingKeys settingKeys(CliContext environment) {
+        if (settingKeys == null) {
+            settingKeys =
+                    new SettingKeys(root(environment, Commands.all(environment)).getCommandSpec());
+        }
+        return settingKeys;
     }
 
     /** Applies the standard output streams, error handlers and help format to a command tree. */

@@ -20,11 +20,9 @@ public final class GroupsCommand implements Runnable {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
-    private GroupsCommand() {}
-
     /** Returns the command with its subcommands. */
-    public static CommandLine tree(CliContext environment) {
-        return new CommandLine(new GroupsCommand())
+    public CommandLine tree(CliContext environment) {
+        return new CommandLine(this)
                 .addSubcommand(new ListGroupsCommand(environment))
                 .addSubcommand(new CreateGroupsCommand(environment))
                 .addSubcommand(new DeleteGroupsCommand(environment))

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,19 +52,21 @@ public final class Settings {
             List.of(DIRECTORY, PEM_IDENTITY, KEY_STORE));
 
     private final CliContext environment;
+    private final Supplier<SettingKeys> keys;
 
     /** The files by name. A command line may be parsed twice, but a pipe can be read only once. */
     private final Map<String, Map<String, Setting>> files = new HashMap<>();
 
     private @Nullable Map<String, Setting> variables;
 
-    public Settings(CliContext environment) {
+    /** @param keys supplies the keys of all commands. Called only if there is a variable or a file to read */
+    public Settings(CliContext environment, Supplier<SettingKeys> keys) {
         this.environment = environment;
+        this.keys = keys;
     }
 
     /** Gives {@code --config} and a default provider to each command of a tree that reads settings. */
     public void install(CommandLine root) {
-        SettingKeys keys = new SettingKeys(root.getCommandSpec());
         for (CommandSpec command : SettingKeys.commands(root.getCommandSpec()).toList()) {
             if (SettingKeys.readsSettings(command) && command.findOption(CONFIG_FLAG) == null) { // or it is an alias
                 command.addOption(OptionSpec.builder(CONFIG_FLAG)
@@ -73,7 +76,7 @@ public final class Settings {
                                 + " A variable, such as PANDO_TLS_CA, overrides the file, and a flag overrides both."
                                 + " Default: the variable " + CONFIG_VARIABLE + ".")
                         .build());
-                command.defaultValueProvider(new Provider(command, keys));
+                command.defaultValueProvider(new Provider(command));
             }
         }
     }
@@ -133,7 +136,7 @@ public final class Settings {
     }
 
     /** Returns the variables' settings by key. An unknown variable is no error: scripts and Kubernetes set their own. */
-    private Map<String, Setting> variables(SettingKeys keys) {
+    private Map<String, Setting> variables() {
         if (variables == null) {
             Map<String, Setting> found = new HashMap<>();
             new TreeMap<>(environment.variables()).forEach((name, text) -> {
@@ -142,12 +145,13 @@ public final class Settings {
                 if (!name.startsWith(SettingKeys.VARIABLE_PREFIX) || setting.isEmpty()) {
                     return;
                 }
-                if (keys.contains(key) || key.equals(SettingKeys.CONFIG)) {
+                SettingKeys known = keys.get();
+                if (known.contains(key) || key.equals(SettingKeys.CONFIG)) {
                     found.put(key, setting);
-                } else if (keys.isExpectedAsVariable(key)) {
+                } else if (known.isExpectedAsVariable(key)) {
                     warn(name, "Give --" + key + " on the command line.");
-                } else if (!keys.isFlagOnly(key)) {
-                    keys.misspelling(key)
+                } else if (!known.isFlagOnly(key)) {
+                    known.misspelling(key)
                             .ifPresent(meant -> warn(name, "Did you mean " + SettingKeys.variableOf(meant) + "?"));
                 }
             });
@@ -165,14 +169,12 @@ public final class Settings {
     /** Supplies the settings of one command. picocli calls it after it has parsed the command's flags. */
     private final class Provider implements IDefaultValueProvider {
         private final CommandSpec command;
-        private final SettingKeys keys;
 
         /** The settings that picocli has received, by key. */
         private final Map<String, Setting> supplied = new LinkedHashMap<>();
 
-        Provider(CommandSpec command, SettingKeys keys) {
+        Provider(CommandSpec command) {
             this.command = command;
-            this.keys = keys;
         }
 
         @Override
@@ -181,7 +183,10 @@ public final class Settings {
                 return null;
             }
             Map<String, Setting> fromFile = file(); // checked even if the flags leave nothing to supply
-            String key = keys.keyOf(command, argument);
+            if (fromFile.isEmpty() && variables().isEmpty()) {
+                return null;
+            }
+            String key = keys.get().keyOf(command, argument);
             if (key == null || hasFlag(key)) {
                 return null;
             }
@@ -197,7 +202,7 @@ public final class Settings {
         }
 
         private @Nullable Setting find(String key, Map<String, Setting> fromFile) {
-            Map<String, Setting> fromVariables = variables(keys);
+            Map<String, Setting> fromVariables = variables();
             if (hasAlternative(key, this::hasFlag) || (key.startsWith("tls-") && hasInsecureFlag())) {
                 return null;
             }
@@ -228,7 +233,7 @@ public final class Settings {
         }
 
         private Map<String, Setting> file() {
-            Setting variable = variables(keys).get(SettingKeys.CONFIG);
+            Setting variable = variables().get(SettingKeys.CONFIG);
             Setting name = hasFlag(SettingKeys.CONFIG)
                     ? new Setting(command.findOption(CONFIG_FLAG).getValue(), CONFIG_FLAG, null)
                     : variable;
@@ -236,7 +241,7 @@ public final class Settings {
                 return Map.of();
             }
             try {
-                return files.computeIfAbsent(name.text(), unused -> ConfigFile.read(name, keys));
+                return files.computeIfAbsent(name.text(), unused -> ConfigFile.read(name, keys.get()));
             } catch (IllegalArgumentException e) {
                 throw new ParameterException(
                         command.commandLine(), TerminalText.escape(String.valueOf(e.getMessage())), e);
