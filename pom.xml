@@ -83,10 +83,15 @@
 
     <!-- JUnit tags that this build skips. The profile "full" skips none. -->
     <pando.excludedTags>slow</pando.excludedTags>
-    <!-- Quick tests end before the optimizing JIT compiler and G1 pay off. The profile "full" uses the JVM defaults. -->
-    <pando.testJvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</pando.testJvm>
-    <!-- Many tests wait for timers or sockets, so two JVMs share each module's test classes. -->
+    <!-- Quick tests end before the optimizing JIT compiler and G1 pay off, and spend much of their time loading classes.
+         The profile "full" uses the JVM defaults. -->
+    <pando.testJvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</pando.testJvm>
+    <!-- Whether tests try only a sample of their seeds and offsets. -->
+    <pando.quick>true</pando.quick>
+    <!-- The JVMs that share a module's test classes. Each has to warm up, so small modules use one. -->
     <pando.testForks>2</pando.testForks>
+    <!-- The same for modules whose tests often wait for timers, sockets or fsyncs. -->
+    <pando.waitingTestForks>3</pando.waitingTestForks>
     <!-- The javac warnings that the profile "lint" turns into errors. A module may exclude more. -->
     <pando.xlint>all,-processing</pando.xlint>
 
@@ -331,6 +336,9 @@
             <forkCount>${pando.testForks}</forkCount>
             <excludedGroups>${pando.excludedTags}</excludedGroups>
             <argLine>-Xmx1g -ea -Djava.net.preferIPv4Stack=true ${pando.testJvm}</argLine>
+            <systemPropertyVariables>
+              <pando.quick>${pando.quick}</pando.quick>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -425,8 +433,10 @@
       <properties>
         <pando.excludedTags/>
         <pando.testJvm/>
+        <pando.quick>false</pando.quick>
         <!-- The slow tests use all cores themselves. -->
         <pando.testForks>1</pando.testForks>
+        <pando.waitingTestForks>1</pando.waitingTestForks>
       </properties>
     </profile>
     <!-- Static checks: javac warnings, Error Prone and formatting on sources and tests, NullAway on sources. -->

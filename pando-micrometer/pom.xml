@@ -14,6 +14,10 @@
   <name>Pando metrics</name>
   <description>Micrometer metrics for a Pando member or host.</description>
 
+  <properties>
+    <pando.testForks>1</pando.testForks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.pando</groupId>

@@ -14,6 +14,10 @@
   <name>Pando</name>
   <description>The Pando API and runtime: a Raft replicated log and state machines, with dynamic membership.</description>
 
+  <properties>
+    <pando.testForks>${pando.waitingTestForks}</pando.testForks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.pando</groupId>

@@ -19,6 +19,7 @@
     <micrometer.version>1.15.12</micrometer.version>
     <!-- Spring's classes carry annotations of libraries that an application need not have. -->
     <pando.xlint>all,-processing,-classfile</pando.xlint>
+    <pando.testForks>1</pando.testForks>
   </properties>
 
   <dependencyManagement>

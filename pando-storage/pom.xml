@@ -14,6 +14,10 @@
   <name>Pando storage</name>
   <description>The log on disk.</description>
 
+  <properties>
+    <pando.testForks>1</pando.testForks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.pando</groupId>

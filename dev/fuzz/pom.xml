@@ -18,6 +18,7 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <pando.testForks>1</pando.testForks>
   </properties>
 
   <dependencies>
@@ -63,6 +64,8 @@
           <systemPropertyVariables>
             <!-- Damaged logs and strangers on sockets, each of which is told of. -->
             <org.slf4j.simpleLogger.defaultLogLevel>off</org.slf4j.simpleLogger.defaultLogLevel>
+            <!-- Replaying stored inputs needs no instrumentation. dev/fuzz/run does not use this setting. -->
+            <jazzer.hooks>false</jazzer.hooks>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -24,6 +24,7 @@
     <asm.version>9.9</asm.version>
     <kubernetes-client.version>27.0.1</kubernetes-client.version>
     <snakeyaml.version>2.7</snakeyaml.version>
+    <pando.testForks>1</pando.testForks>
   </properties>
 
   <dependencies>

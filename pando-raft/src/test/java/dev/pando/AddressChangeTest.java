@@ -24,7 +24,7 @@ final class AddressChangeTest {
     Path dir;
 
     private RaftOptions options(int name) {
-        return Raft.options().dataDir(dir.resolve(Integer.toString(name)));
+        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(Integer.toString(name)));
     }
 
     private List<Member> cluster(int size) {

@@ -6,9 +6,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What module-info.java can't hold of docs/internals/architecture.md. */
+@Tag("slow")
 final class ArchitectureTest {
     private static final JavaClasses PANDO = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.storage.Sweep;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +24,7 @@ final class BackupTest {
     Path dir;
 
     private RaftOptions options(String name) {
-        return Raft.options().dataDir(dir.resolve(name));
+        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(name));
     }
 
     private static byte[] backup(Member member, int[] entries) throws IOException {
@@ -52,7 +53,7 @@ final class BackupTest {
         Member first = options("1").start(":0");
         Member second = options("2").join(":0", List.of(first.self().address()));
         List<CompletableFuture<Appended>> under = new ArrayList<>();
-        for (int i = 0; i < 5_000; i++) {
+        for (int i = 0; i < Sweep.count(5_000); i++) {
             second.log().append(("before " + i).getBytes(UTF_8));
             if (i % 10 == 0) {
                 under.add(first.log().appendAsync(new byte[10_000]));
@@ -63,7 +64,7 @@ final class BackupTest {
         under.forEach(CompletableFuture::join);
         List<Entry> before = entries(first, last[0]);
         assertThat(before.stream().filter(entry -> entry.kind() == Entry.Kind.DATA))
-                .hasSizeGreaterThanOrEqualTo(5_000);
+                .hasSizeGreaterThanOrEqualTo(Sweep.count(5_000));
         Path file = Files.write(dir.resolve("backup"), bytes);
 
         Member restored = options("3").restore(":0", file);
@@ -97,7 +98,7 @@ final class BackupTest {
         byte[] whole = backup(member, last);
         member.close();
         Path file = dir.resolve("backup");
-        for (int length = 0; length < whole.length; length++) {
+        for (int length = 0; length < whole.length; length += Sweep.step(1)) {
             Files.write(file, Arrays.copyOf(whole, length));
             assertRefused(file);
         }

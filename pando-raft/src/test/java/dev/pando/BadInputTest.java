@@ -21,7 +21,7 @@ final class BadInputTest {
     Path dir;
 
     private RaftOptions at(String name) {
-        return Raft.options().dataDir(dir.resolve(name));
+        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(name));
     }
 
     @Test

@@ -37,11 +37,12 @@ final class BlockingCallsTest {
     private volatile Runnable hook = () -> {};
 
     private Member raw(String name) {
-        return Raft.options().dataDir(dir.resolve(name)).start(ANY_PORT);
+        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(name)).start(ANY_PORT);
     }
 
     private Member withMachine() {
         return Raft.options()
+                .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("machine"))
                 .machine(WordCount.TYPE, Hooked::new)
                 .start(ANY_PORT);

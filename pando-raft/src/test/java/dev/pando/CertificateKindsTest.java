@@ -15,12 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs clusters over sockets with each kind of certificate that keytool and OpenSSL make. */
 @Timeout(120)
+@Tag("slow")
 final class CertificateKindsTest {
     @TempDir
     private Path dir;
@@ -43,6 +45,7 @@ final class CertificateKindsTest {
         List<String> addresses = new ArrayList<>();
         for (TlsOptions tls : ofMembers) {
             RaftOptions options = Raft.options()
+                    .segmentBytes(256 << 10)
                     .dataDir(dir.resolve("data-" + members.size()))
                     .tls(tls);
             Member member = members.isEmpty() ? options.start("127.0.0.1:0") : options.join("127.0.0.1:0", addresses);

@@ -17,7 +17,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeoutException;
-import org.assertj.core.api.SoftAssertions;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,7 +29,7 @@ final class ClosedMemberTest {
     Path dir;
 
     private RaftOptions at(String name) {
-        return Raft.options().dataDir(dir.resolve(name));
+        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(name));
     }
 
     @Test
@@ -109,8 +108,7 @@ final class ClosedMemberTest {
             calls.put("remove", () -> member.remove(new MemberId(1, 2)));
             calls.put("transfer", member::transferLeadership);
             calls.put("leave", member::leave);
-            SoftAssertions.assertSoftly(softly -> calls.forEach(
-                    (name, call) -> softly.assertThatThrownBy(call).as(name).hasMessageContaining(cause.getMessage())));
+            calls.forEach((name, call) -> assertThatThrownBy(call).as(name).hasMessageContaining(cause.getMessage()));
         }
     }
 }

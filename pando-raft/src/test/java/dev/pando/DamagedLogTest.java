@@ -56,7 +56,10 @@ final class DamagedLogTest {
     }
 
     private RaftOptions options(int member) {
-        return Raft.options().dataDir(dir.resolve("member" + member)).electionTimeout(Duration.ofMillis(500));
+        return Raft.options()
+                .segmentBytes(256 << 10)
+                .dataDir(dir.resolve("member" + member))
+                .electionTimeout(Duration.ofMillis(500));
     }
 
     private Member resume(int member) {

@@ -7,9 +7,11 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Divergence is detected on real threads and sockets. */
+@Tag("slow")
 final class DivergingMembersTest {
     private static final MachineType<String, String> TYPE = new MachineType<>("host", Codec.strings(), Codec.strings());
 

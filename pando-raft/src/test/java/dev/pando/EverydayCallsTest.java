@@ -77,6 +77,7 @@ final class EverydayCallsTest {
 
     private RaftOptions at(String name) {
         return Raft.options()
+                .segmentBytes(256 << 10)
                 .dataDir(dir.resolve(name))
                 .machine(WORDS, Words::new)
                 .machine(ECHO, Echo::new);

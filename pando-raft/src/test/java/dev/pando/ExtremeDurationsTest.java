@@ -36,6 +36,7 @@ final class ExtremeDurationsTest {
 
     private RaftOptions waiting(String name, Duration timeout) {
         return Raft.options()
+                .segmentBytes(256 << 10)
                 .dataDir(dir.resolve(name))
                 .appendTimeout(timeout)
                 .joinTimeout(timeout)

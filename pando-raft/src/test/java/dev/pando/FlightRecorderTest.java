@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,7 +23,8 @@ final class FlightRecorderTest {
 
     /** Founds a cluster, and appends to it. */
     private static void work(Path data) {
-        try (Member member = Raft.options().dataDir(data).start(":0")) {
+        try (Member member =
+                Raft.options().segmentBytes(256 << 10).dataDir(data).start(":0")) {
             for (int i = 0; i < APPENDS; i++) {
                 member.log().append("payload".getBytes(UTF_8));
             }
@@ -61,6 +63,7 @@ final class FlightRecorderTest {
 
     /** A runtime may be made without its module. */
     @Test
+    @Tag("slow")
     void aMemberWorksWhereThereIsNoFlightRecorder() throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -14,10 +14,12 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real members and a client that use host names, in a child JVM with a hosts file and a cache that never expires. */
+@Tag("slow")
 final class HostNamesTest {
     @Test
     void joinersMembersAndClientsFollowNames(@TempDir Path dir) throws Exception {

@@ -32,7 +32,7 @@ final class InterruptedLifecycleTest {
     }
 
     private RaftOptions at(String name) {
-        return Raft.options().dataDir(dir.resolve(name));
+        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(name));
     }
 
     private static void assertInterrupted(ThrowingCallable call) {

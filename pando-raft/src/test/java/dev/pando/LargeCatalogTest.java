@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.HashSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The options reject state machines that a configuration could not list. */
@@ -16,6 +17,7 @@ class LargeCatalogTest {
     }
 
     @Test
+    @Tag("slow")
     void theStateMachineThatExceedsTheSizeLimitIsRejected() {
         Set<Integer> ids = new HashSet<>(Set.of(MachineType.OPERATOR_ID));
         assertThatThrownBy(() -> {

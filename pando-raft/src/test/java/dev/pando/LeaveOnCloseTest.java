@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,11 +26,11 @@ final class LeaveOnCloseTest {
     Path dir;
 
     private RaftOptions staying(String name) {
-        return Raft.options().dataDir(dir.resolve(name));
+        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(name));
     }
 
     private RaftOptions leaving(String name) {
-        return Raft.options().leaveOnClose().dataDir(dir.resolve(name));
+        return Raft.options().leaveOnClose().segmentBytes(256 << 10).dataDir(dir.resolve(name));
     }
 
     private static List<String> via(Member member) {
@@ -105,6 +106,7 @@ final class LeaveOnCloseTest {
     }
 
     @Test
+    @Tag("slow")
     void withoutAQuorumTheMemberClosesAndKeepsItsData() {
         Member seed = staying("1").start(":0");
         Member joined = staying("2").join(":0", via(seed));

@@ -30,7 +30,10 @@ final class LogTest {
     Path dir;
 
     private Member seed() {
-        return Raft.options().dataDir(dir.resolve("seed")).start(":0");
+        return Raft.options()
+                .segmentBytes(256 << 10)
+                .dataDir(dir.resolve("seed"))
+                .start(":0");
     }
 
     @Test
@@ -160,11 +163,13 @@ final class LogTest {
     @Test
     void aListOfWhichSomeWasSentMayHaveTakenEffect() {
         RaftOptions options = Raft.options()
+                .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("seed"))
                 .maxPendingBytes(64 << 10)
                 .appendTimeout(Duration.ofMillis(500));
         try (Member seed = options.start(":0")) {
             Member second = Raft.options()
+                    .segmentBytes(256 << 10)
                     .dataDir(dir.resolve("2"))
                     .join(":0", List.of(seed.self().address()));
             seed.log().append(bytes("a session is open"));
@@ -217,6 +222,7 @@ final class LogTest {
     void withoutAMajorityAnAppendTimesOutAndSaysThatTheOutcomeIsUnknown() {
         try (Member seed = seed()) {
             Member second = Raft.options()
+                    .segmentBytes(256 << 10)
                     .dataDir(dir.resolve("2"))
                     .join(":0", List.of(seed.self().address()));
             seed.log().append(bytes("with both"));
@@ -225,7 +231,10 @@ final class LogTest {
                     .isThrownBy(() -> seed.log().append(bytes("alone"), Duration.ofMillis(200)))
                     .matches(RaftException::mayHaveTakenEffect);
             String address = second.self().address();
-            try (Member again = Raft.options().dataDir(dir.resolve("2")).resume(address)) {
+            try (Member again = Raft.options()
+                    .segmentBytes(256 << 10)
+                    .dataDir(dir.resolve("2"))
+                    .resume(address)) {
                 again.log().append(bytes("both again"));
                 assertThat(GrowingTest.read(seed, 3)).containsExactly("with both", "alone", "both again");
             }
@@ -252,9 +261,13 @@ final class LogTest {
 
     @Test
     void tooMuchPendingIsRefusedAtOnceWhenNotWaiting() {
-        RaftOptions options = Raft.options().dataDir(dir.resolve("seed")).maxPendingBytes(64 << 10);
+        RaftOptions options = Raft.options()
+                .segmentBytes(256 << 10)
+                .dataDir(dir.resolve("seed"))
+                .maxPendingBytes(64 << 10);
         try (Member seed = options.start(":0")) {
             Member second = Raft.options()
+                    .segmentBytes(256 << 10)
                     .dataDir(dir.resolve("2"))
                     .join(":0", List.of(seed.self().address()));
             second.close();
@@ -271,9 +284,13 @@ final class LogTest {
 
     @Test
     void whatWasGivenUpBeforeItWasSentTakesNoRoom() {
-        RaftOptions options = Raft.options().dataDir(dir.resolve("seed")).maxPendingBytes(64 << 10);
+        RaftOptions options = Raft.options()
+                .segmentBytes(256 << 10)
+                .dataDir(dir.resolve("seed"))
+                .maxPendingBytes(64 << 10);
         try (Member seed = options.start(":0")) {
             Member second = Raft.options()
+                    .segmentBytes(256 << 10)
                     .dataDir(dir.resolve("2"))
                     .join(":0", List.of(seed.self().address()));
             second.close(); // nothing is sent without a session, which takes a majority
@@ -291,6 +308,7 @@ final class LogTest {
     void aBarrierCoversWhatWasAppendedAnywhere() {
         try (Member seed = seed();
                 Member second = Raft.options()
+                        .segmentBytes(256 << 10)
                         .dataDir(dir.resolve("2"))
                         .join(":0", List.of(seed.self().address()))) {
             Appended where = seed.log().append(bytes("x"));
@@ -315,6 +333,7 @@ final class LogTest {
             Member.Subscription ofTerms = seed.onTerm(terms::add);
             Peer second;
             try (Member joined = Raft.options()
+                    .segmentBytes(256 << 10)
                     .dataDir(dir.resolve("2"))
                     .join(":0", List.of(seed.self().address()))) {
                 second = joined.self();
@@ -484,6 +503,7 @@ final class LogTest {
     void statusSaysWhoIsWhere() throws Exception {
         try (Member seed = seed();
                 Member second = Raft.options()
+                        .segmentBytes(256 << 10)
                         .dataDir(dir.resolve("2"))
                         .join(":0", List.of(seed.self().address()))) {
             Appended last = second.log().append(bytes("x"));

@@ -41,7 +41,7 @@ final class NullArgumentsTest {
     private final List<String> accepted = new ArrayList<>();
 
     private RaftOptions at(String name) {
-        return Raft.options().dataDir(dir.resolve(name));
+        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(name));
     }
 
     @Test

@@ -25,7 +25,7 @@ final class PitfallsTest {
     Path dir;
 
     private RaftOptions at(String name) {
-        return Raft.options().dataDir(dir.resolve(name));
+        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(name));
     }
 
     @Test

@@ -48,7 +48,7 @@ final class PublisherTckTest {
 
     @BeforeEach
     void start(@TempDir Path dir) {
-        running = Raft.options().dataDir(dir).start(":0");
+        running = Raft.options().segmentBytes(256 << 10).dataDir(dir).start(":0");
         running.log().appendAll(Collections.nCopies(ENTRIES, new byte[1]));
         closed = Raft.options().ephemeral().start(":0");
         closed.close();

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -263,6 +264,7 @@ final class QueriesOfClientTest {
     }
 
     @Test
+    @Tag("slow")
     void moreResultsThanTheSendQueueHoldsAllArrive() {
         String note = "ab".repeat(1 << 19);
         remote.submit(note);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +33,7 @@ final class ReconfigurationTest {
     }
 
     private RaftOptions options() {
-        return Raft.options().dataDir(dir.resolve("" + members.size()));
+        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve("" + members.size()));
     }
 
     private Member seed() {
@@ -76,7 +77,10 @@ final class ReconfigurationTest {
 
         members.set(
                 1,
-                Raft.options().dataDir(dir.resolve("1")).resume(replica.self().address()));
+                Raft.options()
+                        .segmentBytes(256 << 10)
+                        .dataDir(dir.resolve("1"))
+                        .resume(replica.self().address()));
         members.get(1).sync().barrier();
         assertThat(GrowingTest.read(members.get(1), 2)).containsExactly("through the replica", "without the replica");
     }
@@ -164,22 +168,29 @@ final class ReconfigurationTest {
     }
 
     @Test
+    @Tag("slow")
     void aMemberThatLostItsDiskIsReplacedAtItsAddressOnceItIsSilent() {
         Member seed = seed();
         Member second = voter();
         Member lost = voter();
         String address = lost.self().address();
 
-        RaftOptions impatient =
-                Raft.options().dataDir(dir.resolve("new")).replaces(id(lost)).joinTimeout(Duration.ofSeconds(2));
+        RaftOptions impatient = Raft.options()
+                .segmentBytes(256 << 10)
+                .dataDir(dir.resolve("new"))
+                .replaces(id(lost))
+                .joinTimeout(Duration.ofSeconds(2));
         assertThatThrownBy(() -> impatient.join(":0", via()))
                 .isInstanceOf(JoinException.class)
                 .hasMessageContaining("Cannot replace member " + id(lost).brief() + ": it is still responding");
         assertThat(seed.roster().voters()).containsExactlyInAnyOrderElementsOf(peers(seed, second, lost));
 
         lost.close();
-        Member replacement =
-                Raft.options().dataDir(dir.resolve("newer")).replaces(id(lost)).join(address, via());
+        Member replacement = Raft.options()
+                .segmentBytes(256 << 10)
+                .dataDir(dir.resolve("newer"))
+                .replaces(id(lost))
+                .join(address, via());
         members.set(2, replacement);
         assertThat(replacement.self().address()).isEqualTo(address);
         assertThat(replacement.roster().voters()).containsExactlyInAnyOrderElementsOf(peers(seed, second, replacement));
@@ -192,13 +203,19 @@ final class ReconfigurationTest {
         Member second = voter();
         Member lost = voter();
         String address = lost.self().address();
-        RaftOptions claiming = Raft.options().dataDir(dir.resolve("other")).advertise(address);
+        RaftOptions claiming = Raft.options()
+                .segmentBytes(256 << 10)
+                .dataDir(dir.resolve("other"))
+                .advertise(address);
         assertThatThrownBy(() -> claiming.join(":0", via()))
                 .isInstanceOf(JoinException.class)
                 .hasMessageContaining("belongs to member " + id(lost).brief());
 
         lost.close();
-        Member joiner = Raft.options().dataDir(dir.resolve("new")).join(address, via());
+        Member joiner = Raft.options()
+                .segmentBytes(256 << 10)
+                .dataDir(dir.resolve("new"))
+                .join(address, via());
         members.set(2, joiner);
         Peer displaced = new Peer(id(lost), "unknown-" + id(lost).brief() + ".invalid:0");
         assertThat(joiner.roster().voters())

@@ -27,7 +27,7 @@ final class RecoveryTest {
     Path dir;
 
     private RaftOptions options(String name) {
-        return Raft.options().dataDir(dir.resolve(name));
+        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(name));
     }
 
     @Test
@@ -130,7 +130,10 @@ final class RecoveryTest {
         Member again = options("1").resume(address);
         assertThat(GrowingTest.read(again, 1)).containsExactly("a line");
         again.close();
-        Member before = Raft.options().dataDir(dir.resolve("1.before-recovery")).resume(address);
+        Member before = Raft.options()
+                .segmentBytes(256 << 10)
+                .dataDir(dir.resolve("1.before-recovery"))
+                .resume(address);
         assertThat(GrowingTest.read(before, 1)).containsExactly("a line");
         before.close();
     }

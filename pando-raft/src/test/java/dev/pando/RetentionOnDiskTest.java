@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,6 +87,7 @@ final class RetentionOnDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void anIdleLogExpires() throws Exception {
         try (Member member = options()
                 .segmentBytes(64 << 10)

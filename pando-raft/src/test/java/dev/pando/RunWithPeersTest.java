@@ -75,7 +75,11 @@ final class RunWithPeersTest {
     }
 
     private RaftOptions at(List<String> peers, int number, String directory) {
-        return Raft.options().peers(peers).advertise(peers.get(number)).dataDir(folder.resolve(directory));
+        return Raft.options()
+                .peers(peers)
+                .advertise(peers.get(number))
+                .segmentBytes(256 << 10)
+                .dataDir(folder.resolve(directory));
     }
 
     private static String payloadAt(Member member, long index) {
@@ -208,7 +212,11 @@ final class RunWithPeersTest {
 
         assertThatThrownBy(waiting::get).hasCauseInstanceOf(InterruptedOperationException.class);
         assertThat(folder.resolve("disk/identity")).doesNotExist();
-        Raft.options().dataDir(folder.resolve("disk")).start(peers.get(0)).close();
+        Raft.options()
+                .segmentBytes(256 << 10)
+                .dataDir(folder.resolve("disk"))
+                .start(peers.get(0))
+                .close();
     }
 
     @Test

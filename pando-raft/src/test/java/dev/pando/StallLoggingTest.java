@@ -3,12 +3,14 @@ package dev.pando;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Application code that holds a real thread of a member or client is logged with its stack. */
 @Timeout(60)
+@Tag("slow")
 final class StallLoggingTest {
     @TempDir
     Path dir;
@@ -45,6 +47,7 @@ final class StallLoggingTest {
 
     private Member start(String name) {
         return Raft.options()
+                .segmentBytes(256 << 10)
                 .dataDir(dir.resolve(name))
                 .machine(WordCount.TYPE, Stalling::new)
                 .start("127.0.0.1:0");

@@ -32,7 +32,10 @@ final class StrangersTest {
     private final AtomicInteger mostRunning = new AtomicInteger();
 
     private RaftOptions options(boolean hasTls, int number) {
-        RaftOptions options = Raft.options().dataDir(dir.resolve("" + number)).threadFactory(this::counted);
+        RaftOptions options = Raft.options()
+                .segmentBytes(256 << 10)
+                .dataDir(dir.resolve("" + number))
+                .threadFactory(this::counted);
         return hasTls ? options.tls(AUTHORITY.member().in(dir, "m" + number, AUTHORITY)) : options;
     }
 

@@ -20,7 +20,10 @@ final class SubscribersTest {
     Path dir;
 
     private RaftOptions options(String name) {
-        return Raft.options().dataDir(dir.resolve(name)).machine(WordCount.TYPE, WordCount::new);
+        return Raft.options()
+                .segmentBytes(256 << 10)
+                .dataDir(dir.resolve(name))
+                .machine(WordCount.TYPE, WordCount::new);
     }
 
     /** Runs the action in the first notification, and completes the future with its outcome. */

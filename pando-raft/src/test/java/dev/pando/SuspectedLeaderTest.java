@@ -8,18 +8,23 @@ import dev.pando.transport.tcp.TcpTransport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.spi.LocationAwareLogger;
 
 /** Real sockets give followers the evidence on which the simulator's tests of fast failover rely. */
+@Tag("slow")
 final class SuspectedLeaderTest {
     @TempDir
     Path directory;
 
     /** Members are durable, because an ephemeral one that closes without a quorum waits two election timeouts. */
     private RaftOptions options(String name) {
-        return Raft.options().dataDir(directory.resolve(name)).electionTimeout(Duration.ofSeconds(4));
+        return Raft.options()
+                .segmentBytes(256 << 10)
+                .dataDir(directory.resolve(name))
+                .electionTimeout(Duration.ofSeconds(4));
     }
 
     @Test

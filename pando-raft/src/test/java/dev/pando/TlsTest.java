@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ final class TlsTest {
 
     private RaftOptions options(int number) {
         return Raft.options()
+                .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("data-" + number))
                 .electionTimeout(Duration.ofSeconds(3)) // an election would be one that TLS causes, not a busy machine
                 .tls(OLD.member().in(dir, "member-" + number, OLD));
@@ -59,6 +61,7 @@ final class TlsTest {
 
     /** As docs/operations/security.md tells: both are trusted, then certificates are by the next one, then that alone is trusted. */
     @Test
+    @Tag("slow")
     void theAuthorityIsReplacedMemberByMemberWhileAClientAppends() {
         grow();
         long term = members.get(0).term().number();
@@ -134,6 +137,7 @@ final class TlsTest {
         members.add(options(0).start("127.0.0.1:0"));
         List<String> via = addresses();
         RaftOptions thief = Raft.options()
+                .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("thief"))
                 .joinTimeout(Duration.ofMillis(500))
                 .tls(OLD.issue("IP:127.0.0.1").in(dir, "thief", OLD));

@@ -28,10 +28,14 @@ final class TransferAndRemovalTest {
 
     @BeforeEach
     void grow() {
-        members.add(Raft.options().dataDir(dir.resolve("0")).start(":0"));
+        members.add(
+                Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve("0")).start(":0"));
         String seed = members.get(0).self().address();
         for (int i = 1; i < 3; i++) {
-            members.add(Raft.options().dataDir(dir.resolve("" + i)).join(":0", List.of(seed)));
+            members.add(Raft.options()
+                    .segmentBytes(256 << 10)
+                    .dataDir(dir.resolve("" + i))
+                    .join(":0", List.of(seed)));
         }
     }
 

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /** How a program is tried in the simulator, and how that finds a mistake that a quiet cluster would never show. */
 final class SimulatedTicketDeskTest {
+    private static final boolean QUICK = Boolean.getBoolean("pando.quick");
+
     private static final SimulationOptions OPTIONS =
             SimulationOptions.DEFAULT.members(3, 3).faultTime(Duration.ofSeconds(10));
 
@@ -65,7 +67,7 @@ final class SimulatedTicketDeskTest {
 
     @Test
     void theDeskGivesOutTheSameTicketsEverywhereWhateverHappens() {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= (QUICK ? 1 : 10); seed++) {
             SimulationResult result = Simulation.run(OPTIONS, seed, Trace.NONE, new Desks());
             assertThat(result.violation()).as("seed %s", seed).isNull();
             assertThat(result.operations()).as("seed %s", seed).isGreaterThan(50);

@@ -24,10 +24,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real cluster, a client, HTTP and the CLI on {@code [::1]}, in a child JVM because test JVMs use IPv4 only. */
+@Tag("slow")
 final class Ipv6Test {
     private static final String NO_IPV6 = "This host has no ::1.";
 

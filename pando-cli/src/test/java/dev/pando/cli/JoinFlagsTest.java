@@ -33,6 +33,7 @@ final class JoinFlagsTest {
                 certs.resolve("member-127.0.0.1.crt"), certs.resolve("member-127.0.0.1.key"), certs.resolve("ca.crt"));
         ServedMap map = new ServedMap("settings");
         RaftOptions options = Raft.options()
+                .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("1"))
                 .tls(tls)
                 .electionTimeout(Duration.ofMillis(1_500))

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Non-ASCII paths in a JVM whose locale cannot represent them. The shell builds the names, whatever this JVM's locale. */
 @EnabledOnOs(OS.LINUX)
 @Timeout(120)
+@Tag("slow")
 final class LocaleTest {
     private static final String UTF_8_NAME = "d\\303\\251";
     private static final String LATIN_1_NAME = "d\\351";

@@ -20,6 +20,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ final class LoggingTest {
     }
 
     @Test
+    @Tag("slow")
     void aRealMemberLogsOnlyJsonWithItsContextAndNeverTheToken(@TempDir Path folder) throws Exception {
         Files.writeString(folder.resolve("token"), TOKEN);
         String arguments = "start --listen 127.0.0.1:0 --data d --http :0 --http-token-file token --json"

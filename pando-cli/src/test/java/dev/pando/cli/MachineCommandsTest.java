@@ -50,6 +50,7 @@ final class MachineCommandsTest {
     @BeforeEach
     void start() {
         member = Raft.options()
+                .segmentBytes(256 << 10)
                 .dataDir(folder)
                 .machine(LEDGER, Echo::new)
                 .machine(ODD, Echo::new)

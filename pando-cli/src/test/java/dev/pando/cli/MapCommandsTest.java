@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -277,6 +278,7 @@ final class MapCommandsTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
+    @Tag("slow")
     void nonAsciiArgumentsKeepTheirBytesInTheCLocale() throws Exception {
         assertThat(putInCLocale("\\303\\251", "\\303\\274")).matches("0: \\d+\n");
         assertThat(stored("é")).asString(UTF_8).isEqualTo("ü");

@@ -49,6 +49,9 @@ final class MemberInProcess implements AutoCloseable {
         if (!arguments.contains("--election-timeout")) {
             arguments.addAll(List.of("--election-timeout", "200ms"));
         }
+        if (!arguments.contains("--segment") && !arguments.contains("--retain-size")) {
+            arguments.addAll(List.of("--segment", "256KiB"));
+        }
         if (!arguments.contains("--listen")) {
             arguments.addAll(List.of("--listen", "127.0.0.1:0"));
         }

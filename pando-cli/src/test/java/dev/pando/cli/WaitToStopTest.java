@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,10 +71,13 @@ final class WaitToStopTest {
     }
 
     @Test
+    @Tag("slow")
     void givesUpWhenTheClusterHasNoQuorum(@TempDir Path dir) {
-        try (Member member = Raft.options().dataDir(dir.resolve("1")).start(":0")) {
+        try (Member member =
+                Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve("1")).start(":0")) {
             String address = member.self().address();
             Raft.options()
+                    .segmentBytes(256 << 10)
                     .dataDir(dir.resolve("2"))
                     .join(":0", List.of(address))
                     .close();

@@ -16,10 +16,11 @@ import org.junit.jupiter.api.Test;
 
 /** {@link TermRuns} and {@link EntryCache} against plain lists. */
 class LogMetadataTest {
+    private static final boolean QUICK = Boolean.getBoolean("pando.quick");
 
     @Test
     void termRunsAgreeWithAPlainListOfTerms() {
-        for (int seed = 0; seed < 200; seed++) {
+        for (int seed = 0; seed < (QUICK ? 8 : 200); seed++) {
             Random random = new Random(seed);
             TermRuns runs = new TermRuns(0, 0, List.of(), 0);
             List<Long> terms = new ArrayList<>();
@@ -123,7 +124,7 @@ class LogMetadataTest {
 
     @Test
     void theCacheAgreesWithAPlainListOfEntries() {
-        for (int seed = 0; seed < 100; seed++) {
+        for (int seed = 0; seed < (QUICK ? 12 : 100); seed++) {
             Random random = new Random(seed);
             EntryCache cache = new EntryCache(11);
             List<LogEntry> entries = new ArrayList<>();

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +83,7 @@ class FollowersTest {
     @ParameterizedTest
     @EnumSource(Format.class)
     @Timeout(30)
+    @Tag("slow")
     void whoHasGoneIsNoticedThoughNothingIsAppended(Format format) throws IOException {
         try (SocketChannel follower = follow(format.contentType())) {
             readUntil(follower, "\r\n\r\n");

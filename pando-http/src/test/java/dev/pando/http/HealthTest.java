@@ -76,8 +76,11 @@ class HealthTest {
 
     @Test
     void aRestoringMemberIsLiveButNotReady() {
-        RaftOptions options =
-                Raft.options().dataDir(dir).machine(TYPE, Gated::new).compaction(CompactionPolicy.bySize(1_000));
+        RaftOptions options = Raft.options()
+                .segmentBytes(256 << 10)
+                .dataDir(dir)
+                .machine(TYPE, Gated::new)
+                .compaction(CompactionPolicy.bySize(1_000));
         String address;
         try (Member member = options.start(":0")) {
             address = member.self().address();
@@ -105,9 +108,13 @@ class HealthTest {
 
     @Test
     void aMemberWithoutAQuorumIsLiveButNotReady() {
-        try (Member member = Raft.options().dataDir(dir.resolve("1")).start(":0");
+        try (Member member = Raft.options()
+                        .segmentBytes(256 << 10)
+                        .dataDir(dir.resolve("1"))
+                        .start(":0");
                 HttpServer server = HttpServer.start(member, ":0")) {
             Raft.options()
+                    .segmentBytes(256 << 10)
                     .dataDir(dir.resolve("2"))
                     .join(":0", List.of(member.self().address()))
                     .close();
@@ -123,11 +130,18 @@ class HealthTest {
 
     @Test
     void aLeaderThatClosesCausesNoOutageAndIsNoLongerReady() {
-        Member leader = Raft.options().dataDir(dir.resolve("1")).start(":0");
+        Member leader =
+                Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve("1")).start(":0");
         List<String> via = List.of(leader.self().address());
         try (leader;
-                Member second = Raft.options().dataDir(dir.resolve("2")).join(":0", via);
-                Member third = Raft.options().dataDir(dir.resolve("3")).join(":0", via)) {
+                Member second = Raft.options()
+                        .segmentBytes(256 << 10)
+                        .dataDir(dir.resolve("2"))
+                        .join(":0", via);
+                Member third = Raft.options()
+                        .segmentBytes(256 << 10)
+                        .dataDir(dir.resolve("3"))
+                        .join(":0", via)) {
             leader.close();
             second.log().append(new byte[1]);
 

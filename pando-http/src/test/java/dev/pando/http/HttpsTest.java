@@ -33,6 +33,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -159,6 +160,7 @@ class HttpsTest {
 
     @Test
     @Timeout(20) // after 30 s they would end in any case
+    @Tag("slow")
     void headersThatDoNotEndAreBoundedHereToo() throws Exception {
         try (HttpServer server = options().start(member, ":0")) {
             SlowClientTest.assertThatTheMostHeadersEnd(
@@ -235,6 +237,7 @@ class HttpsTest {
 
     /** No file has changed, and whoever follows was let in while it was valid. */
     @Test
+    @Tag("slow")
     void whoFollowsIsSentAwayWhenItsCertificateExpires() throws Exception {
         try (HttpServer server = options().start(member, ":0")) {
             KeyPair keys = TestAuthority.keys("EC", 256);

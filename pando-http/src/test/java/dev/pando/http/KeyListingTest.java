@@ -90,10 +90,11 @@ class KeyListingTest {
     @Test
     void onlyALocalListingWorksWithoutAQuorum(@TempDir Path dir) {
         ServedMap served = new ServedMap("settings");
-        try (Member left =
-                served.register(Raft.options().dataDir(dir.resolve("left"))).start(":0")) {
+        try (Member left = served.register(
+                        Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve("left")))
+                .start(":0")) {
             ReplicatedMap.of(left, "settings").put("k", new byte[0]);
-            ReplicatedMap.register(Raft.options().dataDir(dir.resolve("away")), "settings")
+            ReplicatedMap.register(Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve("away")), "settings")
                     .join(":0", List.of(left.self().address()))
                     .close();
             HttpOptions options = HttpServer.options().map(served);

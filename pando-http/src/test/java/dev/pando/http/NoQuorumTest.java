@@ -38,10 +38,12 @@ class NoQuorumTest {
     @BeforeAll
     static void start() {
         left = Raft.options()
+                .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("left"))
                 .maxPendingBytes(MAX_PENDING_BYTES)
                 .start(":0");
         Raft.options()
+                .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("away"))
                 .join(":0", List.of(left.self().address()))
                 .close();

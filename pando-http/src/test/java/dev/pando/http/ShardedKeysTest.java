@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -134,6 +135,7 @@ class ShardedKeysTest {
     }
 
     @Test
+    @Tag("slow")
     void aReadThatTimesOutHasChangedNothing() {
         try (ServedHosts hosts = new ServedHosts(dir, 2, 2, options -> options.timeout(Duration.ofSeconds(1)))) {
             hosts.create(HERE, 0, 1);
@@ -176,6 +178,7 @@ class ShardedKeysTest {
     }
 
     @Test
+    @Tag("slow")
     void aStoppedShardTimesOutWithoutEffectWhileTheOthersServe() {
         try (ServedHosts hosts = new ServedHosts(dir, 1, 2, options -> options.timeout(Duration.ofSeconds(2)))) {
             hosts.create(HERE, 0);

@@ -33,7 +33,10 @@ final class PandoMetricsTest {
     Path dir;
 
     private Member seed() {
-        return Raft.options().dataDir(dir.resolve("seed")).start(":0");
+        return Raft.options()
+                .segmentBytes(256 << 10)
+                .dataDir(dir.resolve("seed"))
+                .start(":0");
     }
 
     @Test
@@ -108,6 +111,7 @@ final class PandoMetricsTest {
         try (Member member = seed()) {
             new PandoMetrics(member).bindTo(registry);
             try (Member second = Raft.options()
+                    .segmentBytes(256 << 10)
                     .dataDir(dir.resolve("second"))
                     .join(":0", List.of(member.self().address()))) {
                 String peer = second.self().id().brief();
@@ -149,6 +153,7 @@ final class PandoMetricsTest {
         List<String> samples;
         try (Member member = seed();
                 Member second = Raft.options()
+                        .segmentBytes(256 << 10)
                         .dataDir(dir.resolve("second"))
                         .join(":0", List.of(member.self().address()))) {
             new PandoMetrics(member).bindTo(registry);
@@ -196,15 +201,18 @@ final class PandoMetricsTest {
     void aPeerThatNeverRespondedToThisLeaderIsReportedAsNotResponding() throws Exception {
         RaftOptions options = Raft.options().electionTimeout(Duration.ofMillis(200));
         String address;
-        try (Member member = options.dataDir(dir.resolve("seed")).start(":0")) {
+        try (Member member =
+                options.segmentBytes(256 << 10).dataDir(dir.resolve("seed")).start(":0")) {
             address = member.self().address();
-            options.dataDir(dir.resolve("replica"))
+            options.segmentBytes(256 << 10)
+                    .dataDir(dir.resolve("replica"))
                     .readReplica()
                     .join(":0", List.of(address))
                     .close();
         }
         MeterRegistry registry = new SimpleMeterRegistry();
-        try (Member member = options.dataDir(dir.resolve("seed")).resume(address)) {
+        try (Member member =
+                options.segmentBytes(256 << 10).dataDir(dir.resolve("seed")).resume(address)) {
             new PandoMetrics(member).bindTo(registry);
             awaitVoters(member, 1);
             CompletableFuture<Void> silent = new CompletableFuture<>();
@@ -227,6 +235,7 @@ final class PandoMetricsTest {
         TreeSet<String> rows = new TreeSet<>();
         try (Member member = seed();
                 Member second = Raft.options()
+                        .segmentBytes(256 << 10)
                         .dataDir(dir.resolve("second"))
                         .join(":0", List.of(member.self().address()))) {
             new PandoMetrics(member).bindTo(registry);

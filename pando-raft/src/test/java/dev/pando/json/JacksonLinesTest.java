@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -93,6 +94,7 @@ final class JacksonLinesTest {
         "--module-path, true, true",
         "--module-path, false, false"
     })
+    @Tag("slow")
     void anApplicationNeedsOnlyItsOwnJackson(String option, boolean has2, boolean has3) throws Exception {
         List<String> classes = new ArrayList<>(LIBRARY);
         List<String> expected = new ArrayList<>(List.of(has2 || has3 ? DEFAULT_JSON : MISSING));

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
@@ -25,6 +26,7 @@ import org.slf4j.simple.SimpleLogger;
  * Runs a durable member through a restart in a JVM that lacks optional JDK modules, as a {@code jlink} image may. This
  * test has its own package because the module path hides class path classes in the library's packages.
  */
+@Tag("slow")
 final class MinimalRuntimeTest {
     private static final String FALLBACK = "Direct I/O is unavailable";
     private static final String PANDO = "dev.pando,org.slf4j.simple";

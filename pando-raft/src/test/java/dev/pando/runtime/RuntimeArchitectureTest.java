@@ -12,9 +12,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The runtime's packages form layers: each may use only the earlier packages that it names, so there is no cycle. */
+@Tag("slow")
 final class RuntimeArchitectureTest {
     private static final String RUNTIME = "dev.pando.runtime.";
     private static final String INTERNAL = "dev.pando.internal";

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -150,6 +151,7 @@ final class AdvancedRestoreTest {
     }
 
     @Test
+    @Tag("slow")
     void tokensAndVersionsNeverFallAndANewMemberDoesNotDiverge() throws Exception {
         Member old = keep(options("old").start(LISTEN));
         issueTokens(old);

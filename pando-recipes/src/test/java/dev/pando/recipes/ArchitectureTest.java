@@ -6,9 +6,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What members must not differ by, and what the layers are. */
+@Tag("slow")
 final class ArchitectureTest {
     private static final JavaClasses RECIPES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())

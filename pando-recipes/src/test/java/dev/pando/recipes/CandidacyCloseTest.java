@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -163,6 +164,7 @@ final class CandidacyCloseTest {
     }
 
     @Test
+    @Tag("slow")
     void closeWithoutAClusterReturnsAndReportsTheTimeout() throws InterruptedException {
         Candidacy candidacy = elected();
         member.close();

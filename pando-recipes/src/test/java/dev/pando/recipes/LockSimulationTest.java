@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Waiting for a lock and holding it, on members and clients in virtual time. */
@@ -200,7 +201,7 @@ final class LockSimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("dev.pando.recipes.ThreeMembers#seeds")
     void oneHoldsAtATimeWhileMembersCrash(long seed) {
         members = cluster(seed);
         ReplicatedLock client = locks(Route.CLIENT, 0);

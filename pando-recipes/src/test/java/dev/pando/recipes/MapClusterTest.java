@@ -71,7 +71,7 @@ final class MapClusterTest {
 
     @Test
     void aWatchResumesAfterARestart(@TempDir Path dir) {
-        Member before = started(OPTIONS.dataDir(dir).start(ANY_PORT));
+        Member before = started(OPTIONS.segmentBytes(256 << 10).dataDir(dir).start(ANY_PORT));
         ReplicatedMap map = ReplicatedMap.of(before, "m");
         MapSubscription<MapValue> watch = map.watch("a", 0);
         map.put("a", bytes("1"));
@@ -81,7 +81,8 @@ final class MapClusterTest {
         before.close();
         assertThatExceptionOfType(ClosedException.class).isThrownBy(() -> next(watch));
 
-        ReplicatedMap restarted = ReplicatedMap.of(started(OPTIONS.dataDir(dir).resume(ANY_PORT)), "m");
+        ReplicatedMap restarted = ReplicatedMap.of(
+                started(OPTIONS.segmentBytes(256 << 10).dataDir(dir).resume(ANY_PORT)), "m");
 
         assertThat(next(restarted.watch("a", version))).isEqualTo("[a removed]");
     }

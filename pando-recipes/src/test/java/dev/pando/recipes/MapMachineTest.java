@@ -14,6 +14,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 final class MapMachineTest {
+    private static final boolean QUICK = Boolean.getBoolean("pando.quick");
+
     private final List<String> seen = new ArrayList<>();
     private final MapMachine machine = new MapMachine(new MapWatch() {
         @Override
@@ -153,7 +155,7 @@ final class MapMachineTest {
 
     @Test
     void twoAreTheSameAtEachStep() {
-        for (long seed = 0; seed < 20; seed++) {
+        for (long seed = 0; seed < (QUICK ? 3 : 20); seed++) {
             new Twins<>(ReplicatedMap.type("m"), () -> new MapMachine(new WatchOnExecutor("m", new Deaf(), task -> {})))
                     .run(seed, 400, MapMachineTest::random);
         }

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Listings, transactions and watches, through members and a client, while members crash, compact their logs and restore
@@ -48,7 +48,7 @@ final class MapSimulationTest {
     private int conflicts;
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("dev.pando.recipes.ThreeMembers#seeds")
     void listingsTransactionsAndWatchesMatchTheLog(long seed) {
         ThreeMembers<MapCommand, MapCommand.Result> members =
                 new ThreeMembers<>(seed, ReplicatedMap.type("m"), number -> new Recorder());

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Blocking takes, delays and dead letters, on members and clients in virtual time. */
 final class QueueSimulationTest {
@@ -130,7 +130,7 @@ final class QueueSimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("dev.pando.recipes.ThreeMembers#seeds")
     void noItemIsLostOrDeliveredTooOftenWhileMembersCrash(long seed) {
         members = cluster(seed);
         ReplicatedQueue client = queue(Route.CLIENT, 0);

@@ -15,14 +15,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Members crash and compact their logs while they are used: each operation takes effect once, and all end up the same. */
 final class RecipesSimulationTest {
     private static final int OPERATIONS = 600;
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("dev.pando.recipes.ThreeMembers#seeds")
     void additionsCountOnce(long seed) {
         ThreeMembers<CounterCommand, CounterCommand.Result> members =
                 new ThreeMembers<>(seed, ReplicatedCounter.type("n"), number -> new CounterMachine());
@@ -62,7 +62,7 @@ final class RecipesSimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("dev.pando.recipes.ThreeMembers#seeds")
     void valuesAreSetOnce(long seed) {
         List<Sightings> sightings = List.of(new Sightings(), new Sightings(), new Sightings());
         ThreeMembers<MapCommand, MapCommand.Result> members =
@@ -103,7 +103,7 @@ final class RecipesSimulationTest {
     private record Told(String lock, long token, boolean acquired) {}
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("dev.pando.recipes.ThreeMembers#seeds")
     void tokensAreGivenOutOnce(long seed) {
         ThreeMembers<LockCommand, LockCommand.Result> members =
                 new ThreeMembers<>(seed, ReplicatedLock.type("l"), number -> new LockMachine());
@@ -176,7 +176,7 @@ final class RecipesSimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("dev.pando.recipes.ThreeMembers#seeds")
     void oneLeadsAtATime(long seed) {
         ThreeMembers<LockCommand, LockCommand.Result> members =
                 new ThreeMembers<>(seed, LeaderElection.type("e"), number -> new LockMachine());
@@ -196,7 +196,7 @@ final class RecipesSimulationTest {
 
     /** Offers by number; whoever takes one soon says that it is done. */
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("dev.pando.recipes.ThreeMembers#seeds")
     void itemsAreThereOnceUntilTheyAreDone(long seed) {
         ThreeMembers<QueueCommand, QueueCommand.Result> members =
                 new ThreeMembers<>(seed, ReplicatedQueue.type("q"), number -> new QueueMachine());

@@ -33,6 +33,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -295,5 +296,10 @@ final class ThreeMembers<C, R> implements Machine.Owner {
 
     private StateMachine<C, R> state(Machine machine) {
         return Objects.requireNonNull(states.get(machine));
+    }
+
+    /** Returns the seeds for a test that crashes members at random. */
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Boolean.getBoolean("pando.quick") ? 1 : 3);
     }
 }

@@ -6,10 +6,12 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** Keeps the dependencies between the storage packages pointing one way. */
+@ArchTag("slow")
 @AnalyzeClasses(packages = "dev.pando.storage", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     private static final String WAL = "dev.pando.storage.wal";

@@ -11,9 +11,11 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the simulator must not touch, or a seed would not decide everything. */
+@Tag("slow")
 final class ArchitectureTest {
     /** The parts of the testkit that are not the simulator, and use real threads, time and files. */
     private static final DescribedPredicate<JavaClass> REAL_TIME = resideInAnyPackage(

@@ -44,6 +44,7 @@ final class HostSeedsTest {
     /** One seed leaves a learner without an address, and the other an fsync failure that no call has met yet. */
     @ParameterizedTest
     @ValueSource(longs = {41003303, 41003177})
+    @Tag("slow")
     void faultsWhoseEffectsOutlastTheHealingAreRepaired(long seed) {
         SimulationOptions options = SimulationOptions.DEFAULT
                 .members(3, 5)

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 final class SeedsTest {
     private static final int SEEDS = Integer.getInteger("pando.seeds", 300);
-    private static final int SHORT_SIMULATION_SEEDS = 12;
+    private static final int SHORT_SIMULATION_SEEDS = Boolean.getBoolean("pando.quick") ? 2 : 12;
     private static final long FIRST_SEED = Long.getLong("pando.seed", 1);
 
     @Test

@@ -35,6 +35,7 @@ final class SimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void noStateIsSharedBetweenRuns() {
         long alone = Simulation.run(SHORT, 11).traceHash();
         LongStream.range(1, 6).forEach(seed -> Simulation.run(SHORT, seed));
@@ -65,6 +66,7 @@ final class SimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void mistakesAreContainedAndReplayExactly() {
         SimulationOptions options =
                 SHORT.logUse(LogUse.MACHINES).operationsPerSecond(50).faults(FaultKind.MISTAKES);
@@ -115,6 +117,7 @@ final class SimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void aRunCountsOnlyIfItSaysSomething() {
         SimulationResult good = Simulation.run(SimulationOptions.DEFAULT, 1);
         assertThat(good.counts()).isTrue();

@@ -12,11 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the application from the getting-started guide as two processes, twice, and checks that they replicate. */
+@Tag("slow")
 final class GettingStartedTest {
     private static final int LINES_AT_MOST = 10;
 

@@ -18,6 +18,8 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,9 +73,16 @@ final class JavaSnippetsTest {
                 .map(each -> each.packageName() + "." + each.className());
     }
 
+    @Test
+    void everySnippetCompilesToAScene() {
+        assertThat(statements()).isNotEmpty().allSatisfy(name -> assertThat(loader.loadClass(name))
+                .isAssignableTo(Scene.class));
+    }
+
     @ParameterizedTest
     @MethodSource("statements")
     @Timeout(60)
+    @Tag("slow")
     void runs(String name, @TempDir Path folder) throws Exception {
         Scene scene = (Scene) loader.loadClass(name).getDeclaredConstructor().newInstance();
         scene.play(folder);

@@ -14,10 +14,12 @@ import java.util.stream.Stream;
 import javax.tools.DocumentationTool;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the Javadoc of all exported packages builds without warnings. */
+@Tag("slow")
 final class JavadocTest {
     private static final Pattern EXPORTED = Pattern.compile("exports ([\\w.]+);");
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +63,7 @@ final class ArchiveTest {
     }
 
     @Test
+    @Tag("slow")
     void runsTheDemoThroughALinkToAPathWithSpaces() throws Exception {
         String output = installed.output(List.of("pando", "demo", "--lines", "200", "--json"), Map.of());
 

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.jar.JarFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The executable jar leaves out most of Bouncy Castle, but keeps its licence and what {@code pando certs} needs. */
 @Timeout(120)
+@Tag("slow")
 final class ShadedCertsTest {
     private static final Path JAR = Project.root().folder().resolve("pando-cli/target/pando.jar");
 

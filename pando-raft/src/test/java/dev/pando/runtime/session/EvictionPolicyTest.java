@@ -9,6 +9,7 @@ import dev.pando.core.entry.Proposal;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class EvictionPolicyTest {
@@ -51,6 +52,7 @@ final class EvictionPolicyTest {
     }
 
     @Test
+    @Tag("slow")
     void aUsedSessionOutlivesAllOlderAbandonedOnes() {
         fill(this::use);
         flood(5000, 1, this::use);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.Banner;
@@ -88,6 +89,7 @@ final class ThreeInstancesTest {
     }
 
     @Test
+    @Tag("slow")
     void anInstanceWithPeersListensOnItsOwnPortAndReplacesItsPredecessor() {
         ConfigurableApplicationContext first = run("one", "--pando.listen=:0", "--pando.found=true");
         String address = member(first).self().address();
@@ -130,6 +132,7 @@ final class ThreeInstancesTest {
     }
 
     @Test
+    @Tag("slow")
     void anInstanceThatLeftJoinsAgainAtItsNextStart() {
         ConfigurableApplicationContext first = run("one", "--pando.listen=:0", "--pando.found=true");
         String[] guest = {

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logs that append, vote and roll concurrently with commits and checkpoints, on real threads and files. */
 class JournalOnFileDiskTest {
-    private static final int LOGS = 12;
+    private static final int LOGS = Boolean.getBoolean("pando.quick") ? 4 : 12;
     private static final int WRITES = 120;
 
     private final FileDisk disk = new FileDisk();

@@ -14,6 +14,7 @@ import dev.pando.storage.LogStore;
 import dev.pando.storage.LogVisitor;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.SurveyedFile;
+import dev.pando.storage.Sweep;
 import dev.pando.storage.directory.Admission;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
@@ -165,7 +166,7 @@ class OfflineDirectoryTest {
         int damaged = 0;
         for (Path path : sound.files().keySet()) {
             long size = sound.bytes(path).length;
-            for (long at = 0; at < size; at += 23) {
+            for (long at = 0; at < size; at += Sweep.step(23)) {
                 MemoryDisk disk = MemoryDisk.holding(sound.files());
                 if (path.equals(NEWEST) && at >= 40 && at < 48) {
                     continue; // its salt, without which none of its frames is known for one; no sidecar has it yet
@@ -186,7 +187,7 @@ class OfflineDirectoryTest {
                 damaged += verification.isDamaged() ? 1 : 0;
             }
         }
-        assertThat(damaged).isGreaterThan(500);
+        assertThat(damaged).isGreaterThan(Sweep.count(500));
     }
 
     @Test

@@ -11,6 +11,7 @@ import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.StorageFullException;
+import dev.pando.storage.Sweep;
 import dev.pando.storage.snapshot.format.ChunkFormat;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
@@ -63,7 +64,7 @@ class SnapshotFailureTest {
     void a_full_disk_at_any_byte_ends_an_own_snapshot_and_nothing_else() throws IOException {
         byte[] content = Made.content(2, 60_000);
         int full = 0;
-        for (int room = 0; room < foreign.file().length + 2000; room += 331) {
+        for (int room = 0; room < foreign.file().length + 2000; room += Sweep.step(331)) {
             MemoryDisk disk = new MemoryDisk();
             LogStore store = begin(disk);
             List<String> before = disk.list(SNAPSHOTS);
@@ -82,7 +83,7 @@ class SnapshotFailureTest {
             assertThat(Made.readCurrent(store.snapshots())).isEqualTo(content);
             store.close();
         }
-        assertThat(full).isGreaterThan(50);
+        assertThat(full).isGreaterThan(Sweep.count(50));
     }
 
     /** Their folder is made when the first is. */
@@ -104,7 +105,7 @@ class SnapshotFailureTest {
     @Test
     void a_full_disk_at_any_byte_keeps_what_came_of_a_transfer() throws IOException {
         int full = 0;
-        for (int room = 0; room < foreign.file().length + 2000; room += 331) {
+        for (int room = 0; room < foreign.file().length + 2000; room += Sweep.step(331)) {
             MemoryDisk disk = new MemoryDisk();
             LogStore store = begin(disk);
             disk.setCapacity(disk.used() + room);
@@ -127,7 +128,7 @@ class SnapshotFailureTest {
             }
             store.close();
         }
-        assertThat(full).isGreaterThan(50);
+        assertThat(full).isGreaterThan(Sweep.count(50));
     }
 
     @Test
@@ -234,7 +235,7 @@ class SnapshotFailureTest {
     @Test
     void l9_a_transfer_goes_on_after_a_crash_with_what_is_right_and_nothing_else() throws IOException {
         long resumed = 0;
-        for (long seed = 0; seed < 200; seed++) {
+        for (long seed = 0; seed < Sweep.count(200); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             MemoryDisk disk = new MemoryDisk(random.split());
             LogStore store = begin(disk);
@@ -262,7 +263,7 @@ class SnapshotFailureTest {
             }
             foreign.giveAll(store.snapshots());
         }
-        assertThat(resumed).isGreaterThan(300);
+        assertThat(resumed).isGreaterThan(Sweep.count(300));
     }
 
     @Test
@@ -336,7 +337,7 @@ class SnapshotFailureTest {
         byte[] megabyte = new byte[1 << 20];
         new SplittableRandom(1).nextBytes(megabyte);
         try (SnapshotStore.Writer writer = store.create(Made.point(5, 1))) {
-            for (int i = 0; i < 256; i++) {
+            for (int i = 0; i < Sweep.count(256); i++) {
                 writer.write(ByteBuffer.wrap(megabyte));
             }
             assertThat(writer.finish()).isTrue();

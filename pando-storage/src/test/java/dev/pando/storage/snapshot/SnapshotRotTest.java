@@ -8,6 +8,7 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.Sweep;
 import dev.pando.storage.snapshot.format.ChunkFormat;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
@@ -64,7 +65,7 @@ class SnapshotRotTest {
         assertThat(Made.readCurrent(FileSnapshotStore.find(disk, GROUP, 7, OPTIONS)))
                 .isEqualTo(made.content());
         int length = made.file().length;
-        for (int at = 0; at < length; at++) {
+        for (int at = 0; at < length; at += Sweep.step(1)) {
             // The long middle of a chunk is all alike.
             if (at > 2000 && at < length - 2000 && at % 61 != 0) {
                 continue;
@@ -83,7 +84,7 @@ class SnapshotRotTest {
         byte[] content = Made.content(1, 20_300);
         Made small = Made.of(Made.point(5, 2), content, 1);
         MemoryDisk disk = holding(small.file());
-        for (int at = 0; at < small.file().length; at++) {
+        for (int at = 0; at < small.file().length; at += Sweep.step(1)) {
             for (int bit = 0; bit < 8; bit += 3) {
                 disk.flip(FILE, at, 1 << bit);
                 assertThat(damageIn(disk).file()).as("at %d", at).isEqualTo(FILE);

@@ -10,6 +10,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.Sweep;
 import dev.pando.storage.snapshot.Made;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
@@ -86,7 +87,7 @@ class CrashTest {
     void the_same_holds_on_windows() {
         Map<End, Integer> ends = new EnumMap<>(End.class);
         Map<Tried, Integer> tried = new EnumMap<>(Tried.class);
-        for (long seed = 0; seed < SEEDS / 10; seed++) {
+        for (long seed = 0; seed < Sweep.count(SEEDS / 10); seed++) {
             run(seed, Platform.WINDOWS, FIXED, ends, tried);
         }
         assertThat(tried).containsOnlyKeys(Tried.values());
@@ -94,6 +95,7 @@ class CrashTest {
     }
 
     @Test
+    @Tag("slow")
     void the_same_holds_for_growing_segments() {
         Map<End, Integer> ends = new EnumMap<>(End.class);
         Map<Tried, Integer> tried = new EnumMap<>(Tried.class);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import dev.pando.core.Ready;
 import dev.pando.storage.LogStore;
+import dev.pando.storage.Sweep;
 import dev.pando.storage.host.ReplicaRecord;
 import dev.pando.storage.journal.TestHost;
 import dev.pando.storage.testing.MemoryDisk;
@@ -45,7 +46,7 @@ class JournalCrashTest {
     @Test
     void nothingAcknowledgedIsLost() {
         Map<String, Integer> seen = new TreeMap<>();
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed = 0; seed < Sweep.count(SEEDS); seed++) {
             Run run = new Run(seed, seed % 6 == 5 ? Platform.WINDOWS : Platform.POSIX.unlessOverridden(), seen);
             for (int life = 0; life < LIVES; life++) {
                 End end = End.values()[run.random.nextInt(End.values().length)];
@@ -66,7 +67,7 @@ class JournalCrashTest {
     @Test
     void aCrashAtEveryOperationLosesNothing() {
         boolean isCutShort = true;
-        for (int operation = 1; isCutShort; operation++) {
+        for (int operation = 1; isCutShort; operation += Sweep.step(1)) {
             Run run = new Run(1, Platform.POSIX.unlessOverridden(), new TreeMap<>());
             run.crashSeeds = new SplittableRandom(operation);
             isCutShort = !run.live(operation % 3 == 0 ? End.KILLED : End.POWER_LOST, operation, 70);

@@ -10,6 +10,7 @@ import dev.pando.storage.LiveRepair;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.Scrub;
 import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.Sweep;
 import dev.pando.storage.snapshot.Made;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
@@ -82,7 +83,7 @@ class LiveRepairTest {
         int alone = 0;
         int together = 0;
         for (Path path : sealed(stored)) {
-            for (int at = SegmentHeader.BLOCK_BYTES; at < Damage.SEGMENT_BYTES; at += 11) {
+            for (int at = SegmentHeader.BLOCK_BYTES; at < Damage.SEGMENT_BYTES; at += Sweep.step(11)) {
                 MemoryDisk disk = stored.disk();
                 LogStore store = Damage.open(disk);
                 disk.flip(path, at, 1 << (at % 8));
@@ -98,8 +99,8 @@ class LiveRepairTest {
                 isWhole(stored, disk, store, path + " at " + at);
             }
         }
-        assertThat(alone).isGreaterThan(80);
-        assertThat(together).isGreaterThan(80);
+        assertThat(alone).isGreaterThan(Sweep.count(80));
+        assertThat(together).isGreaterThan(Sweep.count(80));
     }
 
     /** Whoever reads comes upon it as well, and never gets anything else than what was written. */
@@ -231,7 +232,7 @@ class LiveRepairTest {
         Damage.Stored stored = withoutCuts();
         Path path = stored.segments().get(0);
         int mended = 0;
-        for (int at = SegmentHeader.BLOCK_BYTES; at < Damage.SEGMENT_BYTES; at += 97) {
+        for (int at = SegmentHeader.BLOCK_BYTES; at < Damage.SEGMENT_BYTES; at += Sweep.step(97)) {
             MemoryDisk oneDisk = stored.disk();
             MemoryDisk otherDisk = stored.disk();
             LogStore one = Damage.open(oneDisk);
@@ -254,7 +255,7 @@ class LiveRepairTest {
                 mended++;
             }
         }
-        assertThat(mended).isGreaterThan(10);
+        assertThat(mended).isGreaterThan(Sweep.count(10));
     }
 
     private Damage.Stored withoutCuts() throws IOException {
@@ -419,7 +420,7 @@ class LiveRepairTest {
         Damage.Stored stored = Damage.log(format, true);
         int crashes = 0;
         int damaged = 0;
-        for (int seed = 0; seed < 120; seed++) {
+        for (int seed = 0; seed < Sweep.count(120); seed++) {
             MemoryDisk disk = stored.disk();
             LogStore store = Damage.open(disk);
             overwrite(disk, stored.segments().get(seed % 3), 5000, 1400);
@@ -443,7 +444,7 @@ class LiveRepairTest {
                 assertThat(LogModel.readAll(again)).as("seed %s", seed).isEqualTo(stored.entries());
             }
         }
-        assertThat(crashes).isGreaterThanOrEqualTo(60);
-        assertThat(damaged).isGreaterThanOrEqualTo(20);
+        assertThat(crashes).isGreaterThanOrEqualTo(Sweep.count(60));
+        assertThat(damaged).isGreaterThanOrEqualTo(Sweep.count(20));
     }
 }

@@ -16,6 +16,7 @@ import dev.pando.core.membership.Server;
 import dev.pando.storage.LogRepair;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.LostVoteException;
+import dev.pando.storage.Sweep;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.format.SegmentFormat;
@@ -138,7 +139,7 @@ class LostVoteTest {
         Damage.Stored stored = Damage.log(format, true);
         int lost = 0;
         int restored = 0;
-        for (int seed = 0; seed < 200; seed++) {
+        for (int seed = 0; seed < Sweep.count(200); seed++) {
             MemoryDisk disk = withoutVote(stored);
             LogRepair repair = examine(disk);
             assertThat(repair.next()).isNull();
@@ -159,8 +160,8 @@ class LostVoteTest {
             }
             isRestored(disk, 1000, stored.entries());
         }
-        assertThat(lost).isGreaterThan(20);
-        assertThat(restored).isGreaterThan(20);
+        assertThat(lost).isGreaterThan(Sweep.count(20));
+        assertThat(restored).isGreaterThan(Sweep.count(20));
     }
 
     /** Those before the latest that is known to be committed are of no interest. */

@@ -11,6 +11,7 @@ import dev.pando.storage.Finding;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogRepair;
 import dev.pando.storage.LogStore;
+import dev.pando.storage.Sweep;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.format.Frame;
@@ -116,7 +117,7 @@ public class OfflineLogRepairTest {
         int alone = 0;
         int together = 0;
         for (Path path : stored.segments()) {
-            for (int at = SegmentHeader.BLOCK_BYTES; at < Damage.SEGMENT_BYTES; at += 5) {
+            for (int at = SegmentHeader.BLOCK_BYTES; at < Damage.SEGMENT_BYTES; at += Sweep.step(5)) {
                 MemoryDisk disk = stored.disk();
                 disk.flip(path, at, 1 << (at % 8));
                 if (repair(examine(disk), having(stored.entries())) == 0) {
@@ -127,8 +128,8 @@ public class OfflineLogRepairTest {
                 assertThat(readAll(disk)).as("%s at %s", path, at).isEqualTo(stored.entries());
             }
         }
-        assertThat(alone).isGreaterThan(500);
-        assertThat(together).isGreaterThan(500);
+        assertThat(alone).isGreaterThan(Sweep.count(500));
+        assertThat(together).isGreaterThan(Sweep.count(500));
     }
 
     /** A disk loses sectors, not bits. Where the log's last frames are gone nothing says where it had come to, and a leader has to. */
@@ -443,7 +444,7 @@ public class OfflineLogRepairTest {
     void a_crash_in_a_repair_leaves_what_can_be_repaired() throws IOException {
         Damage.Stored stored = Damage.log(format, true);
         int crashes = 0;
-        for (int seed = 0; seed < 200; seed++) {
+        for (int seed = 0; seed < Sweep.count(200); seed++) {
             Path path = stored.segments().get(seed % 4); // of the last one the end is lost
             MemoryDisk disk = overwritten(stored, path, 5000, 6400);
             disk.dieAtOperation(1 + seed / 4 % 5);
@@ -457,6 +458,6 @@ public class OfflineLogRepairTest {
             repair(examine(disk), having(stored.entries()));
             assertThat(readAll(disk)).as("seed %s", seed).isEqualTo(stored.entries());
         }
-        assertThat(crashes).isGreaterThanOrEqualTo(100);
+        assertThat(crashes).isGreaterThanOrEqualTo(Sweep.count(100));
     }
 }

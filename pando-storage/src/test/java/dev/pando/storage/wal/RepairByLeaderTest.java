@@ -14,6 +14,7 @@ import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogRepair;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.Sweep;
 import dev.pando.storage.snapshot.Made;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
@@ -150,7 +151,7 @@ class RepairByLeaderTest {
     @Test
     void a_log_that_parts_from_the_leaders_long_before_the_damage_becomes_the_leaders() throws IOException {
         store(ENTRIES, SnapshotPoint.NONE);
-        for (int common = 0; common < COUNT; common++) {
+        for (int common = 0; common < COUNT; common += Sweep.step(1)) {
             for (int lost : new int[] {common + 1, (common + COUNT + 1) / 2, COUNT}) {
                 for (int last : new int[] {common + 1, 20, 50}) {
                     if (last > common && lost > common) {
@@ -215,7 +216,7 @@ class RepairByLeaderTest {
     void damage_that_a_snapshot_stands_for_is_dropped() throws IOException {
         for (int covered = 1; covered <= COUNT; covered++) {
             store(ENTRIES, Made.point(covered, 1));
-            for (int lost = 1; lost <= covered; lost += 3) {
+            for (int lost = 1; lost <= covered; lost += Sweep.step(3)) {
                 MemoryDisk disk = without(ENTRIES.get(lost - 1));
                 asked = 0;
                 assertThat(repair(examine(disk), ENTRIES, 0)).isTrue();

@@ -9,6 +9,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.Sweep;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.format.Frame;
 import dev.pando.storage.wal.format.SegmentFormat;
@@ -105,7 +106,7 @@ class RotTest {
         long lastWrite = last.offset();
         int frameBytes = last.header().length();
         int lost = 0;
-        for (int at = 0; at < bytes.length; at++) {
+        for (int at = 0; at < bytes.length; at += Sweep.step(1)) {
             MemoryDisk disk = stored.disk();
             disk.flip(active, at, 1 << (at % 8));
             Outcome outcome = openAndRead(disk, hardState);
@@ -116,7 +117,7 @@ class RotTest {
                         .isEqualTo(stored.entries().subList(0, stored.entries().size() - 3));
             }
         }
-        assertThat(lost).isEqualTo(frameBytes);
+        assertThat(lost).isBetween(Sweep.count(frameBytes), Sweep.count(frameBytes - 1) + 1);
     }
 
     @Test

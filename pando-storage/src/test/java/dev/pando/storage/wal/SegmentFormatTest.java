@@ -24,6 +24,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.Sweep;
 import dev.pando.storage.snapshot.Made;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.format.SegmentFormat;
@@ -154,7 +155,7 @@ class SegmentFormatTest {
     void any_lost_sectors_of_a_log_with_both_formats_are_put_back() throws IOException {
         Damage.Stored stored = mixed();
         for (Path path : stored.segments()) {
-            for (int at = 0; at < Damage.SEGMENT_BYTES; at += 512) {
+            for (int at = 0; at < Damage.SEGMENT_BYTES; at += Sweep.step(512)) {
                 for (int end : new int[] {at + 512, Damage.SEGMENT_BYTES}) {
                     MemoryDisk corrupt = overwritten(stored, path, at, end);
 

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Test;
  * can be repeated, and leaves no other files. Each test changes the replica on the last host.
  */
 final class ReplicaCrashTest {
+    private static final boolean QUICK = Boolean.getBoolean("pando.quick");
+
     @Test
     void aCrashAtEachStepOfCreating() {
         crashAtEachStep(1, s -> {}, s -> last(s).runtime().start("g"), s -> {
@@ -95,7 +97,7 @@ final class ReplicaCrashTest {
             Consumer<HostScenario> finish) {
         int step = 0;
         for (boolean isComplete = false; !isComplete; ) {
-            step++;
+            step += QUICK ? 5 : 1;
             HostScenario s = HostScenario.of(hosts, step);
             SimulatedHost host = last(s);
             try {

@@ -42,7 +42,7 @@ final class CustomTransportTest {
     Path dir;
 
     private RaftOptions on(String host) {
-        return Raft.options().dataDir(dir.resolve(host)).transport(recorded(host));
+        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(host)).transport(recorded(host));
     }
 
     private Supplier<Transport> recorded(String host) {

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Correct state machines pass, however unusual their snapshots, results and fields are. */
@@ -79,6 +80,7 @@ final class CorrectMachinesTest {
     }
 
     @Test
+    @Tag("slow")
     void hashOrderAndDatesInSnapshotsCachesAndMetricsAreNoDefects() {
         assertThat(Ledger.simulation(Untidy::new).run()).hasSize(1);
         assertThat(Ledger.simulation(Untidy::new).queries(Ledger::account).run())

@@ -27,6 +27,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each defect is reported under its own name, at the first command that shows it. */
@@ -156,6 +157,7 @@ final class DefectiveMachinesTest {
     }
 
     @Test
+    @Tag("slow")
     void firstDifferenceIsExactAlthoughLargeSnapshotsAreRarelyCompared() {
         Violation violation = failure(
                 () -> new Ledger.WithNumber() {

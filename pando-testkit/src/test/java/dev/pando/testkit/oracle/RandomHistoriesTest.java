@@ -18,10 +18,13 @@ final class RandomHistoriesTest {
     private static final PlainRegister REGISTER = new PlainRegister();
     private static final int LIMIT = Linearizability.DEFAULT_LIMIT;
 
+    /** One seed in this many is tried. */
+    private static final int SAMPLE = Boolean.getBoolean("pando.quick") ? 20 : 1;
+
     @Test
     void smallHistoriesAreJudgedAsByBruteForce() {
         int violations = 0;
-        int seeds = 6_000;
+        int seeds = 6_000 / SAMPLE;
         for (int seed = 0; seed < seeds; seed++) {
             History history = small(seed, 30).history;
             Answer expected = BruteForce.isLinearizable(history, REGISTER) ? Answer.OK : Answer.VIOLATION;
@@ -36,7 +39,7 @@ final class RandomHistoriesTest {
         int violations = 0;
         int done = 0;
         int unknown = 0;
-        int seeds = 12_000;
+        int seeds = 12_000 / SAMPLE;
         for (int seed = 0; seed < seeds; seed++) {
             History history = smallWithSets(seed, 15).history;
             Answer expected = BruteForce.isLinearizable(history, REGISTER) ? Answer.OK : Answer.VIOLATION;
@@ -59,7 +62,7 @@ final class RandomHistoriesTest {
     @Test
     void smallHistoriesOfAnotherModelAreJudgedAsByBruteForce() {
         int violations = 0;
-        int seeds = 3_000;
+        int seeds = 3_000 / SAMPLE;
         Alternating model = new Alternating();
         for (int seed = 0; seed < seeds; seed++) {
             History history = new RandomHistory(new Shape(7, 1, 4, 10, 5), seed).history;
@@ -74,7 +77,7 @@ final class RandomHistoriesTest {
 
     @Test
     void smallHistoriesWithoutFaultsAreLinearizable() {
-        for (int seed = 0; seed < 3_000; seed++) {
+        for (int seed = 0; seed < 3_000 / SAMPLE; seed++) {
             RandomHistory run = small(seed, 0);
             assertJudged(run.history, Answer.OK, "seed " + seed);
             assertThat(LogOrder.check(run.log, run.history)).as("seed %s", seed).isNull();
@@ -89,7 +92,7 @@ final class RandomHistoriesTest {
     @Test
     void longHistoriesAreJudgedAsByTheirZones() {
         int violations = 0;
-        int seeds = 1_000;
+        int seeds = 1_000 / SAMPLE;
         for (int seed = 0; seed < seeds; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             Shape shape = new Shape(300, 1 + random.nextInt(3), 2 + random.nextInt(7), 4, seed % 2);
@@ -107,7 +110,7 @@ final class RandomHistoriesTest {
     @Test
     void aSearchOfLongHistoriesAnswersAsTheirZonesDo() {
         int violations = 0;
-        int seeds = 400;
+        int seeds = 400 / SAMPLE;
         for (int seed = 0; seed < seeds; seed++) {
             History history = new RandomHistory(new Shape(300, 1, 4, 2, seed % 2), seed).history;
             Answer expected = Zones.isLinearizable(history) ? Answer.OK : Answer.VIOLATION;
@@ -122,7 +125,7 @@ final class RandomHistoriesTest {
     @Test
     void longHistoriesWithCompareAndSetsAreJudgedAsByASearch() {
         int violations = 0;
-        int seeds = 400;
+        int seeds = 400 / SAMPLE;
         for (int seed = 0; seed < seeds; seed++) {
             History history = new RandomHistory(new Shape(300, 1, 4, 2, seed % 2, 25), seed).history;
             Answer expected = Linearizability.check(history, REGISTER, LIMIT).answer();
@@ -136,7 +139,7 @@ final class RandomHistoriesTest {
 
     @Test
     void zonesJudgeSmallHistoriesAsBruteForceDoes() {
-        for (int seed = 0; seed < 3_000; seed++) {
+        for (int seed = 0; seed < 3_000 / SAMPLE; seed++) {
             History history = small(seed, 30).history;
             assertThat(Zones.isLinearizable(history))
                     .as("seed %s", seed)
@@ -149,7 +152,7 @@ final class RandomHistoriesTest {
     void theStuckCallIsTheFirstThatCannotBeExplained() {
         int violations = 0;
         int doneAfterAll = 0;
-        for (int seed = 0; seed < 9_000; seed++) {
+        for (int seed = 0; seed < 9_000; seed += SAMPLE) {
             History history = (seed < 3_000 ? small(seed, 30) : smallWithSets(seed, 30)).history;
             Counterexample why = Linearizability.check(history).counterexample();
             if (why != null && why.stuck().outcome() instanceof Outcome.Completed stuck) {
@@ -172,14 +175,14 @@ final class RandomHistoriesTest {
                 violations++;
             }
         }
-        assertThat(violations).isGreaterThan(1_200);
-        assertThat(doneAfterAll).isGreaterThan(10);
+        assertThat(violations).isGreaterThan(1_200 / SAMPLE);
+        assertThat(doneAfterAll).isGreaterThan(10 / SAMPLE);
     }
 
     @Test
     void shuffledLogsAreInRealTimeOrderIfEachPairIs() {
         int violations = 0;
-        int seeds = 3_000;
+        int seeds = 3_000 / SAMPLE;
         for (int seed = 0; seed < seeds; seed++) {
             RandomHistory run = new RandomHistory(new Shape(20, 2, 4, 10, 0), seed);
             List<CommittedWrite> log = shuffled(run.log, new SplittableRandom(seed));

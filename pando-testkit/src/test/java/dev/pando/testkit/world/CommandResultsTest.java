@@ -29,7 +29,7 @@ final class CommandResultsTest {
     private static final MachineType<Long, byte[]> TYPE = new MachineType<>("filler", Codec.longs(), Codec.bytes());
 
     private final SimulatedCluster cluster =
-            SimulatedCluster.of(3, 1, Raft.options().machine(TYPE, Filler::new));
+            SimulatedCluster.of(3, 1, Raft.options().segmentBytes(256 << 10).machine(TYPE, Filler::new));
 
     /** A result is as many bytes as its command says, each the number of commands so far. */
     private static final class Filler implements StateMachine<Long, byte[]> {
@@ -129,7 +129,7 @@ final class CommandResultsTest {
         SimulatedCluster slow = SimulatedCluster.of(
                 1,
                 1,
-                Raft.options().machine(TYPE, Filler::new),
+                Raft.options().segmentBytes(256 << 10).machine(TYPE, Filler::new),
                 MemoryOptions.defaults().withSendQueueBytes(4 << 20).withDelays(100_000_000, 100_000_000));
         List<ThreadlessClient> clients = new ArrayList<>();
         slow.machine()

@@ -14,8 +14,9 @@ final class CompactionByAgeTest {
             3,
             1,
             Raft.options()
+                    .segmentBytes(256 << 10)
                     .machine(SumMachine.TYPE, SumMachine::new)
-                    .compaction(CompactionPolicy.bySize(1 << 30).orAfter(Duration.ofMinutes(10))));
+                    .compaction(CompactionPolicy.bySize(1 << 30).orAfter(Duration.ofSeconds(100))));
 
     private long snapshotIndex(Machine machine) {
         try (Snapshot snapshot =
@@ -28,12 +29,12 @@ final class CompactionByAgeTest {
     void anIdleLogIsCompactedOnceItsEntriesAreThatOld() {
         Machine leader = cluster.leader();
         cluster.await(SumMachine.on(leader).submitAsync(1L));
-        cluster.runFor(9 * 60_000);
+        cluster.runFor(90_000);
         long applied = SimulatedCluster.member(leader).status().appliedIndex();
         assertThat(cluster.machines()).allMatch(machine -> snapshotIndex(machine) == 0);
-        cluster.runFor(2 * 60_000);
+        cluster.runFor(20_000);
         assertThat(cluster.machines()).allMatch(machine -> snapshotIndex(machine) == applied);
-        cluster.runFor(30 * 60_000);
+        cluster.runFor(300_000);
         assertThat(cluster.machines()).allMatch(machine -> snapshotIndex(machine) == applied);
     }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Clusters grow from one member and shrink back to one, whoever leads, and nothing appended meanwhile is lost. */
 final class GrowAndShrinkTest {
-    private static final int SEEDS = Integer.getInteger("pando.seeds", 40);
+    private static final int SEEDS = Integer.getInteger("pando.seeds", Boolean.getBoolean("pando.quick") ? 10 : 40);
     private static final long FIRST_SEED = Long.getLong("pando.seed", 1);
 
     static LongStream seeds() {

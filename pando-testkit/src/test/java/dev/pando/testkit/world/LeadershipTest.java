@@ -179,7 +179,10 @@ final class LeadershipTest {
     @Test
     void l3_aSlowAndLossyNetworkCostsNoLeader() {
         SimulatedCluster cluster = SimulatedCluster.of(
-                3, 1, Raft.options(), MemoryOptions.defaults().withDelays(50_000_000, 150_000_000));
+                3,
+                1,
+                Raft.options().segmentBytes(256 << 10),
+                MemoryOptions.defaults().withDelays(50_000_000, 150_000_000));
         cluster.network().packetFaults(new PacketFaults(100, 0, 0, 1));
         Machine leader = cluster.leader();
         long term = term(leader);

@@ -22,7 +22,10 @@ final class LeaseTest {
         return SimulatedCluster.of(
                 3,
                 seed,
-                Raft.options().electionTimeout(Duration.ofSeconds(1)).machine(SumMachine.TYPE, SumMachine::new),
+                Raft.options()
+                        .segmentBytes(256 << 10)
+                        .electionTimeout(Duration.ofSeconds(1))
+                        .machine(SumMachine.TYPE, SumMachine::new),
                 MemoryOptions.defaults().withDelays(2 * MILLI, 4 * MILLI));
     }
 

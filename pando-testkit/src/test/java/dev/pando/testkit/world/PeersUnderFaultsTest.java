@@ -17,6 +17,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code pando.peers.first} and {@code pando.peers.seeds} select other seeds.
  */
 final class PeersUnderFaultsTest {
+    private static final boolean QUICK = Boolean.getBoolean("pando.quick");
+
     private static final int FAULTS = 60;
 
     private final List<String> acknowledged = new ArrayList<>();
@@ -31,7 +33,7 @@ final class PeersUnderFaultsTest {
 
     static LongStream seeds() {
         long first = Long.getLong("pando.peers.first", 1);
-        return LongStream.range(first, first + Long.getLong("pando.peers.seeds", 25));
+        return LongStream.range(first, first + Long.getLong("pando.peers.seeds", QUICK ? 2 : 25));
     }
 
     @ParameterizedTest

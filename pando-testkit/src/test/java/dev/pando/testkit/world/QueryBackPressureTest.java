@@ -30,7 +30,7 @@ final class QueryBackPressureTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(
             1,
             1,
-            Raft.options().machine(TYPE, Filler::new),
+            Raft.options().segmentBytes(256 << 10).machine(TYPE, Filler::new),
             MemoryOptions.defaults().withSendQueueBytes(4 << 20));
 
     private final Machine member = cluster.leader();
@@ -102,7 +102,8 @@ final class QueryBackPressureTest {
 
     @Test
     void aClientThatSendsTooManyQueryBytesIsToldToRetry() {
-        SimulatedCluster roomy = SimulatedCluster.of(1, 1, Raft.options().machine(TYPE, Filler::new));
+        SimulatedCluster roomy =
+                SimulatedCluster.of(1, 1, Raft.options().segmentBytes(256 << 10).machine(TYPE, Filler::new));
         Machine client = roomy.machine();
         roomy.network().delays(roomy.leader().host(), client.host(), 500_000_000, 500_000_000);
         Packet[] queries = IntStream.range(0, 8)

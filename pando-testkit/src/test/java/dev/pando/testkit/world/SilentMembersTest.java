@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 
 /** Members that are away for long are removed where the user asked for that, and never those whom a quorum needs. */
 final class SilentMembersTest {
+    private static final boolean QUICK = Boolean.getBoolean("pando.quick");
+
     private final SimulatedCluster cluster = SimulatedCluster.of(5, 1);
 
     private void removeSilentAfter(Duration silence) {
@@ -108,7 +110,7 @@ final class SilentMembersTest {
     @Test
     void nobodyIsRemovedUnlessThatIsAskedFor() {
         cluster.othersThan(cluster.leader()).get(0).crash();
-        cluster.runFor(600_000);
+        cluster.runFor(QUICK ? 60_000 : 600_000);
         assertThat(voters()).hasSize(5);
     }
 }

@@ -358,8 +358,8 @@ final class SimulatedCluster implements Machine.Owner {
                 usual.maxUncommittedBytes(),
                 usual.cacheBytes(),
                 false);
-        SimulatedCluster cluster =
-                new SimulatedCluster(new World(seed, Raft.options(), bounds, MemoryOptions.defaults()));
+        SimulatedCluster cluster = new SimulatedCluster(
+                new World(seed, Raft.options().segmentBytes(256 << 10), bounds, MemoryOptions.defaults()));
         cluster.grow(members);
         return cluster;
     }

@@ -25,7 +25,8 @@ final class SlowLinkHealthTest {
     /** Ten election timeouts on such a link. */
     private static final byte[] LARGE = new byte[1 << 20];
 
-    private final SimulatedCluster cluster = SimulatedCluster.of(3, 1, Raft.options());
+    private final SimulatedCluster cluster =
+            SimulatedCluster.of(3, 1, Raft.options().segmentBytes(256 << 10));
     private final Machine leader = cluster.leader();
     private final Machine follower = cluster.othersThan(leader).get(0);
 

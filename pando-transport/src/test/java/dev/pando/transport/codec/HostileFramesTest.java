@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * and what they make the decoder allocate stays in proportion to their number.
  */
 final class HostileFramesTest {
-    private static final int ROUNDS = 50_000;
+    private static final int ROUNDS = Boolean.getBoolean("pando.quick") ? 3_000 : 50_000;
 
     /** The exception with its stack and message, and an address in a configuration, which has at most 64 KiB. */
     private static final long FIXED_BYTES = 128 << 10;
@@ -167,7 +167,7 @@ final class HostileFramesTest {
 
     @Test
     void streamsOfGarbageAreCutShortWithoutAllocatingWhatTheyClaim() throws Exception {
-        for (int i = 0; i < 5_000; i++) {
+        for (int i = 0; i < ROUNDS / 10; i++) {
             byte[] garbage = new byte[random.nextInt(300)];
             random.nextBytes(garbage);
             if (garbage.length > 2 && random.nextBoolean()) {

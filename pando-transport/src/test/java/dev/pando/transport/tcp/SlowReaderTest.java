@@ -13,10 +13,12 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A full socket becomes writable only once much of its buffer is free, which on a slow link outlasts the timeout. */
+@Tag("slow")
 final class SlowReaderTest {
     private static final Hello MEMBER = new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 1 << 20, 1_000, 8);
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);

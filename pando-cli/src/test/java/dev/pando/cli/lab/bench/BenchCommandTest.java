@@ -80,6 +80,7 @@ final class BenchCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void aMapIsReadAtAFollowerSoManyTimesASecond() throws Exception {
         JsonNode run =
                 run("bench --operation read --reads lease --at follower --rate 50 --keys 10 --seconds 1 --warm-up 0");
@@ -113,6 +114,7 @@ final class BenchCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void whereItFailsNothingIsLeftEither() throws Exception {
         FakeCluster unreachable = new FakeCluster();
         unreachable.refusal = new ClosedException("This machine has no network.");
@@ -124,6 +126,7 @@ final class BenchCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void severalLoadsGiveATableWithARowEach() throws Exception {
         assertThat(cli.run(
                         "bench",

@@ -24,6 +24,7 @@ final class ProxyNetworkTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     @Test
+    @Tag("slow")
     void aLeaderThatNobodyHearsLeadsNoMoreUntilItIsHeardAgain(@TempDir Path folder) throws Exception {
         try (ProxyNetwork network = new ProxyNetwork(ProgramCommand.ofThisProcess(), new Random(1), false);
                 Cluster cluster =

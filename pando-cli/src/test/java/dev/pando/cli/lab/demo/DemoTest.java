@@ -42,6 +42,7 @@ final class DemoTest {
     private Path folder;
 
     @Test
+    @Tag("slow")
     void nothingIsLostRepeatedOrOutOfOrderWhileTheLeaderIsKilledAndMembersComeAndGo() {
         JsonNode result = run("demo", "--lines", "2000", "--json", "--election-timeout", "300ms");
 

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +78,7 @@ final class SimCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void minutesGoOnHoweverManySeeds() {
         assertThat(run("--minutes 0.002 --seeds 1 --json --threads 2")).isZero();
 

@@ -14,6 +14,7 @@ import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogRepair;
 import dev.pando.storage.LogStore;
+import dev.pando.storage.Sweep;
 import dev.pando.storage.UnknownFormatException;
 import dev.pando.storage.snapshot.Made;
 import dev.pando.storage.testing.LogStoreContract;
@@ -152,7 +153,7 @@ class ChainReconstructorTest {
         MemoryDisk written = new MemoryDisk();
         Damage.create(written, Damage.options(), format).close();
         Damage.Stored stored = new Damage.Stored(written.files(), List.of());
-        for (int bit = 0; bit < SegmentHeader.BLOCK_BYTES * 8; bit += 97) {
+        for (int bit = 0; bit < SegmentHeader.BLOCK_BYTES * 8; bit += Sweep.step(97)) {
             MemoryDisk disk = stored.disk();
             disk.flip(stored.active(), bit / 8, 1 << (bit % 8));
             isRefused(disk);
@@ -170,7 +171,7 @@ class ChainReconstructorTest {
             store.write(List.of(LogStoreContract.term(1, null), LogStoreContract.append(entries)));
         }
         Damage.Stored stored = new Damage.Stored(written.files(), entries);
-        for (int at = 0; at < 112; at++) {
+        for (int at = 0; at < 112; at += Sweep.step(1)) {
             boolean isSalt = at >= 40 && at < 48;
             MemoryDisk disk = stored.disk();
             disk.flip(stored.active(), at, 3);
@@ -201,7 +202,7 @@ class ChainReconstructorTest {
         for (boolean closed : new boolean[] {true, false}) {
             Damage.Stored stored = Damage.log(format, closed);
             for (Path path : stored.segments()) {
-                for (int bytes = SegmentHeader.BLOCK_BYTES; bytes < Damage.SEGMENT_BYTES; bytes += 300) {
+                for (int bytes = SegmentHeader.BLOCK_BYTES; bytes < Damage.SEGMENT_BYTES; bytes += Sweep.step(300)) {
                     NavigableMap<Path, byte[]> files = new TreeMap<>(stored.files());
                     byte[] left = Arrays.copyOf(stored.bytes(path), bytes);
                     left[60] ^= 3;
@@ -298,7 +299,7 @@ class ChainReconstructorTest {
         for (boolean closed : new boolean[] {true, false}) {
             Damage.Stored stored = Damage.log(format, closed);
             for (Path path : stored.segments()) {
-                for (int at = 0; at < SegmentHeader.BLOCK_BYTES; at += SECTOR_BYTES) {
+                for (int at = 0; at < SegmentHeader.BLOCK_BYTES; at += Sweep.step(SECTOR_BYTES)) {
                     MemoryDisk disk = overwritten(stored, path, at, at + SECTOR_BYTES);
                     isRefused(disk);
                     assertThat(repair(examine(disk), having(stored.entries()))).isZero();
@@ -331,7 +332,9 @@ class ChainReconstructorTest {
     void what_a_header_lost_together_with_frames_had_is_fetched() throws IOException {
         Damage.Stored stored = Damage.log(format, true);
         for (Path path : stored.segments()) {
-            for (int end = SegmentHeader.BLOCK_BYTES + SECTOR_BYTES; end <= Damage.SEGMENT_BYTES; end += SECTOR_BYTES) {
+            for (int end = SegmentHeader.BLOCK_BYTES + SECTOR_BYTES;
+                    end <= Damage.SEGMENT_BYTES;
+                    end += Sweep.step(SECTOR_BYTES)) {
                 MemoryDisk disk = overwritten(stored, path, 0, end);
                 isRefused(disk);
                 assertThat(repair(examine(disk), having(stored.entries()))).isPositive();
@@ -362,6 +365,7 @@ class ChainReconstructorTest {
 
     /** Headers end with a block, and so may the frame after them. */
     @Test
+    @Tag("slow")
     void a_frame_at_the_beginning_of_a_later_block_is_not_the_first() throws IOException {
         LogOptions large = Damage.options().withSegmentBytes(64 << 10);
         boolean beginsBlock = false;
@@ -387,6 +391,7 @@ class ChainReconstructorTest {
 
     /** Nobody needs what was in the frames that are lost with the header; but the segment begins later now, and its sidecar knows nothing of that. */
     @Test
+    @Tag("slow")
     void a_segment_may_begin_with_a_later_frame_where_a_snapshot_stands_for_the_others() throws IOException {
         int begunLater = 0;
         for (int length = 3800; length < SegmentHeader.BLOCK_BYTES; length += 8) {
@@ -455,7 +460,7 @@ class ChainReconstructorTest {
         for (boolean closed : new boolean[] {true, false}) {
             Damage.Stored stored = Damage.log(format, closed);
             for (Path path : stored.segments()) {
-                for (int bytes = 0; bytes < Damage.SEGMENT_BYTES; bytes += 300) {
+                for (int bytes = 0; bytes < Damage.SEGMENT_BYTES; bytes += Sweep.step(300)) {
                     MemoryDisk disk = cut(stored, path, bytes);
                     isRefused(disk);
                     repair(examine(disk), having(stored.entries()));

@@ -40,6 +40,7 @@ final class RelayedMembersTest {
 
     private RaftOptions options(String name, FaultProxy proxy) {
         return Raft.options()
+                .segmentBytes(256 << 10)
                 .dataDir(folder.resolve(name))
                 .electionTimeout(Duration.ofMillis(500))
                 .advertise(proxy.address());
