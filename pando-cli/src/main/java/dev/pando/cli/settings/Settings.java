@@ -228,8 +228,8 @@ public final class Settings {
 
         /** An option that every command has may also precede the command's name. */
         private boolean hasFlag(String key) {
-            return isGiven(command.findOption("--" + key))
-                    || isGiven(command.root().findOption("--" + key));
+            return isGiven(command.optionsMap().get("--" + key))
+                    || isGiven(command.root().optionsMap().get("--" + key));
         }
 
         private Map<String, Setting> file() {
