@@ -20,6 +20,7 @@ import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -58,6 +59,7 @@ final class ClientLimitsTest {
     }
 
     @Test
+    @Tag("slow")
     void closedChannelsDoNotPileUpBehindAHungGroup() {
         hang("in decode");
         int accepted = 0;

@@ -203,6 +203,7 @@ final class DamagedLogTest {
 
     /** An entry that was acknowledged is nowhere any more: nobody goes on as if it had never been. */
     @Test
+    @Tag("slow")
     void whatAllHaveLostStopsAllByName() throws IOException {
         for (int member = 0; member < 3; member++) {
             damage(member, lines.get(20));

@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +60,7 @@ final class HostMemoryTest {
 
     @Test
     @Timeout(20)
+    @Tag("slow")
     void creatingAndDeletingGroupsLeaksNoMemory() {
         List<WeakReference<Object>> remains = new CopyOnWriteArrayList<>();
         RaftOptions words = Raft.options().machine(WordCount.TYPE, () -> {
@@ -97,6 +99,7 @@ final class HostMemoryTest {
 
     /** The bound leaves room for whatever else the process keeps meanwhile. */
     @Test
+    @Tag("slow")
     void anIdleReplicaIsSmall() throws JMException {
         int groups = 50;
         Host host = host("a", Raft.options().machine(WordCount.TYPE, WordCount::new));

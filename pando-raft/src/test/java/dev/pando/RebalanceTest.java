@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,6 +114,7 @@ final class RebalanceTest {
     }
 
     @Test
+    @Tag("slow")
     void idleGroupsStayIdleWhenListedAndCanBeMoved() {
         Groups groups = growToFour(NAMES);
         List<LocalMember> replicas = all.stream()
@@ -133,6 +135,7 @@ final class RebalanceTest {
     }
 
     @Test
+    @Tag("slow")
     void aMoveThatIsInterruptedIsResumed() {
         Groups groups = growToFour(NAMES);
         Thread caller = Thread.currentThread();
@@ -206,6 +209,7 @@ final class RebalanceTest {
     }
 
     @Test
+    @Tag("slow")
     void theReplicasOfAHostThatLostItsDiskAreReplacedThere() {
         all.addAll(hosts.add(3));
         Groups groups = hosts.groups(all);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,6 +102,7 @@ final class SessionLimitsTest {
     }
 
     @Test
+    @Tag("slow")
     void whileAllSessionsAreLiveANewOneIsRejectedUntilAClientCloses() {
         try (Member member = options().start(":0");
                 PandoClient late = PandoClient.connect(via(member))) {

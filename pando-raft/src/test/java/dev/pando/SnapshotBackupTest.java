@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -140,6 +141,7 @@ final class SnapshotBackupTest {
     }
 
     @Test
+    @Tag("slow")
     void aClientWithACertificateBacksUpAndReplays() throws IOException {
         TestAuthority authority = new TestAuthority("authority");
         Member member = keep(options("old")

@@ -20,6 +20,7 @@ import java.util.concurrent.Flow;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class EntryDispatcherTest {
@@ -227,6 +228,7 @@ final class EntryDispatcherTest {
     }
 
     @Test
+    @Tag("slow")
     void whoeverLagsNoEntryIsLostOrRepeated() {
         for (int seed = 0; seed < 200; seed++) {
             delivery = newDelivery();

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -394,6 +395,7 @@ class LiveRepairTest {
 
     /** A member cannot stop during a scan, so the scan must not pass over the segment again for each corrupt record. */
     @Test
+    @Tag("slow")
     void a_segment_with_many_corrupt_records_is_scanned_in_few_passes() throws IOException {
         MemoryDisk disk = new MemoryDisk();
         try (LogStore store = Damage.create(disk, Damage.options().withSegmentBytes(4 << 20), format)) {

@@ -220,6 +220,7 @@ public class OfflineLogRepairTest {
      * interruption.
      */
     @Test
+    @Tag("slow")
     void nothing_else_in_a_lost_block_is_taken_for_torn_when_a_part_of_it_is_back() throws IOException {
         for (boolean together : new boolean[] {false, true}) {
             Set<String> met = new TreeSet<>();

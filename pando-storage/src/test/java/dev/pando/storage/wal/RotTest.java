@@ -192,6 +192,7 @@ class RotTest {
 
     /** A write that the disk put into the wrong place, or a stale copy of a block. */
     @Test
+    @Tag("slow")
     void a_misplaced_or_stale_block_is_never_taken_for_entries() throws IOException {
         Damage.Stored stored = Damage.log(format, true);
         HardState hardState = hardStateOf(stored);

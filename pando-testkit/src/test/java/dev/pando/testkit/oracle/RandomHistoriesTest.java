@@ -19,7 +19,7 @@ final class RandomHistoriesTest {
     private static final int LIMIT = Linearizability.DEFAULT_LIMIT;
 
     /** One seed in this many is tried. */
-    private static final int SAMPLE = Boolean.getBoolean("pando.quick") ? 20 : 1;
+    private static final int SAMPLE = Boolean.getBoolean("pando.quick") ? 10 : 1;
 
     @Test
     void smallHistoriesAreJudgedAsByBruteForce() {
@@ -176,7 +176,7 @@ final class RandomHistoriesTest {
             }
         }
         assertThat(violations).isGreaterThan(1_200 / SAMPLE);
-        assertThat(doneAfterAll).isGreaterThan(10 / SAMPLE);
+        assertThat(doneAfterAll).isGreaterThanOrEqualTo(11 / SAMPLE);
     }
 
     @Test

@@ -1,10 +1,8 @@
 package dev.pando.transport.tcp;
 
 import dev.pando.transport.Hello;
-import org.junit.jupiter.api.Tag;
 
 /** The contract over TLS for a client, which the member serves from a selector. */
-@Tag("slow")
 final class TlsClientContractTest extends TlsContractTest {
     @Override
     protected Hello hello() {

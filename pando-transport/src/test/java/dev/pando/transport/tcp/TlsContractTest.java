@@ -6,9 +6,11 @@ import dev.pando.transport.Transport;
 import dev.pando.transport.testing.TestAuthority;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract over TLS. */
+@Tag("slow")
 class TlsContractTest extends TransportContract {
     private static final TestAuthority AUTHORITY = new TestAuthority("authority");
 

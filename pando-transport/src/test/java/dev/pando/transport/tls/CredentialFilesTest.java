@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +49,7 @@ final class CredentialFilesTest {
     /** Each as PKCS #8, and as its kind was written before: RSA PRIVATE KEY, EC PRIVATE KEY. */
     @ParameterizedTest
     @CsvSource({"RSA,2048", "EC,256", "EC,384", "EC,521", "Ed25519,0"})
+    @Tag("slow")
     void allUsualKeysCanBeUsed(String algorithm, int bits) throws UnusableFileException {
         KeyPair keys = TestAuthority.keys(algorithm, bits);
         TestAuthority.Issued issued = AUTHORITY.issue(keys, Instant.now(), NAMES);

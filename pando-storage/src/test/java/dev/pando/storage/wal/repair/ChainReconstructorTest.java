@@ -98,6 +98,7 @@ class ChainReconstructorTest {
 
     /** So that a file can be put back, or the directory be copied or read. */
     @Test
+    @Tag("slow")
     void nothing_is_changed_before_others_have_helped() throws IOException {
         int helpless = 0;
         Damage.Stored stored = Damage.log(format, true);
