@@ -49,7 +49,7 @@ final class MemberInProcess implements AutoCloseable {
         if (!arguments.contains("--election-timeout")) {
             arguments.addAll(List.of("--election-timeout", "200ms"));
         }
-        if (!arguments.contains("--segment") && !arguments.contains("--retain-size")) {
+        if (arguments.stream().noneMatch(word -> word.startsWith("--segment") || word.startsWith("--retain-size"))) {
             arguments.addAll(List.of("--segment", "256KiB"));
         }
         if (!arguments.contains("--listen")) {
