@@ -13,12 +13,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A running cluster's log goes to a file, and a new cluster is made of it. */
 @Timeout(120)
+@Tag("slow")
 final class BackupTest {
     @TempDir
     Path dir;

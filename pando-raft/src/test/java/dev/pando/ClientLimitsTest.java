@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What one client can make a host hold by using many channels of its link. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 final class ClientLimitsTest {
     private final CompletableFuture<Void> isHung = new CompletableFuture<>();
     private final CompletableFuture<Void> unblock = new CompletableFuture<>();
@@ -59,7 +60,6 @@ final class ClientLimitsTest {
     }
 
     @Test
-    @Tag("slow")
     void closedChannelsDoNotPileUpBehindAHungGroup() {
         hang("in decode");
         int accepted = 0;

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members whose logs have rotted on disk resume as if nothing had been, with what the others have. */
 @Timeout(120)
+@Tag("slow")
 final class DamagedLogTest {
     private static final int ENTRIES = 40;
 
@@ -115,7 +116,6 @@ final class DamagedLogTest {
 
     /** The first one has the header of its only segment made anew, since the frames are there; the second gets all of it from a leader. */
     @Test
-    @Tag("slow")
     void aSegmentWithoutItsHeaderAndOneThatIsMissingAreThereAgain() throws IOException {
         Path first = newestSegment(0);
         byte[] bytes = Files.readAllBytes(first);
@@ -136,7 +136,6 @@ final class DamagedLogTest {
 
     /** The first member was let in by nobody, and all that it knew of others was in its log. */
     @Test
-    @Tag("slow")
     void whoHasLostAllThatItKnewOfOthersIsToldThem() throws IOException {
         Files.delete(newestSegment(0));
         CompletableFuture<Member> other = CompletableFuture.supplyAsync(() -> resume(2));
@@ -158,7 +157,6 @@ final class DamagedLogTest {
 
     /** Nothing that a start does without others makes it worse: what was not mounted is as good as before. */
     @Test
-    @Tag("slow")
     void logsThatWereAwayAreThereAgain() throws IOException {
         List<Path> logs = List.of(
                 Objects.requireNonNull(newestSegment(0).getParent()),
@@ -203,7 +201,6 @@ final class DamagedLogTest {
 
     /** An entry that was acknowledged is nowhere any more: nobody goes on as if it had never been. */
     @Test
-    @Tag("slow")
     void whatAllHaveLostStopsAllByName() throws IOException {
         for (int member = 0; member < 3; member++) {
             damage(member, lines.get(20));

@@ -18,12 +18,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Separate query types, waiting queries, timeouts and descriptions, on real threads and sockets. */
+@Tag("slow")
 final class EverydayCallsTest {
     private static final MachineType<String, String> WORDS =
             new MachineType<>("words", Codec.strings(), Codec.strings());

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a member gives to the JDK's Flight Recorder. */
+@Tag("slow")
 final class FlightRecorderTest {
     private static final int APPENDS = 20;
 
@@ -63,7 +64,6 @@ final class FlightRecorderTest {
 
     /** A runtime may be made without its module. */
     @Test
-    @Tag("slow")
     void aMemberWorksWhereThereIsNoFlightRecorder() throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,6 +14,7 @@ import org.slf4j.spi.LocationAwareLogger;
 
 /** What a host logs when many of its groups have the same event. */
 @Timeout(60)
+@Tag("slow")
 final class HostLoggingTest {
     private static final String LEADER = "This member is the leader.";
 

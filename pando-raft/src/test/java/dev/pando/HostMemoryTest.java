@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What the replicas of real hosts keep in memory. */
 @Timeout(60)
+@Tag("slow")
 final class HostMemoryTest {
     private static final String LOOPBACK = "127.0.0.1:0";
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -60,7 +61,6 @@ final class HostMemoryTest {
 
     @Test
     @Timeout(20)
-    @Tag("slow")
     void creatingAndDeletingGroupsLeaksNoMemory() {
         List<WeakReference<Object>> remains = new CopyOnWriteArrayList<>();
         RaftOptions words = Raft.options().machine(WordCount.TYPE, () -> {
@@ -99,7 +99,6 @@ final class HostMemoryTest {
 
     /** The bound leaves room for whatever else the process keeps meanwhile. */
     @Test
-    @Tag("slow")
     void anIdleReplicaIsSmall() throws JMException {
         int groups = 50;
         Host host = host("a", Raft.options().machine(WordCount.TYPE, WordCount::new));

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Repeats an interrupted call while one of its requests is still on the way to a real host. */
 @Timeout(60)
+@Tag("slow")
 final class InterruptedGroupsCallTest {
     private static final List<String> NAMES = List.of("g0", "g1", "g2", "g3");
     private static final RebalanceOptions ONE_AT_A_TIME =

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Queries through a client and through a member, over real threads and sockets. */
 @Timeout(60)
+@Tag("slow")
 final class QueriesOfClientTest {
     private static final int MAX_ENTRY_BYTES = 5 << 20;
     private static final int MAX_QUERY_BYTES = MAX_ENTRY_BYTES + (4 << 20);
@@ -264,7 +265,6 @@ final class QueriesOfClientTest {
     }
 
     @Test
-    @Tag("slow")
     void moreResultsThanTheSendQueueHoldsAllArrive() {
         String note = "ab".repeat(1 << 19);
         remote.submit(note);

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Moves groups between real hosts. */
 @Timeout(60)
+@Tag("slow")
 final class RebalanceTest {
     private static final List<String> NAMES = List.of("g0", "g1", "g2", "g3");
 
@@ -114,7 +115,6 @@ final class RebalanceTest {
     }
 
     @Test
-    @Tag("slow")
     void idleGroupsStayIdleWhenListedAndCanBeMoved() {
         Groups groups = growToFour(NAMES);
         List<LocalMember> replicas = all.stream()
@@ -135,7 +135,6 @@ final class RebalanceTest {
     }
 
     @Test
-    @Tag("slow")
     void aMoveThatIsInterruptedIsResumed() {
         Groups groups = growToFour(NAMES);
         Thread caller = Thread.currentThread();
@@ -209,7 +208,6 @@ final class RebalanceTest {
     }
 
     @Test
-    @Tag("slow")
     void theReplicasOfAHostThatLostItsDiskAreReplacedThere() {
         all.addAll(hosts.add(3));
         Groups groups = hosts.groups(all);

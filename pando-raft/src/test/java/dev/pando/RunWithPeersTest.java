@@ -22,12 +22,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@link RaftOptions#run} with real sockets, files and threads. */
 @Timeout(120)
+@Tag("slow")
 final class RunWithPeersTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Member> members = new CopyOnWriteArrayList<>();

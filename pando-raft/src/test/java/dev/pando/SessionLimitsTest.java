@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The limits on client sessions and command results, with real members and sockets. */
 @Timeout(120)
+@Tag("slow")
 final class SessionLimitsTest {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final List<byte[]> PAYLOAD = List.of(new byte[1]);
@@ -102,7 +103,6 @@ final class SessionLimitsTest {
     }
 
     @Test
-    @Tag("slow")
     void whileAllSessionsAreLiveANewOneIsRejectedUntilAClientCloses() {
         try (Member member = options().start(":0");
                 PandoClient late = PandoClient.connect(via(member))) {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients back up and replay a raw log that the application compacts. */
 @Timeout(120)
+@Tag("slow")
 final class SnapshotBackupTest {
     private static final String LISTEN = "127.0.0.1:0";
 
@@ -141,7 +142,6 @@ final class SnapshotBackupTest {
     }
 
     @Test
-    @Tag("slow")
     void aClientWithACertificateBacksUpAndReplays() throws IOException {
         TestAuthority authority = new TestAuthority("authority");
         Member member = keep(options("old")

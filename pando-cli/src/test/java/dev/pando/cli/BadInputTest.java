@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What people and strangers get wrong: each is told so in a line, and harms no member that runs. */
 @Timeout(120)
 @SuppressWarnings("AddressSelection") // loopback has one address
+@Tag("slow")
 final class BadInputTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code pando host} as a process. */
 @EnabledOnOs(OS.LINUX)
 @Timeout(120)
+@Tag("slow")
 final class HostProcessTest {
     @Test
     void aHostReadsItsSettingsExitsWithZeroOnSigtermAndResumesItsGroups(@TempDir Path folder) throws Exception {

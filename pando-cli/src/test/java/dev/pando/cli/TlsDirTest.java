@@ -28,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ import picocli.CommandLine.Mixin;
 
 /** Runs real members and client commands with {@code --tls-dir} and the files of {@code pando certs}. */
 @Timeout(180)
+@Tag("slow")
 final class TlsDirTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs members and client commands with key stores and SPIFFE certificates. */
 @Timeout(120)
+@Tag("slow")
 final class TlsFileOptionsTest {
     private static final Path CERTIFICATES =
             Path.of("../pando-transport/src/test/resources/dev/pando/transport/testing/certificates");

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Many clients that mostly wait. */
+@Tag("slow")
 class FollowersTest {
     private static final int MANY = Integer.getInteger("pando.followers", 1_000);
 
@@ -83,7 +84,6 @@ class FollowersTest {
     @ParameterizedTest
     @EnumSource(Format.class)
     @Timeout(30)
-    @Tag("slow")
     void whoHasGoneIsNoticedThoughNothingIsAppended(Format format) throws IOException {
         try (SocketChannel follower = follow(format.contentType())) {
             readUntil(follower, "\r\n\r\n");

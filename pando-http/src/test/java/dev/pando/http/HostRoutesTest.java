@@ -21,12 +21,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A host's own routes, and a member's routes for each of its replicas. */
 @Timeout(60)
+@Tag("slow")
 class HostRoutesTest {
     private static final String TOKEN = "0123456789abcdef";
     private static final String READ_TOKEN = "fedcba9876543210";

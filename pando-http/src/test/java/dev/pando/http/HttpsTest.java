@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The same files as at the member's own port say who may ask. */
 @Timeout(60)
+@Tag("slow")
 class HttpsTest {
     private static final String TOKEN = "0123456789abcdef";
     private static final TestAuthority AUTHORITY = new TestAuthority("authority");
@@ -160,7 +161,6 @@ class HttpsTest {
 
     @Test
     @Timeout(20) // after 30 s they would end in any case
-    @Tag("slow")
     void headersThatDoNotEndAreBoundedHereToo() throws Exception {
         try (HttpServer server = options().start(member, ":0")) {
             SlowClientTest.assertThatTheMostHeadersEnd(
@@ -237,7 +237,6 @@ class HttpsTest {
 
     /** No file has changed, and whoever follows was let in while it was valid. */
     @Test
-    @Tag("slow")
     void whoFollowsIsSentAwayWhenItsCertificateExpires() throws Exception {
         try (HttpServer server = options().start(member, ":0")) {
             KeyPair keys = TestAuthority.keys("EC", 256);

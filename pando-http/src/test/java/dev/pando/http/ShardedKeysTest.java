@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The keys of a sharded map, through a host that has only some of the shards. */
 @Timeout(60)
+@Tag("slow")
 class ShardedKeysTest {
     private static final String HERE = "data-0-of-2";
     private static final String THERE = "data-1-of-2";
@@ -135,7 +136,6 @@ class ShardedKeysTest {
     }
 
     @Test
-    @Tag("slow")
     void aReadThatTimesOutHasChangedNothing() {
         try (ServedHosts hosts = new ServedHosts(dir, 2, 2, options -> options.timeout(Duration.ofSeconds(1)))) {
             hosts.create(HERE, 0, 1);
@@ -178,7 +178,6 @@ class ShardedKeysTest {
     }
 
     @Test
-    @Tag("slow")
     void aStoppedShardTimesOutWithoutEffectWhileTheOthersServe() {
         try (ServedHosts hosts = new ServedHosts(dir, 1, 2, options -> options.timeout(Duration.ofSeconds(2)))) {
             hosts.create(HERE, 0);

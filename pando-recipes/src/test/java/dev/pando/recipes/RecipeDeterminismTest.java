@@ -14,9 +14,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The recipes' state machines pass the simulation that applications use for their own. */
+@Tag("slow")
 final class RecipeDeterminismTest {
     /** Generators choose among this many of the latest versions, tokens or ids, so that many of them are valid. */
     private static final int RECENT = 4;

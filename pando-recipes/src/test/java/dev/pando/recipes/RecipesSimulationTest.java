@@ -14,10 +14,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Members crash and compact their logs while they are used: each operation takes effect once, and all end up the same. */
+@Tag("slow")
 final class RecipesSimulationTest {
     private static final int OPERATIONS = 600;
 

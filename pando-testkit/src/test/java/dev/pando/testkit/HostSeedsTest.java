@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs fixed seeds of hosts with many groups. For more, run {@code ./pando sim --groups 4 --seeds N}. */
+@Tag("slow")
 final class HostSeedsTest {
     private static final SimulationOptions FULL =
             SimulationOptions.DEFAULT.members(3, 5).groups(3).operationsPerSecond(60);
@@ -31,7 +32,6 @@ final class HostSeedsTest {
     }
 
     @Test
-    @Tag("slow")
     void noSeedFindsAViolation() {
         List<SimulationResult> results = simulate(FULL, 12);
 
@@ -44,7 +44,6 @@ final class HostSeedsTest {
     /** One seed leaves a learner without an address, and the other an fsync failure that no call has met yet. */
     @ParameterizedTest
     @ValueSource(longs = {41003303, 41003177})
-    @Tag("slow")
     void faultsWhoseEffectsOutlastTheHealingAreRepaired(long seed) {
         SimulationOptions options = SimulationOptions.DEFAULT
                 .members(3, 5)

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One seed decides everything, runs count, and limits of the plan leave the rest of it alone. */
+@Tag("slow")
 final class SimulationTest {
     private static final SimulationOptions SHORT =
             SimulationOptions.DEFAULT.members(3, 5).faultTime(Duration.ofSeconds(5));
@@ -35,7 +36,6 @@ final class SimulationTest {
     }
 
     @Test
-    @Tag("slow")
     void noStateIsSharedBetweenRuns() {
         long alone = Simulation.run(SHORT, 11).traceHash();
         LongStream.range(1, 6).forEach(seed -> Simulation.run(SHORT, seed));
@@ -43,7 +43,6 @@ final class SimulationTest {
     }
 
     @Test
-    @Tag("slow")
     void everyKindOfFaultComesAbout() {
         for (FaultKind kind : FaultKind.values()) {
             if (!kind.canOccur(false)) {
@@ -66,7 +65,6 @@ final class SimulationTest {
     }
 
     @Test
-    @Tag("slow")
     void mistakesAreContainedAndReplayExactly() {
         SimulationOptions options =
                 SHORT.logUse(LogUse.MACHINES).operationsPerSecond(50).faults(FaultKind.MISTAKES);
@@ -117,7 +115,6 @@ final class SimulationTest {
     }
 
     @Test
-    @Tag("slow")
     void aRunCountsOnlyIfItSaysSomething() {
         SimulationResult good = Simulation.run(SimulationOptions.DEFAULT, 1);
         assertThat(good.counts()).isTrue();

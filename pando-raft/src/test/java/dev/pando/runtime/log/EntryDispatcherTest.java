@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class EntryDispatcherTest {
     private static final int ENTRY_BYTES = 32 << 10;
 
@@ -228,7 +229,6 @@ final class EntryDispatcherTest {
     }
 
     @Test
-    @Tag("slow")
     void whoeverLagsNoEntryIsLostOrRepeated() {
         for (int seed = 0; seed < 200; seed++) {
             delivery = newDelivery();

@@ -10,6 +10,7 @@ import dev.pando.transport.TlsOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -19,6 +20,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
 /** Starts members with key stores, SSL bundles and SPIFFE certificates, and connects to them. */
+@Tag("slow")
 final class ConfiguredTlsTest {
     private static final Path CERTIFICATES = Path.of(System.getProperty("pando.root", ".."))
             .resolve("pando-transport/src/test/resources/dev/pando/transport/testing/certificates")

@@ -29,6 +29,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** An application as it would be deployed, three times, each with a member of one cluster. */
+@Tag("slow")
 final class ThreeInstancesTest {
     @TempDir
     Path dir;
@@ -89,7 +90,6 @@ final class ThreeInstancesTest {
     }
 
     @Test
-    @Tag("slow")
     void anInstanceWithPeersListensOnItsOwnPortAndReplacesItsPredecessor() {
         ConfigurableApplicationContext first = run("one", "--pando.listen=:0", "--pando.found=true");
         String address = member(first).self().address();
@@ -132,7 +132,6 @@ final class ThreeInstancesTest {
     }
 
     @Test
-    @Tag("slow")
     void anInstanceThatLeftJoinsAgainAtItsNextStart() {
         ConfigurableApplicationContext first = run("one", "--pando.listen=:0", "--pando.found=true");
         String[] guest = {

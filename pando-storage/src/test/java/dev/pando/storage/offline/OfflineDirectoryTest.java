@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What is told of a directory, sound or damaged, and what is done to it. */
 @ParameterizedClass
 @EnumSource(SegmentFormat.class)
+@Tag("slow")
 class OfflineDirectoryTest {
     private static final Path DIRECTORY = Path.of("/data");
     private static final Path LOG = DIRECTORY.resolve("groups/0000000000000007/log");

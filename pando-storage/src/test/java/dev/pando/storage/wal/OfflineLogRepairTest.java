@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A log in which something has rotted is put together again from what other members have. */
 @ParameterizedClass
 @EnumSource(SegmentFormat.class)
+@Tag("slow")
 public class OfflineLogRepairTest {
     @Parameter
     private SegmentFormat format = SegmentFormat.PLAIN;
@@ -220,7 +221,6 @@ public class OfflineLogRepairTest {
      * interruption.
      */
     @Test
-    @Tag("slow")
     void nothing_else_in_a_lost_block_is_taken_for_torn_when_a_part_of_it_is_back() throws IOException {
         for (boolean together : new boolean[] {false, true}) {
             Set<String> met = new TreeSet<>();
@@ -365,7 +365,6 @@ public class OfflineLogRepairTest {
     }
 
     @Test
-    @Tag("slow")
     void two_members_that_have_lost_different_records_help_each_other() throws IOException {
         Damage.Stored stored = Damage.log(format, true);
         List<LogEntry> entries = stored.entries();

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Logs whose damage can't just be put back: the leader has other entries there, or none any more. */
 @ParameterizedClass
 @EnumSource(SegmentFormat.class)
+@Tag("slow")
 class RepairByLeaderTest {
     @Parameter
     private SegmentFormat format = SegmentFormat.PLAIN;

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Bits that flip, and files that are cut off, lost or misplaced: never wrong data, and a refusal says where. */
 @ParameterizedClass
 @EnumSource(SegmentFormat.class)
+@Tag("slow")
 class RotTest {
     @Parameter
     private SegmentFormat format = SegmentFormat.PLAIN;
@@ -64,7 +65,6 @@ class RotTest {
     }
 
     @Test
-    @Tag("slow")
     void s25_any_flipped_bit_in_a_log_that_was_closed_is_refused_or_does_no_harm() throws IOException {
         Damage.Stored stored = Damage.log(format, true);
         HardState hardState = hardStateOf(stored);
@@ -192,7 +192,6 @@ class RotTest {
 
     /** A write that the disk put into the wrong place, or a stale copy of a block. */
     @Test
-    @Tag("slow")
     void a_misplaced_or_stale_block_is_never_taken_for_entries() throws IOException {
         Damage.Stored stored = Damage.log(format, true);
         HardState hardState = hardStateOf(stored);

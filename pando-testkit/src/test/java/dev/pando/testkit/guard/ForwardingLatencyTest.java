@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.testkit.guard.CountedCluster.Route;
 import dev.pando.testkit.guard.CountedCluster.Timing;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks, on virtual time, that the leader does not delay a commit index that a forwarding follower waits for. */
+@Tag("slow")
 final class ForwardingLatencyTest {
     @ParameterizedTest
     @CsvSource({

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.testkit.guard.CountedCluster.Api;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares {@link GuardTest}'s counts for a raw log, with a subscriber on each member, to a state machine's. */
+@Tag("slow")
 final class RawLogGuardTest {
     private static final int ENTRIES = 8_000;
     private static final int MEMBERS = 3;

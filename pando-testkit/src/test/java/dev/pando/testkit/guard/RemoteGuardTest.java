@@ -1,9 +1,11 @@
 package dev.pando.testkit.guard;
 
 import dev.pando.testkit.guard.CountedCluster.Route;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The counts of {@link GuardTest} for commands that reach the leader over the network. They include the client's. */
+@Tag("slow")
 final class RemoteGuardTest {
     @Test
     void commandsOfAClientCostWhatIsStated() {

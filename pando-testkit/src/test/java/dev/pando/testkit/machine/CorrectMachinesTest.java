@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Correct state machines pass, however unusual their snapshots, results and fields are. */
+@Tag("slow")
 final class CorrectMachinesTest {
 
     @Test
@@ -80,7 +81,6 @@ final class CorrectMachinesTest {
     }
 
     @Test
-    @Tag("slow")
     void hashOrderAndDatesInSnapshotsCachesAndMetricsAreNoDefects() {
         assertThat(Ledger.simulation(Untidy::new).run()).hasSize(1);
         assertThat(Ledger.simulation(Untidy::new).queries(Ledger::account).run())

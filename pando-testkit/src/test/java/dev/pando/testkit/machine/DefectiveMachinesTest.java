@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each defect is reported under its own name, at the first command that shows it. */
+@Tag("slow")
 final class DefectiveMachinesTest {
     private static final String FIRST = "The first difference is at ";
 
@@ -157,7 +158,6 @@ final class DefectiveMachinesTest {
     }
 
     @Test
-    @Tag("slow")
     void firstDifferenceIsExactAlthoughLargeSnapshotsAreRarelyCompared() {
         Violation violation = failure(
                 () -> new Ledger.WithNumber() {

@@ -195,11 +195,11 @@ final class BackupServingTest {
         readCorruptSnapshot();
 
         CompletableFuture<Response> again = open(true);
-        cluster.runUntil(again::isDone, 32_000, "the backup has timed out");
+        cluster.runUntil(again::isDone, 52_000, "the backup has timed out");
 
         assertThat(cluster.failureOf(again))
                 .isInstanceOf(NoLeaderException.class)
-                .hasMessage("No member sent its snapshot or entries for 30 s. The member at " + serving.address()
+                .hasMessage("No member sent its snapshot or entries for 50 s. The member at " + serving.address()
                         + " could not serve the request. Its snapshot is corrupt.");
     }
 

@@ -44,6 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients share a member's threads and memory, and none of them holds up the others. */
+@Tag("slow")
 final class ClientSelectorsTest {
     private static final TestAuthority AUTHORITY = new TestAuthority("authority");
     private static final Hello CLIENT = Hello.client(ClusterId.UNKNOWN);
@@ -125,7 +126,6 @@ final class ClientSelectorsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("slow")
     void aStormOfClientsAndAMemberAmongThemAllGetIn(boolean usesTls) throws Exception {
         int port = listen(options(usesTls), acceptor).port();
         TcpTransport crowd = closing(new TcpTransport(options(usesTls).build()));

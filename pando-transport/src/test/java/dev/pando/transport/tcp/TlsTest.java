@@ -23,12 +23,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who gets in, as what, and for how long. */
+@Tag("slow")
 final class TlsTest {
     private static final TestAuthority AUTHORITY = new TestAuthority("authority");
     private static final TestAuthority NEXT = new TestAuthority("next authority");

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What can be in the three files, and what is said of what can't. */
+@Tag("slow")
 final class CredentialFilesTest {
     private static final TestAuthority AUTHORITY = new TestAuthority("authority");
     private static final String[] NAMES = {"DNS:localhost", "URI:pando:member"};
@@ -49,7 +50,6 @@ final class CredentialFilesTest {
     /** Each as PKCS #8, and as its kind was written before: RSA PRIVATE KEY, EC PRIVATE KEY. */
     @ParameterizedTest
     @CsvSource({"RSA,2048", "EC,256", "EC,384", "EC,521", "Ed25519,0"})
-    @Tag("slow")
     void allUsualKeysCanBeUsed(String algorithm, int bits) throws UnusableFileException {
         KeyPair keys = TestAuthority.keys(algorithm, bits);
         TestAuthority.Issued issued = AUTHORITY.issue(keys, Instant.now(), NAMES);

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Real members, for a second or two: that all is counted, and nothing is left. How fast they are is not looked at. */
 @Timeout(180)
+@Tag("slow")
 final class BenchCommandTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 
@@ -80,7 +81,6 @@ final class BenchCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void aMapIsReadAtAFollowerSoManyTimesASecond() throws Exception {
         JsonNode run =
                 run("bench --operation read --reads lease --at follower --rate 50 --keys 10 --seconds 1 --warm-up 0");
@@ -92,7 +92,6 @@ final class BenchCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void membersInProcessesOfTheirOwnAreLoadedByClients() throws Exception {
         JsonNode run = run("bench --processes --tls --clients 2 --in-flight 1 --seconds 1 --warm-up 0");
         assertSound(run);
@@ -105,7 +104,6 @@ final class BenchCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void aMapIsReadAtAFollowerInAProcessOfItsOwn() throws Exception {
         JsonNode run = run("bench --processes --members 2 --operation read --at follower --in-flight 4 --keys 10"
                 + " --seconds 1 --warm-up 0");
@@ -114,7 +112,6 @@ final class BenchCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void whereItFailsNothingIsLeftEither() throws Exception {
         FakeCluster unreachable = new FakeCluster();
         unreachable.refusal = new ClosedException("This machine has no network.");
@@ -126,7 +123,6 @@ final class BenchCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void severalLoadsGiveATableWithARowEach() throws Exception {
         assertThat(cli.run(
                         "bench",
@@ -150,7 +146,6 @@ final class BenchCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void snapshotsAreTakenMeanwhileAndRestored() throws Exception {
         JsonNode run = run("bench snapshots --members 2 --entries 2000 --rounds 1 --rate 200");
         assertSound(run.path("without"));
@@ -161,7 +156,6 @@ final class BenchCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void aMemberThatWasKilledHalfWayGoesOnWithItsSnapshot() throws Exception {
         JsonNode run =
                 run("bench join --members 1 --snapshot 16 --snapshot-rate 8MiB --heap 64MiB --rate 100 --seconds 1");

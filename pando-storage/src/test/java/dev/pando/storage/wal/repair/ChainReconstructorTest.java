@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Segments whose header is damaged, or that are cut off or missing, are put together again like any other damage. */
 @ParameterizedClass
 @EnumSource(SegmentFormat.class)
+@Tag("slow")
 class ChainReconstructorTest {
     @Parameter
     private SegmentFormat format = SegmentFormat.PLAIN;
@@ -98,7 +99,6 @@ class ChainReconstructorTest {
 
     /** So that a file can be put back, or the directory be copied or read. */
     @Test
-    @Tag("slow")
     void nothing_is_changed_before_others_have_helped() throws IOException {
         int helpless = 0;
         Damage.Stored stored = Damage.log(format, true);
@@ -366,7 +366,6 @@ class ChainReconstructorTest {
 
     /** Headers end with a block, and so may the frame after them. */
     @Test
-    @Tag("slow")
     void a_frame_at_the_beginning_of_a_later_block_is_not_the_first() throws IOException {
         LogOptions large = Damage.options().withSegmentBytes(64 << 10);
         boolean beginsBlock = false;
@@ -392,7 +391,6 @@ class ChainReconstructorTest {
 
     /** Nobody needs what was in the frames that are lost with the header; but the segment begins later now, and its sidecar knows nothing of that. */
     @Test
-    @Tag("slow")
     void a_segment_may_begin_with_a_later_frame_where_a_snapshot_stands_for_the_others() throws IOException {
         int begunLater = 0;
         for (int length = 3800; length < SegmentHeader.BLOCK_BYTES; length += 8) {
@@ -493,7 +491,6 @@ class ChainReconstructorTest {
     }
 
     @Test
-    @Tag("slow")
     void a_crash_in_the_middle_leaves_what_can_be_repaired() throws IOException {
         Damage.Stored stored = Damage.log(format, true);
         int crashes = 0;
