@@ -90,7 +90,6 @@
                   <goal>test</goal>
                 </goals>
                 <configuration>
-                  <excludedGroups>slow</excludedGroups>
                   <excludes>
                     <exclude>**/*$*</exclude>
                     <exclude>**/*FileDiskTest</exclude>

@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members that come back at other addresses, and copies of data directories that try to: on real sockets and files. */
 @Timeout(120)
+@Tag("slow")
 final class AddressChangeTest {
     @TempDir
     Path dir;

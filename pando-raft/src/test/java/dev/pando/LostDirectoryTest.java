@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A running member whose data directory is deleted, moved or replaced, on real files. */
 @Timeout(120)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows cannot move a directory with open files")
+@Tag("slow")
 final class LostDirectoryTest {
     private static final String LOOPBACK = "127.0.0.1:0";
     private static final String LOG = "a/groups/0000000000000000/log";

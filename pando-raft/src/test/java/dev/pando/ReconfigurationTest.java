@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Several members change at once, read replicas, and members that take the place of others, on real sockets and files. */
 @Timeout(120)
+@Tag("slow")
 final class ReconfigurationTest {
     @TempDir
     Path dir;
@@ -168,7 +169,6 @@ final class ReconfigurationTest {
     }
 
     @Test
-    @Tag("slow")
     void aMemberThatLostItsDiskIsReplacedAtItsAddressOnceItIsSilent() {
         Member seed = seed();
         Member second = voter();

@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lines that are read, or handed to the member, while something else happens. */
 @Timeout(20)
+@Tag("slow")
 class LineAppendsTest {
     private static final String LINES = "application/x-ndjson";
     private static final String LINE = "{\"payload\": \"a\"}\n";

@@ -7,10 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the README's example as a program, changing only its ports. */
+@Tag("slow")
 final class ReadmeTest {
     private static final String PROGRAM = """
         import static java.nio.charset.StandardCharsets.UTF_8;

@@ -10,6 +10,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.Map;
 import org.assertj.core.api.InstanceOfAssertFactories;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.springframework.test.util.ReflectionTestUtils;
  * Health and metrics in an application with every auto-configuration. Runs on Spring Boot 3 and 4, so it names none of
  * the Actuator types, whose packages differ.
  */
+@Tag("slow")
 final class ActuatorTest {
     @TempDir
     Path dir;

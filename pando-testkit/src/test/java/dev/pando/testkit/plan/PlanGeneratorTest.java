@@ -22,7 +22,7 @@ final class PlanGeneratorTest {
     @Test
     void otherKindsGoOnAsBefore() {
         assertThat(EnumSet.copyOf(kinds(DEFAULT.often(FaultKind.MEMBERSHIP))))
-                .isEqualTo(EnumSet.range(FaultKind.CRASH, FaultKind.FALSE_RESETS));
+                .isEqualTo(EnumSet.complementOf(EnumSet.range(FaultKind.CRASH_IN_REPLAY, FaultKind.TORN_JOURNAL)));
     }
 
     @Test

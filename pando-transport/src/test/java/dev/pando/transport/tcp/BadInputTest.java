@@ -23,11 +23,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What strangers send to the port costs them their connection, and nobody else anything. */
+@Tag("slow")
 final class BadInputTest {
     /** Nothing is closed because time is up, so that what is closed was closed for what it said. */
     private static TcpOptions.Builder patient() {

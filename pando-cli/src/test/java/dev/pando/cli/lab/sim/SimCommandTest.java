@@ -356,7 +356,8 @@ final class SimCommandTest {
                 .contains(", wipe, transfer, remove, remove-dead, reconfigure, replace, move, crash-in-install,"
                         + " bad-command, poison-command, mismatched-resume, mismatched-join, unused-machine,"
                         + " throwing-snapshot, idle-deadline, slow-link, false-resets, crash-in-replay,"
-                        + " corrupt-journal, close-replica, recreate-group, large-writes, torn-journal, or membership"
+                        + " corrupt-journal, close-replica, recreate-group, large-writes, torn-journal, local-halt,"
+                        + " divergence, failed-restore, or membership"
                         + " or mistakes for a"
                         + " group of faults (all and none cannot be combined with other names)");
     }
