@@ -3,6 +3,7 @@ package dev.pando.testkit.workload;
 import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
 import dev.pando.NotDoneException;
+import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.testkit.Violation;
@@ -23,6 +24,8 @@ import java.util.function.Consumer;
  */
 final class HealthyOperations {
     static final String NAME = "HealthyMachinesServe";
+
+    private static final long MIN_HALT_LIMIT_BYTES = 4 << 20;
 
     private final Cluster cluster;
     private final ClusterHistory history;
@@ -49,10 +52,16 @@ final class HealthyOperations {
                 ? !isOwnHalt(type, halted.index())
                 : (cause instanceof NotDoneException && message.contains("state machine"))
                         || (message.contains("session") && !mayLoseSession(host) && !isLeftInDoubt(host, message));
-        if (isCausedByMistake) {
+        if (isCausedByMistake && !isAtHaltLimit(message)) {
             onViolation.accept(
                     new Violation(NAME, "a sound operation on " + type + " failed on " + host + ": " + cause, cause));
         }
+    }
+
+    /** A halt may stop all commands, but only once the log has outgrown the smallest limit. */
+    private boolean isAtHaltLimit(String message) {
+        return message.contains("the log has reached its size limit")
+                && Entries.bytesOf(history.committed()) >= MIN_HALT_LIMIT_BYTES;
     }
 
     /** Records that a client sent a bad command while the log could not hold a rejection entry. */
