@@ -226,7 +226,8 @@ public final class StateMachineRunner
     @Override
     public @Nullable String whyNotSkippable(long index) {
         String obstacle = halts.whyNotSkippable(index);
-        return obstacle == null && index <= snapshots.coveredIndex()
+        long covered = snapshots.coveredIndex(); // if it is ahead of the applied index, it may include the skip
+        return obstacle == null && index <= covered && covered <= appliedIndex()
                 ? "another member has applied it, and this member has a copy of its snapshot. Restart this member."
                 : obstacle;
     }
