@@ -42,7 +42,7 @@ final class MapHistorySample implements RecipeSample {
         try (MapSubscription<MapValue> watch = map.watch(FIRST_KEY, version)) {
             for (int i = 0; i < 2; i++) { // the watch has asked for persistence before it fetches a second time
                 map.put(FIRST_KEY, new byte[0]);
-                watch.next(TIMEOUT).orElseThrow();
+                var unused = watch.next(TIMEOUT).orElseThrow();
             }
         }
     }
