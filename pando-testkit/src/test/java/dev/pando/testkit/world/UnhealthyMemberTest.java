@@ -86,6 +86,9 @@ final class UnhealthyMemberTest extends BuildsScenario {
 
     @Test
     void leaderStaysWhenACommandHaltsEveryMemberAndIsSkipped() {
+        // One follower stores the command, but learns late that it is committed.
+        cluster.network().delays(first.host(), third.host(), 400_000_000, 400_000_000);
+        cluster.runFor(2_000);
         long index = poison();
         cluster.runFor(10_000);
         cluster.await(member(second).skipAsync(index));
