@@ -2,6 +2,8 @@ package dev.pando.compatibility.programs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pando.ClosedException;
+import dev.pando.CompactedException;
 import dev.pando.Entry;
 import dev.pando.Listener;
 import dev.pando.PandoClient;
@@ -17,6 +19,7 @@ import java.util.List;
  */
 public final class MapClient {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final int MAX_ROUNDS = 10;
 
     private MapClient() {}
 
@@ -27,19 +30,35 @@ public final class MapClient {
         try (PandoClient client = PandoClient.connect(via, TIMEOUT)) {
             ReplicatedMap map = ReplicatedMap.of(client, Load.MAP_NAME);
             if (Boolean.parseBoolean(args[2])) {
-                long from = client.status().commitIndex();
-                expectFailure("no state machine", () -> ReplicatedMap.of(client, "unknown")
-                        .put(key, value));
-                // A rejected raw append closes an older client.
-                try (PandoClient other = PandoClient.connect(via, TIMEOUT)) {
-                    expectFailure("belongs to its state machines", () -> other.append(value));
+                // The members compact under load, and may pass the start of the tail.
+                for (int round = 1; !tailsPastNewEntries(client, via, key); round++) {
+                    if (round == MAX_ROUNDS) {
+                        throw new IllegalStateException("The tail ended early in each of " + round + " rounds.");
+                    }
                 }
-                map.put("expiring", value, 1);
-                awaitTimer(client, from);
             }
             long version = map.put(key, value);
             System.out.println(
                     version + " " + new String(map.get(key).orElseThrow().bytes(), UTF_8));
+        }
+    }
+
+    private static boolean tailsPastNewEntries(PandoClient client, List<String> via, String key) {
+        byte[] value = key.getBytes(UTF_8);
+        long from = client.status().commitIndex();
+        expectFailure(
+                "no state machine", () -> ReplicatedMap.of(client, "unknown").put(key, value));
+        // A rejected raw append closes an older client.
+        try (PandoClient other = PandoClient.connect(via, TIMEOUT)) {
+            expectFailure("belongs to its state machines", () -> other.append(value));
+        }
+        ReplicatedMap.of(client, Load.MAP_NAME).put("expiring", value, 1);
+        try {
+            awaitTimer(client, from);
+            return true;
+        } catch (CompactedException | ClosedException e) { // a 0.1 client reports a compaction as the latter
+            System.err.println("The tail ended: " + e);
+            return false;
         }
     }
 
