@@ -8,15 +8,22 @@ import java.util.Optional;
 /**
  * The result of {@link Groups#list}. The hosts respond at slightly different times.
  *
- * @param groups sorted by name. A name that was started more than once appears once for each cluster
+ * @param groups sorted by name, and the shards of a map by number.
+ *     A name that was started more than once appears once for each cluster
  * @param hosts sorted by address
+ * @param fleet empty if the hosts are standalone
  * @apiNote Application API.
  * @since 0.2
  */
-public record GroupListing(List<Group> groups, List<HostLoad> hosts) {
+public record GroupListing(List<Group> groups, List<HostLoad> hosts, Optional<Fleet> fleet) {
     public GroupListing {
         groups = List.copyOf(groups);
         hosts = List.copyOf(hosts);
+    }
+
+    /** Creates a listing of standalone hosts. */
+    public GroupListing(List<Group> groups, List<HostLoad> hosts) {
+        this(groups, hosts, Optional.empty());
     }
 
     /**
@@ -26,6 +33,7 @@ public record GroupListing(List<Group> groups, List<HostLoad> hosts) {
      * @param leader the address of the leader's host; empty if no replica that responded leads
      * @param replicas sorted by host
      * @param trouble what is wrong or unfinished, or empty if nothing is
+     * @param isOrphan whether the fleet keeps this cluster's data, but gives clients no access to it
      */
     public record Group(
             String name,
@@ -34,9 +42,36 @@ public record GroupListing(List<Group> groups, List<HostLoad> hosts) {
             long term,
             long commitIndex,
             List<Replica> replicas,
-            String trouble) {
+            String trouble,
+            boolean isOrphan) {
         public Group {
             replicas = List.copyOf(replicas);
+        }
+
+        /** Creates a group that is no orphan. */
+        public Group(
+                String name,
+                Optional<ClusterId> cluster,
+                Optional<String> leader,
+                long term,
+                long commitIndex,
+                List<Replica> replicas,
+                String trouble) {
+            this(name, cluster, leader, term, commitIndex, replicas, trouble, false);
+        }
+
+        /** Returns whether the group has a healthy leader, and a majority of its voters are running and healthy. */
+        public boolean canServe() {
+            List<Replica> voters = replicas.stream()
+                    .filter(replica ->
+                            replica.role().equals("leader") || replica.role().equals("voter"))
+                    .toList();
+            List<String> healthy = voters.stream()
+                    .filter(voter ->
+                            voter.state().equals("running") && voter.problem().isEmpty())
+                    .map(Replica::host)
+                    .toList();
+            return leader.filter(healthy::contains).isPresent() && 2 * healthy.size() > voters.size();
         }
     }
 

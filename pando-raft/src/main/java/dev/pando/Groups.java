@@ -4,20 +4,21 @@ import dev.pando.core.membership.ClusterId;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Lists, creates, restores, deletes and moves the groups of a set of {@linkplain Host hosts}. Obtain it from
  * {@link PandoClient#groups}. All methods block and are thread-safe. They throw {@link IllegalStateException} on the
  * threads that run a host's state machines and complete its futures, which an operation may need.
  *
- * <p>Each call starts by asking the hosts for their replicas: the hosts that the client was given, and all that those
- * know. New replicas go to hosts that the client was given or that already have a replica, so name an empty host when
- * you connect.
+ * <p>A change first enrols the hosts that the client was given in one {@link Fleet}, unless they belong to it already.
+ * From then on, one address is enough. The fleet records each change as an operation, which its controller runs to
+ * the end, whatever happens to the caller. A change throws {@link NoLeaderException} if the fleet's metadata group has
+ * no quorum, and {@link NotDoneException} if a host must be upgraded first; nothing has changed then.
  *
- * <p>A call has no timeout while the hosts stay connected. If a request to a host fails, the call throws the host's
- * exception, and the steps that were completed stay in effect. An interrupt or a lost response causes
- * {@link OutcomeUnknownException}. In either case, repeat the call; after {@link #create}, call {@link #ensure}.
- * The client's next change first waits up to three seconds for the requests that an interrupt has left in flight.
+ * <p>A call waits for as long as its operation makes progress. If the operation fails, the call throws the cause, and
+ * the completed steps stay in effect. The call throws {@link OutcomeUnknownException} if the thread is interrupted, or
+ * the operation is blocked or out of reach for the client's timeout. Use {@link #follow} or {@link #cancel} then.
  *
  * @apiNote Application API.
  * @since 0.2
@@ -38,13 +39,14 @@ public interface Groups {
     String addressOf(String host);
 
     /**
-     * Creates groups on the hosts that have the fewest replicas, many at a time. If the groups may exist, call
+     * Creates groups on the healthy hosts that have the fewest replicas, spread over zones.
+     * If the groups may exist, call
      * {@link #ensure} instead.
      *
      * @param replicas the number of voters in each group, each on a different host
-     * @throws GroupExistsException if any host has a replica of one of the groups; nothing has changed
+     * @throws GroupExistsException if one of the groups exists or is being created; nothing has changed
      * @throws NotDoneException if there are too few hosts; nothing has changed
-     * @throws NoLeaderException if a host does not respond, because it may have such a group; nothing has changed
+     * @throws NoLeaderException if a host that is not enrolled yet does not respond, because it may have such a group
      * @throws IllegalArgumentException if a name is not {@linkplain Host valid}, or {@code replicas} is below 1
      */
     void create(List<String> names, int replicas);
@@ -55,8 +57,8 @@ public interface Groups {
     }
 
     /**
-     * Like {@link #create(List, int)}, but accepts groups that exist, and adds voters to those that have too few. This
-     * completes an interrupted {@code create}. It never removes a replica.
+     * Like {@link #create(List, int)}, but accepts groups that exist, and adds voters to those that have too few. Any
+     * number of callers may do this at once. It never removes a replica.
      *
      * @return the names of the groups that it created or extended
      */
@@ -64,7 +66,8 @@ public interface Groups {
 
     /**
      * Like {@link #create(List, int)}, but gives each group the contents of a {@linkplain PandoClient#backup backup} of
-     * any group or single cluster. Each group is a new cluster. Its backup is sent to one host, and the others join.
+     * any group or single cluster. Each group is a new cluster. The call first sends each backup to two hosts, and
+     * the operation is recorded after that.
      *
      * @param backups the local backup file of each group name
      * @param advanceIndexBy 0, or as for {@link RaftOptions#restore(String, Path, long)}
@@ -74,25 +77,24 @@ public interface Groups {
     void restore(Map<String, Path> backups, int replicas, long advanceIndexBy);
 
     /**
-     * Permanently deletes groups and their data: the members leave, and the last one is deleted. A group that has lost
-     * its quorum is stopped and deleted on each host.
+     * Permanently deletes groups and their data, whether or not they have a quorum. A host that is down deletes its
+     * replicas when it returns.
      *
      * @return the names of the groups that existed
      * @throws NotDoneException if a name belongs to several clusters; nothing has changed
-     * @throws NoLeaderException if a host does not respond, or a group is electing a leader; nothing has changed
      */
     List<String> delete(List<String> names);
 
     /**
-     * Like {@link #delete(List)}, for one cluster of a name that was started more than once. A replica that has
-     * lost its cluster id is spared, unless the cluster lists its member id.
+     * Like {@link #delete(List)}, for one cluster of a name that was started more than once, or for an orphan. A
+     * replica that has lost its cluster id is spared.
      *
      * @return whether the cluster existed
      */
     boolean delete(String name, ClusterId cluster);
 
     /**
-     * Runs {@link Host#resume} on a host.
+     * Runs {@link Host#resume} on a host. An orphan thereby becomes an ordinary group, if its name is free.
      *
      * @throws UnknownGroupException if the host has no replica of the group
      */
@@ -116,7 +118,7 @@ public interface Groups {
      * change. The number of voters therefore never changes. A read replica counts as an unfinished move, to complete or
      * remove, unless its host's options for the group include {@link RaftOptions#readReplica}.
      *
-     * @throws NoLeaderException if a host that is not being drained does not respond; nothing has changed
+     * @throws NoLeaderException if a host that has replicas and is not drained does not respond; nothing has changed
      * @throws NotDoneException as for {@link #drain}
      */
     RebalanceReport rebalance(RebalanceOptions options);
@@ -128,7 +130,7 @@ public interface Groups {
 
     /**
      * Moves all voters off a host, which may be dead, and removes its other replicas. Unlike {@link #rebalance}, it
-     * leaves the other hosts' replicas where they are.
+     * leaves the other hosts' replicas where they are. The host receives no replicas until {@link #undrain} is called.
      *
      * @throws NotDoneException if too few hosts would remain, in which case nothing has changed; or if some groups
      *     cannot be moved, for example because they have no leader, in which case the others were moved
@@ -138,5 +140,83 @@ public interface Groups {
     /** Drains a host with the default options. */
     default RebalanceReport drain(String host) {
         return drain(host, RebalanceOptions.defaults());
+    }
+
+    /**
+     * Lets a drained host receive replicas again, and cancels its running drains. Nothing moves until a rebalance.
+     *
+     * @throws NotDoneException if the fleet has no such host
+     * @since 0.3
+     */
+    default void undrain(String host) {
+        throw unsupported("undrain");
+    }
+
+    /**
+     * Makes the fleet forget a host that is permanently down. This moves no replica, so {@linkplain #drain drain} the host
+     * first. If the host ever starts again, it rejoins the fleet.
+     *
+     * @return whether the fleet had the host
+     * @throws NotDoneException if the host responds
+     * @since 0.3
+     */
+    default boolean removeHost(String host) {
+        throw unsupported("removeHost");
+    }
+
+    /**
+     * Builds a new fleet from the hosts that respond, after the metadata group has permanently lost its majority. This
+     * deletes no group, and forgets all operations. New names are then refused until each lost host is drained or removed.
+     *
+     * @throws NotDoneException if the metadata group has a quorum, or there is no fleet
+     * @since 0.3
+     */
+    default void rebuildFleet() {
+        throw unsupported("rebuildFleet");
+    }
+
+    /**
+     * Returns the running and the recently ended operations, oldest first; none if the hosts are standalone.
+     *
+     * @since 0.3
+     */
+    default List<Fleet.Operation> operations() {
+        throw unsupported("operations");
+    }
+
+    /**
+     * Waits until an operation has ended, and returns it, also if it has failed.
+     *
+     * @throws NotDoneException if the fleet has no such operation
+     * @since 0.3
+     */
+    default Fleet.Operation follow(long operation) {
+        throw unsupported("follow");
+    }
+
+    /**
+     * Ends an operation. Completed steps stay in effect, those in flight finish, and a drained host stays drained.
+     *
+     * @return false if the operation had already ended
+     * @throws NotDoneException if the fleet has no such operation, or it is a deletion, which takes effect at once
+     * @since 0.3
+     */
+    default boolean cancel(long operation) {
+        throw unsupported("cancel");
+    }
+
+    /**
+     * Returns a view of these groups that reports the progress of each operation that it starts or follows. The calling
+     * thread runs the listener once the operation is recorded, and then after each change. If the listener throws, the
+     * call ends with that exception, and the operation continues.
+     *
+     * @since 0.3
+     */
+    default Groups withProgress(Consumer<Fleet.Operation> listener) {
+        throw unsupported("withProgress");
+    }
+
+    private UnsupportedOperationException unsupported(String method) {
+        return new UnsupportedOperationException(getClass().getName() + " does not implement " + method + "().");
     }
 }

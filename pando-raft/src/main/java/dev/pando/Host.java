@@ -28,10 +28,11 @@ public interface Host extends AutoCloseable {
     String address();
 
     /**
-     * Creates a group with its first member on this host. Call it on one host only: the same name started twice is two
-     * clusters.
+     * Creates a group with its first member on this host. In a {@linkplain Fleet fleet}, only one caller succeeds.
+     * On standalone hosts, the same name started twice is two clusters.
      *
-     * @throws GroupExistsException if this host has a replica of the group, or had one that left it
+     * @throws GroupExistsException if the fleet or this host has the group, or this standalone host has left it
+     * @throws NoLeaderException if the fleet's metadata group has no quorum
      * @throws NotDoneException if the host has {@link HostOptions#maxGroups} groups
      * @throws InvalidDataException if the group's files cannot be created
      * @throws ClosedException if the host is closed
@@ -121,6 +122,15 @@ public interface Host extends AutoCloseable {
      * Returns the host's metrics. This call sends no request and wakes no idle group, but visits every replica.
      */
     HostStatus status();
+
+    /**
+     * Returns the fleet as this host last saw it; empty if the host is standalone. This call sends no request.
+     *
+     * @since 0.3
+     */
+    default Optional<Fleet> fleet() {
+        return Optional.empty();
+    }
 
     /**
      * Calls the consumer with each running member, and then with each one that starts, joins or resumes, for example

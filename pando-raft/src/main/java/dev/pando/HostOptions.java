@@ -1,11 +1,16 @@
 package dev.pando;
 
+import dev.pando.runtime.bootstrap.PeerList;
+import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The limits and thread pools of a {@link Host}. Instances are immutable: each setter returns a modified copy, and
- * rejects an invalid value immediately.
+ * The limits, thread pools and fleet settings of a {@link Host}. Instances are immutable: each setter returns a
+ * modified copy, and rejects an invalid value immediately.
  *
  * @apiNote Application API.
  * @since 0.2
@@ -14,16 +19,28 @@ public final class HostOptions {
     private static final int MAX_THREADS = 1_024;
     private static final int CPU_THREADS =
             Math.min(8, Math.max(2, Runtime.getRuntime().availableProcessors()));
-    private static final HostOptions DEFAULT = new HostOptions(10_000, CPU_THREADS, 4, group -> false, 0);
+    private static final HostOptions DEFAULT =
+            new HostOptions(10_000, CPU_THREADS, 4, group -> false, 0, new FleetSettings("", List.of(), null));
+    private static final Pattern ZONE = Pattern.compile("[A-Za-z0-9._/:-]{0,64}");
 
     private final int maxGroups;
     private final int threads;
     private final int diskThreads;
     private final Predicate<String> blockingGroups;
     private final int blockingThreads;
+    private final FleetSettings fleet;
+
+    private record FleetSettings(
+            String zone, List<String> join, @Nullable Duration replaceAfter) {}
 
     private HostOptions(
-            int maxGroups, int threads, int diskThreads, Predicate<String> blockingGroups, int blockingThreads) {
+            int maxGroups,
+            int threads,
+            int diskThreads,
+            Predicate<String> blockingGroups,
+            int blockingThreads,
+            FleetSettings fleet) {
+        this.fleet = fleet;
         this.maxGroups = maxGroups;
         this.threads = threads;
         this.diskThreads = diskThreads;
@@ -42,7 +59,7 @@ public final class HostOptions {
             throw new IllegalArgumentException(
                     "The maximum number of groups must be at least 1, but was " + groups + ".");
         }
-        return new HostOptions(groups, threads, diskThreads, blockingGroups, blockingThreads);
+        return new HostOptions(groups, threads, diskThreads, blockingGroups, blockingThreads, fleet);
     }
 
     /**
@@ -50,12 +67,12 @@ public final class HostOptions {
      * the number of CPUs, but 2 to 8.
      */
     public HostOptions threads(int count) {
-        return new HostOptions(maxGroups, checkThreads(count), diskThreads, blockingGroups, blockingThreads);
+        return new HostOptions(maxGroups, checkThreads(count), diskThreads, blockingGroups, blockingThreads, fleet);
     }
 
     /** Sets the size of each of the pools that write logs and do other disk I/O: 1 to 1,024, default 4. */
     public HostOptions diskThreads(int count) {
-        return new HostOptions(maxGroups, threads, checkThreads(count), blockingGroups, blockingThreads);
+        return new HostOptions(maxGroups, threads, checkThreads(count), blockingGroups, blockingThreads, fleet);
     }
 
     /**
@@ -67,7 +84,65 @@ public final class HostOptions {
      */
     public HostOptions blockingGroups(Predicate<String> groups, int count) {
         Objects.requireNonNull(groups, "groups");
-        return new HostOptions(maxGroups, threads, diskThreads, groups, checkThreads(count));
+        return new HostOptions(maxGroups, threads, diskThreads, groups, checkThreads(count), fleet);
+    }
+
+    /**
+     * Names the host's failure domain, such as a rack or an availability zone. The fleet spreads each group's voters
+     * over zones. Default: empty, which counts as one zone.
+     *
+     * @param name up to 64 ASCII letters, digits and characters of {@code ._/:-}
+     * @since 0.3
+     */
+    public HostOptions zone(String name) {
+        if (!ZONE.matcher(Objects.requireNonNull(name, "name")).matches()) {
+            throw new IllegalArgumentException(
+                    "A zone must have at most 64 ASCII letters, digits and characters of ._/:-, such as eu-west-1a.");
+        }
+        return with(new FleetSettings(name, fleet.join, fleet.replaceAfter));
+    }
+
+    /**
+     * Makes the host join the {@link Fleet} of other hosts, in the background, unless it has a fleet already. If those
+     * hosts are standalone, they form one. To start several hosts alike, use {@link RaftOptions#peers} instead.
+     *
+     * @param via each as {@code host:port} or a comma-separated list of them
+     * @since 0.3
+     */
+    public HostOptions join(String... via) {
+        return with(new FleetSettings(fleet.zone, PeerList.normalize(List.of(via)), fleet.replaceAfter));
+    }
+
+    /**
+     * Rebuilds the replicas of a host on other hosts once it has been down for this long, two groups at a time. Nothing
+     * moves while several hosts, and at least a third of all, are down. The controller's setting counts, so give all
+     * hosts the same. Default: never.
+     *
+     * @since 0.3
+     */
+    public HostOptions replaceAfter(Duration downtime) {
+        if (Objects.requireNonNull(downtime, "downtime").isNegative() || downtime.isZero()) {
+            throw new IllegalArgumentException(
+                    "The time after which a host is replaced must be positive, but was " + downtime + ".");
+        }
+        return with(new FleetSettings(fleet.zone, fleet.join, downtime));
+    }
+
+    private HostOptions with(FleetSettings changed) {
+        return new HostOptions(maxGroups, threads, diskThreads, blockingGroups, blockingThreads, changed);
+    }
+
+    public String zone() {
+        return fleet.zone;
+    }
+
+    /** Returns the addresses that were passed to {@link #join}. */
+    public List<String> joinAddresses() {
+        return fleet.join;
+    }
+
+    public @Nullable Duration replaceAfter() {
+        return fleet.replaceAfter;
     }
 
     public int maxGroups() {

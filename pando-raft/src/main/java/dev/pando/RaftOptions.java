@@ -113,6 +113,8 @@ public final class RaftOptions {
      * <p>These options decide the address, security, transport, data directory, disk, threads and election timeout of
      * all groups. A group's own options decide everything else, such as its state machines.
      *
+     * <p>With {@link #peers}, the host forms a {@link Fleet} with those hosts, or joins theirs, in the background.
+     *
      * @param listen the address to listen on, as for {@link #start}
      * @param groups returns the options for a group name, or null to reject the name. Called on one of the host's
      *     threads whenever a replica starts

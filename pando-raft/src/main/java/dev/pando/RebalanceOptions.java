@@ -62,7 +62,8 @@ public final class RebalanceOptions {
 
     /**
      * Sets a listener that the calling thread runs after each completed step. It also receives how many steps are left,
-     * not counting leadership transfers until the moves are done. If it throws, the run ends with that exception.
+     * not counting leadership transfers until the moves are done. If it throws, the operation is cancelled, and the call
+     * ends with that exception.
      */
     public RebalanceOptions onProgress(ObjIntConsumer<RebalanceReport.Step> listener) {
         return new RebalanceOptions(drained, isDryRun, parallelism, Objects.requireNonNull(listener, "listener"));

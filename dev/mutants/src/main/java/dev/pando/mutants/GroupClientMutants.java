@@ -30,7 +30,7 @@ final class GroupClientMutants {
                             "group-client-places-a-batch-on-the-same-hosts",
                             "Groups that are created together all go to the same hosts.",
                             RAFT.edit(
-                                    "client/placement/NewReplicas",
+                                    "fleet/placement/NewReplicas",
                                     "chosen.forEach(host -> replicas.add(host, 1));",
                                     ""))
                     .ruleTestsAlone(NOT_SIMULATED),
@@ -38,7 +38,7 @@ final class GroupClientMutants {
                             "group-client-transfers-a-troubled-group",
                             "A rebalance transfers the leadership of a group that must stay where it is.",
                             RAFT.edit(
-                                    "client/placement/LeaderPlanner",
+                                    "fleet/placement/LeaderPlanner",
                                     "placement.mobility() == Placement.Mobility.FREE",
                                     "true"))
                     .ruleTestsAlone(NOT_SIMULATED),

@@ -46,6 +46,6 @@ final class HostMutants {
             Mutant.of(
                             "host-gets-two-voters-of-a-group",
                             "A rebalance moves a voter to a host that already has one of its group.",
-                            RAFT.edit("client/placement/ReplicaPlanner", "!voters.contains(host) &&", ""))
+                            RAFT.edit("fleet/placement/ReplicaPlanner", "!voters.contains(host) &&", ""))
                     .ruleTestsAlone("The simulated operator plans no rebalance."));
 }

@@ -1,7 +1,7 @@
-package dev.pando.client.placement;
+package dev.pando.fleet.placement;
 
 import dev.pando.NotDoneException;
-import dev.pando.client.placement.Placement.Mobility;
+import dev.pando.fleet.placement.Placement.Mobility;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

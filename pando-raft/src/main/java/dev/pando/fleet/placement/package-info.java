@@ -1,5 +1,5 @@
 /** Decides where replicas and leaders go. Pure and deterministic: no I/O, time or hash order. */
 @NullMarked
-package dev.pando.client.placement;
+package dev.pando.fleet.placement;
 
 import org.jspecify.annotations.NullMarked;

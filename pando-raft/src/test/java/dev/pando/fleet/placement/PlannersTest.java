@@ -1,10 +1,10 @@
-package dev.pando.client.placement;
+package dev.pando.fleet.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.NotDoneException;
-import dev.pando.client.placement.Placement.Mobility;
+import dev.pando.fleet.placement.Placement.Mobility;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IntSummaryStatistics;

@@ -1,4 +1,4 @@
-package dev.pando.client.placement;
+package dev.pando.fleet.placement;
 
 import java.util.ArrayList;
 import java.util.Collection;
