@@ -28,6 +28,9 @@ public final class HostProcessOptions {
     private FixedPlacement placement = new FixedPlacement();
 
     @Mixin
+    private FleetOptions fleet = new FleetOptions();
+
+    @Mixin
     private NetworkOptions network = new NetworkOptions();
 
     @Mixin
@@ -105,7 +108,8 @@ public final class HostProcessOptions {
      */
     public Started open() {
         RaftOptions common = tuning.options();
-        RaftOptions ofHost = network.withAccess(placement.applyTo(network.withAddress(common)), placement);
+        Placement inFleet = fleet.applyTo(placement);
+        RaftOptions ofHost = network.withAccess(inFleet.applyTo(network.withAddress(common)), inFleet);
         String map = content.map();
         ServedMap served = map == null || http.listen() == null ? null : new ServedMap(map);
         Optional<HttpOptions> serving = http.options(served, ofHost.tls());
@@ -113,7 +117,7 @@ public final class HostProcessOptions {
         if (!groupMetrics.isEmpty() && serving.isEmpty()) {
             throw new IllegalArgumentException("--group-metrics requires --http");
         }
-        Host host = ofHost.host(placement.listen(), ofGroups(common, served), limits());
+        Host host = ofHost.host(placement.listen(), ofGroups(common, served), fleet.applyTo(limits()));
         try {
             return new Started(host, serving.map(options -> serve(host, options, ofHost.tls())));
         } catch (RuntimeException e) {

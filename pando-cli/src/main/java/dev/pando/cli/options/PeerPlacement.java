@@ -31,6 +31,15 @@ public final class PeerPlacement implements Placement {
             description = "The member's data directory, created if needed. Default: ./pando-data/PORT.")
     private @Nullable Path data;
 
+    /** Returns the placement of a host, whose listen address and data directory are always given. */
+    static PeerPlacement of(List<String> peers, FixedPlacement given) {
+        PeerPlacement placement = new PeerPlacement();
+        placement.peers = peers;
+        placement.listen = given.listen();
+        placement.data = given.data();
+        return placement;
+    }
+
     @Override
     public @Nullable String listen() {
         return listen;

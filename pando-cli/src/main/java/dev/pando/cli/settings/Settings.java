@@ -193,6 +193,7 @@ public final class Settings {
             Setting setting = find(key, fromFile);
             if (setting == null && key.equals("via")) {
                 setting = find("peers", fromFile);
+                setting = setting == null ? find("join", fromFile) : setting;
             }
             if (setting == null) {
                 return null;
