@@ -31,8 +31,8 @@ final class GroupClientMutants {
                             "Groups that are created together all go to the same hosts.",
                             RAFT.edit(
                                     "fleet/placement/NewReplicas",
-                                    "chosen.forEach(host -> replicas.add(host, 1));",
-                                    ""))
+                                    "all.add(host); replicas.add(map, host, 1);",
+                                    "all.add(host);"))
                     .ruleTestsAlone(NOT_SIMULATED),
             Mutant.of(
                             "group-client-transfers-a-troubled-group",

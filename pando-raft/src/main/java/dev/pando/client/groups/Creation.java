@@ -26,7 +26,8 @@ final class Creation {
     Creation(Survey survey, int replicas) {
         this.survey = survey;
         this.replicas = replicas;
-        this.placement = new NewReplicas(new RebalancePlan(survey, List.of(), false).placements(), survey.targets());
+        this.placement = new NewReplicas(
+                new RebalancePlan(survey, List.of(), false).placements(), RebalancePlan.topology(survey.targets()));
     }
 
     /** @throws GroupExistsException if any host has a replica of one of the groups */
@@ -69,7 +70,7 @@ final class Creation {
 
     /** @param firstReplica returns the request that creates the group on a host */
     private List<Request> start(String name, Function<String, Request> firstReplica) {
-        List<String> chosen = placement.forNewGroup(replicas);
+        List<String> chosen = placement.choose("", List.of(), List.of(), replicas);
         requireHosts(name, chosen.size(), replicas, "");
         List<String> first = chosen.subList(0, 1);
         return chosen.stream()
@@ -90,7 +91,7 @@ final class Creation {
             throw new NotDoneException("Group '" + group.name() + "' exists, but cannot be completed now. "
                     + group.trouble() + " Nothing has changed. Retry, or repair or delete the group.");
         }
-        List<String> chosen = placement.forGroup(missing, group.hosts(seat -> true));
+        List<String> chosen = placement.choose("", List.of(), group.hosts(seat -> true), missing);
         requireHosts(group.name(), chosen.size(), missing, group.trouble());
         return chosen.stream()
                 .map(host -> Request.joining(host, Operation.JOIN, group, null))

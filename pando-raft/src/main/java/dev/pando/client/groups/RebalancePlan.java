@@ -8,6 +8,7 @@ import dev.pando.fleet.placement.Move;
 import dev.pando.fleet.placement.Placement;
 import dev.pando.fleet.placement.Placement.Mobility;
 import dev.pando.fleet.placement.ReplicaPlanner;
+import dev.pando.fleet.placement.Topology;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.HostPacket.Operation;
 import java.util.ArrayList;
@@ -37,8 +38,9 @@ final class RebalancePlan {
 
     /** Returns the steps that remove, replace and move replicas. */
     List<PlannedStep> replicaSteps() {
-        Map<String, List<Move>> moves = ReplicaPlanner.plan(placements(), targets, drained, onlyDrains).stream()
-                .collect(Collectors.groupingBy(Move::group, TreeMap::new, Collectors.toList()));
+        Map<String, List<Move>> moves =
+                ReplicaPlanner.plan(placements(), topology(targets), drained, onlyDrains).stream()
+                        .collect(Collectors.groupingBy(Move::group, TreeMap::new, Collectors.toList()));
         List<PlannedStep> steps = new ArrayList<>();
         for (GroupView group : survey.groups()) {
             if (mobility(group) != Mobility.FIXED) {
@@ -189,5 +191,10 @@ final class RebalancePlan {
             requests.add(Request.discarding(source, group));
         }
         return new PlannedStep(new Step(Action.MOVE, group.name(), move.from(), move.to()), requests);
+    }
+
+    static Topology topology(List<String> hosts) {
+        return new Topology(
+                Map.of(), hosts.stream().collect(Collectors.toMap(host -> host, host -> Integer.MAX_VALUE)));
     }
 }

@@ -1,47 +1,46 @@
 package dev.pando.fleet.placement;
 
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.TreeMap;
 
-/** Counts the replicas or the leaders on each of the hosts that may receive some. Not thread-safe. */
+/** Counts the replicas or the leaders on each host, in total and for each sharded map. Not thread-safe. */
 final class Loads {
-    private final Map<String, Integer> counts = new TreeMap<>();
+    /** Selects the totals. It is also the map of a group that is not a shard. */
+    static final String TOTAL = "";
 
-    Loads(Collection<String> hosts) {
-        hosts.forEach(host -> counts.put(host, 0));
+    private final Map<String, Map<String, Integer>> counts = new HashMap<>();
+
+    int of(String map, String host) {
+        return countsOf(map).getOrDefault(host, 0);
     }
 
-    boolean has(String host) {
-        return counts.containsKey(host);
-    }
-
-    int of(String host) {
-        return counts.getOrDefault(host, 0);
-    }
-
-    /** Ignores a host that is not counted. */
-    void add(String host, int delta) {
-        counts.computeIfPresent(host, (unused, count) -> count + delta);
+    void add(String map, String host, int delta) {
+        countsOf(TOTAL).merge(host, delta, Integer::sum);
+        if (!map.equals(TOTAL)) {
+            countsOf(map).merge(host, delta, Integer::sum);
+        }
     }
 
     /** Returns whether moving one unit makes the loads more even. */
-    boolean improves(String from, String to) {
-        return has(from) && has(to) && of(from) - of(to) > 1;
+    boolean improves(String map, String from, String to) {
+        return of(map, from) - of(map, to) > 1;
     }
 
-    /** Orders hosts by load, and then by address. */
-    Comparator<String> order() {
-        return Comparator.<String>comparingInt(this::of).thenComparing(Comparator.naturalOrder());
+    /** Returns whether moving one unit makes a sharded map less even. */
+    boolean skews(String map, String from, String to) {
+        return !map.equals(TOTAL) && of(map, from) <= of(map, to);
     }
 
-    List<String> lowestFirst() {
-        return counts.keySet().stream().sorted(order()).toList();
+    /** Orders hosts by their load of a map, and then by their total load. */
+    Comparator<String> order(String map) {
+        Map<String, Integer> ofMap = countsOf(map);
+        Map<String, Integer> total = countsOf(TOTAL);
+        return Comparator.<String>comparingInt(host -> ofMap.getOrDefault(host, 0))
+                .thenComparingInt(host -> total.getOrDefault(host, 0));
     }
 
-    List<String> highestFirst() {
-        return counts.keySet().stream().sorted(order().reversed()).toList();
+    private Map<String, Integer> countsOf(String map) {
+        return counts.computeIfAbsent(map, unused -> new HashMap<>());
     }
 }

@@ -28,6 +28,12 @@ final class PlannersTest {
         return IntStream.range(0, count).mapToObj(i -> "h" + i).toList();
     }
 
+    private static Topology flat(List<String> hosts) {
+        Map<String, Integer> slots = new LinkedHashMap<>();
+        hosts.forEach(host -> slots.put(host, Integer.MAX_VALUE));
+        return new Topology(Map.of(), slots);
+    }
+
     private static Placement group(String name, Mobility mobility, List<String> voters) {
         return new Placement(name, voters, voters.get(0), List.of(), List.of(), mobility);
     }
@@ -104,17 +110,19 @@ final class PlannersTest {
                     .map(i -> Math.max(0, loads.get(i) - total / hosts.size() - (i < total % hosts.size() ? 1 : 0)))
                     .sum();
 
-            List<Move> moves = ReplicaPlanner.plan(before, hosts, List.of(), false);
+            List<Move> moves = ReplicaPlanner.plan(before, flat(hosts), List.of(), false);
 
             List<Placement> after = moved(before, moves);
             assertThat(spread(loads(after, hosts, Placement::voters)))
                     .as("seed %d", seed)
                     .isLessThan(2);
             assertThat(moves).as("seed %d", seed).hasSize(excess);
-            assertThat(ReplicaPlanner.plan(after, hosts, List.of(), false)).isEmpty();
+            assertThat(ReplicaPlanner.plan(after, flat(hosts), List.of(), false))
+                    .isEmpty();
             List<String> shuffled = new ArrayList<>(hosts);
             Collections.shuffle(shuffled, random);
-            assertThat(ReplicaPlanner.plan(before, shuffled, List.of(), false)).isEqualTo(moves);
+            assertThat(ReplicaPlanner.plan(before, flat(shuffled), List.of(), false))
+                    .isEqualTo(moves);
         }
     }
 
@@ -124,11 +132,11 @@ final class PlannersTest {
             Random random = new Random(seed);
             List<String> hosts = hosts(4 + random.nextInt(4));
             List<Placement> before = random(random, 30, hosts(3), 3);
-            List<Move> moves = ReplicaPlanner.plan(before, hosts, List.of(), false);
+            List<Move> moves = ReplicaPlanner.plan(before, flat(hosts), List.of(), false);
             List<Move> done =
                     moves.stream().filter(move -> random.nextBoolean()).toList();
 
-            assertThat(ReplicaPlanner.plan(moved(before, done), hosts, List.of(), false))
+            assertThat(ReplicaPlanner.plan(moved(before, done), flat(hosts), List.of(), false))
                     .as("seed %d", seed)
                     .hasSize(moves.size() - done.size());
         }
@@ -143,8 +151,8 @@ final class PlannersTest {
             List<String> rest = all.subList(drained.size(), all.size());
             List<Placement> before = random(random, random.nextInt(40), all, 3);
 
-            List<Move> drain = ReplicaPlanner.plan(before, rest, drained, true);
-            List<Placement> balanced = moved(before, ReplicaPlanner.plan(before, rest, drained, false));
+            List<Move> drain = ReplicaPlanner.plan(before, flat(rest), drained, true);
+            List<Placement> balanced = moved(before, ReplicaPlanner.plan(before, flat(rest), drained, false));
 
             assertThat(drain).as("seed %d", seed).allMatch(move -> drained.contains(move.from()));
             assertThat(loads(moved(before, drain), drained, Placement::voters)).containsOnly(0);
@@ -201,7 +209,7 @@ final class PlannersTest {
                 group("two", Mobility.DRAIN_ONLY, List.of("a", "b")));
         List<String> hosts = List.of("a", "b", "c");
 
-        assertThat(ReplicaPlanner.plan(groups, hosts, List.of("dead"), false))
+        assertThat(ReplicaPlanner.plan(groups, flat(hosts), List.of("dead"), false))
                 .containsExactly(new Move("one", "dead", "c"));
         assertThat(LeaderPlanner.plan(groups, hosts)).isEmpty();
     }
@@ -212,18 +220,18 @@ final class PlannersTest {
         Placement prepared = new Placement("p", List.of("a"), "a", List.of("b"), List.of(), Mobility.FREE);
         Placement barred = new Placement("p", List.of("a"), "a", List.of(), List.of("b"), Mobility.FREE);
 
-        assertThat(ReplicaPlanner.plan(List.of(free("q", "a"), prepared), hosts, List.of(), false))
+        assertThat(ReplicaPlanner.plan(List.of(free("q", "a"), prepared), flat(hosts), List.of(), false))
                 .containsExactly(new Move("p", "a", "b"));
-        assertThat(ReplicaPlanner.plan(List.of(barred, free("q", "a")), hosts, List.of(), false))
+        assertThat(ReplicaPlanner.plan(List.of(barred, free("q", "a")), flat(hosts), List.of(), false))
                 .containsExactly(new Move("q", "a", "b"));
-        assertThat(ReplicaPlanner.plan(List.of(free("p", "a"), free("q", "other", "a")), hosts, List.of(), false))
+        assertThat(ReplicaPlanner.plan(List.of(free("p", "a"), free("q", "other", "a")), flat(hosts), List.of(), false))
                 .containsExactly(new Move("q", "a", "b"));
     }
 
     @Test
     void aDrainThatLeavesTooFewHostsIsRejected() {
-        assertThatThrownBy(() ->
-                        ReplicaPlanner.plan(List.of(free("g", "a", "b", "c")), List.of("a", "b"), List.of("c"), true))
+        assertThatThrownBy(() -> ReplicaPlanner.plan(
+                        List.of(free("g", "a", "b", "c")), flat(List.of("a", "b")), List.of("c"), true))
                 .isInstanceOf(NotDoneException.class)
                 .hasMessageStartingWith("Too few hosts would remain to drain c: group 'g' has 3 voter(s)");
     }
@@ -232,9 +240,9 @@ final class PlannersTest {
     void newGroupsAndTheirFirstLeadersAreSpreadEvenly() {
         for (int hostCount = 3; hostCount <= 9; hostCount++) {
             List<String> hosts = hosts(hostCount);
-            NewReplicas placement = new NewReplicas(List.of(), hosts);
+            NewReplicas placement = new NewReplicas(List.of(), flat(hosts));
             List<Placement> groups = IntStream.range(0, 100)
-                    .mapToObj(i -> group("g" + i, Mobility.FREE, placement.forNewGroup(3)))
+                    .mapToObj(i -> group("g" + i, Mobility.FREE, placement.choose("g" + i, List.of(), List.of(), 3)))
                     .toList();
 
             assertThat(groups)
@@ -251,7 +259,7 @@ final class PlannersTest {
                 .mapToObj(i -> free("g" + i, "h" + i % 3, "h" + (i + 1) % 3, "h" + (i + 2) % 3))
                 .toList();
 
-        List<Move> moves = ReplicaPlanner.plan(before, hosts, List.of(), false);
+        List<Move> moves = ReplicaPlanner.plan(before, flat(hosts), List.of(), false);
         List<Placement> after = moved(before, moves);
 
         assertThat(moves).hasSize(22_500);
