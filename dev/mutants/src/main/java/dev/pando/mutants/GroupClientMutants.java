@@ -31,7 +31,7 @@ final class GroupClientMutants {
                             "Groups that are created together all go to the same hosts.",
                             RAFT.edit(
                                     "fleet/placement/NewReplicas",
-                                    "all.add(host); replicas.add(map, host, 1);",
+                                    "all.add(host);\nreplicas.add(map, host, 1);",
                                     "all.add(host);"))
                     .ruleTestsAlone(NOT_SIMULATED),
             Mutant.of(

@@ -55,9 +55,9 @@ public final class ReplicaPlanner {
             return before.voters().contains(host) || before.prepared().contains(host) ? 0 : 1;
         }
 
-        /** Ranks a move by the copies that it adds, and then by whether it disturbs the leader. */
-        int cost(String from, String to) {
-            return 2 * (copies(to) - copies(from)) + (from.equals(before.leader()) ? 1 : 0);
+        /** Ranks a voter that moves anyway first, and the leader last. */
+        int costOfLeaving(String host) {
+            return host.equals(before.leader()) ? 1 : -copies(host);
         }
     }
 
@@ -72,25 +72,23 @@ public final class ReplicaPlanner {
             this.host = host;
         }
 
+        /** Breaks ties randomly: if all hosts gave away the same groups, the old and the new hosts would share none. */
+        void sortCheapestFirst(Random random) {
+            Collections.shuffle(held, random);
+            held.sort(Comparator.comparingInt(group -> group.costOfLeaving(host)));
+        }
+
         void shiftOneTo(String to) {
-            Iterator<Group> candidates = untried.computeIfAbsent(to, this::cheapestFirst);
+            targets.remove(to);
+            Iterator<Group> candidates = untried.computeIfAbsent(to, unused -> held.iterator());
             while (candidates.hasNext()) {
                 Group group = candidates.next();
                 if (isHarmless(group, host, to)) {
                     shift(group, host, to);
+                    targets.add(to); // at the end, so that equal targets take turns
                     return;
                 }
             }
-            targets.remove(to);
-        }
-
-        Iterator<Group> cheapestFirst(String to) {
-            List<Group> sorted = new ArrayList<>();
-            held.stream()
-                    .collect(Collectors.groupingBy(group -> group.cost(host, to), TreeMap::new, Collectors.toList()))
-                    .values()
-                    .forEach(sorted::addAll);
-            return sorted.iterator();
         }
     }
 
@@ -181,9 +179,8 @@ public final class ReplicaPlanner {
                     .forEach(host ->
                             sources.computeIfAbsent(host, Source::new).held.add(group));
         }
-        // If all hosts gave away the same groups, the old and the new hosts would share none.
         Random random = new Random(0);
-        sources.values().forEach(source -> Collections.shuffle(source.held, random));
+        sources.values().forEach(source -> source.sortCheapestFirst(random));
         Comparator<String> order = loads.order(map);
         while (!sources.isEmpty()) {
             Source from = Collections.max(sources.values(), Comparator.comparing(source -> source.host, order));

@@ -1,5 +1,14 @@
 package dev.pando.fleet.placement;
 
+import static dev.pando.fleet.placement.Placements.flat;
+import static dev.pando.fleet.placement.Placements.free;
+import static dev.pando.fleet.placement.Placements.group;
+import static dev.pando.fleet.placement.Placements.hosts;
+import static dev.pando.fleet.placement.Placements.loads;
+import static dev.pando.fleet.placement.Placements.moved;
+import static dev.pando.fleet.placement.Placements.random;
+import static dev.pando.fleet.placement.Placements.spread;
+import static dev.pando.fleet.placement.Placements.transferred;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,95 +16,14 @@ import dev.pando.NotDoneException;
 import dev.pando.fleet.placement.Placement.Mobility;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.IntSummaryStatistics;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Properties of the planners on random placements, and their results on small ones. */
 final class PlannersTest {
     private static final int SEEDS = 300;
-
-    private static List<String> leader(Placement group) {
-        return List.of(group.leader());
-    }
-
-    private static List<String> hosts(int count) {
-        return IntStream.range(0, count).mapToObj(i -> "h" + i).toList();
-    }
-
-    private static Topology flat(List<String> hosts) {
-        Map<String, Integer> slots = new LinkedHashMap<>();
-        hosts.forEach(host -> slots.put(host, Integer.MAX_VALUE));
-        return new Topology(Map.of(), slots);
-    }
-
-    private static Placement group(String name, Mobility mobility, List<String> voters) {
-        return new Placement(name, voters, voters.get(0), List.of(), List.of(), mobility);
-    }
-
-    private static Placement free(String name, String... voters) {
-        return group(name, Mobility.FREE, List.of(voters));
-    }
-
-    private static List<Placement> random(Random random, int groups, List<String> hosts, int maxVoters) {
-        List<Placement> all = new ArrayList<>();
-        for (int i = 0; i < groups; i++) {
-            List<String> voters = new ArrayList<>(hosts);
-            Collections.shuffle(voters, random);
-            int count = 1 + random.nextInt(Math.min(maxVoters, hosts.size()));
-            all.add(group("g" + i, Mobility.FREE, voters.subList(0, count)));
-        }
-        return all;
-    }
-
-    /** Also checks that each move starts at a voter and ends at a host without one. */
-    private static List<Placement> moved(List<Placement> before, List<Move> moves) {
-        Map<String, List<String>> voters = new LinkedHashMap<>();
-        before.forEach(group -> voters.put(group.group(), new ArrayList<>(group.voters())));
-        for (Move move : moves) {
-            List<String> hosts = voters.get(move.group());
-            assertThat(hosts).contains(move.from()).doesNotContain(move.to());
-            hosts.set(hosts.indexOf(move.from()), move.to());
-        }
-        return before.stream()
-                .map(group -> group(group.group(), group.mobility(), voters.get(group.group())))
-                .toList();
-    }
-
-    private static List<Placement> transferred(List<Placement> before, List<Move> transfers) {
-        Map<String, Placement> after = new LinkedHashMap<>();
-        before.forEach(group -> after.put(group.group(), group));
-        for (Move move : transfers) {
-            Placement old = after.get(move.group());
-            assertThat(old.leader()).isEqualTo(move.from());
-            assertThat(old.voters()).contains(move.to());
-            after.put(
-                    old.group(),
-                    new Placement(old.group(), old.voters(), move.to(), List.of(), List.of(), old.mobility()));
-        }
-        return List.copyOf(after.values());
-    }
-
-    /** Returns the hosts' loads, highest first. */
-    private static List<Integer> loads(
-            List<Placement> groups, List<String> hosts, Function<Placement, List<String>> counted) {
-        return hosts.stream()
-                .map(host -> (int) groups.stream()
-                        .filter(group -> counted.apply(group).contains(host))
-                        .count())
-                .sorted(Collections.reverseOrder())
-                .toList();
-    }
-
-    private static int spread(List<Integer> loads) {
-        IntSummaryStatistics range = loads.stream().mapToInt(load -> load).summaryStatistics();
-        return range.getMax() - range.getMin();
-    }
 
     @Test
     void replicasEndEvenWithTheFewestPossibleMovesAndThenStay() {
@@ -172,7 +100,7 @@ final class PlannersTest {
 
             List<Placement> after = transferred(before, LeaderPlanner.plan(before, hosts));
 
-            int squares = loads(after, hosts, PlannersTest::leader).stream()
+            int squares = loads(after, hosts, Placements::leader).stream()
                     .mapToInt(load -> load * load)
                     .sum();
             assertThat(squares).as("seed %d", seed).isEqualTo(leastSquares(before, hosts, new int[hosts.size()]));
@@ -248,7 +176,7 @@ final class PlannersTest {
             assertThat(groups)
                     .allSatisfy(group -> assertThat(group.voters()).hasSize(3).doesNotHaveDuplicates());
             assertThat(spread(loads(groups, hosts, Placement::voters))).isLessThan(2);
-            assertThat(spread(loads(groups, hosts, PlannersTest::leader))).isLessThan(3);
+            assertThat(spread(loads(groups, hosts, Placements::leader))).isLessThan(3);
         }
     }
 
@@ -263,7 +191,7 @@ final class PlannersTest {
         List<Placement> after = moved(before, moves);
 
         assertThat(moves).hasSize(22_500);
-        assertThat(spread(loads(transferred(after, LeaderPlanner.plan(after, hosts)), hosts, PlannersTest::leader)))
+        assertThat(spread(loads(transferred(after, LeaderPlanner.plan(after, hosts)), hosts, Placements::leader)))
                 .isLessThan(2);
     }
 }
