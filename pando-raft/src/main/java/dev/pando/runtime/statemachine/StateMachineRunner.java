@@ -209,11 +209,12 @@ public final class StateMachineRunner
 
     @Override
     public @Nullable String haltMessage(boolean ignoringRawEntries) {
-        return halts.all().stream()
-                .filter(halt -> !ignoringRawEntries || halt.reason() != Halt.Reason.RAW_ENTRY)
-                .map(Halt::message)
-                .findFirst()
-                .orElse(null);
+        for (Halt halt : halts.all()) {
+            if (!ignoringRawEntries || halt.reason() != Halt.Reason.RAW_ENTRY) {
+                return halt.message();
+            }
+        }
+        return null;
     }
 
     /** Returns whether the current snapshot is known to hold a wrong state. */

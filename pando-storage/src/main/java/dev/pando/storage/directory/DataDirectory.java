@@ -33,6 +33,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -197,7 +198,9 @@ public final class DataDirectory implements AutoCloseable {
             List<String> names = disk.list(directory);
             DirectoryContents.checkNotForeign(
                     directory, names, store != null); // again: another process may have held the lock
-            disk.syncDirectory(directory); // the process that saved the identity may have died before this fsync
+            if (!names.isEmpty()) {
+                disk.syncDirectory(directory); // the process that saved the identity may have died before this fsync
+            }
             CustomLogOpener custom = store == null ? null : new CustomLogOpener(store, disk, directory, options);
             Identity identity = null;
             if (names.contains(IDENTITY)) {
@@ -263,7 +266,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Returns the directory that holds a group's data. */
     public static Path groupFolder(Path directory, long group) {
-        return directory.resolve(GROUPS).resolve("%016x".formatted(group));
+        return directory.resolve(GROUPS).resolve(HexFormat.of().toHexDigits(group));
     }
 
     /** @throws DataDirectoryInUseException if a member is running in the directory */

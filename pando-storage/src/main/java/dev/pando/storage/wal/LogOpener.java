@@ -53,6 +53,9 @@ final class LogOpener {
     /** Whether the newest segment was created by this opener, and so is known to be preallocated. */
     private boolean isNewestPreallocated;
 
+    /** Whether this opener created all files, which are then known to be durable. */
+    private boolean isNew;
+
     LogOpener(LogDirectory directory, SegmentFormat firstFormat, Consumer<LogStore> check) {
         this.firstFormat = firstFormat;
         this.check = check;
@@ -68,15 +71,16 @@ final class LogOpener {
         List<Long> sequences = directory.sequences();
         boolean hasSnapshots = FileSnapshotStore.existIn(disk, groupFolder);
         checkHasVote(hasVote, !sequences.isEmpty() || hasSnapshots, mustExist);
-        if (!hasVote) {
+        isNew = !hasVote;
+        if (isNew) {
             disk.createDirectories(log);
-            VoteFile.create(disk, groupFolder, directory.group()).close();
+        } else {
+            disk.syncDirectory(groupFolder); // the process that created the file may have died before this fsync
         }
-        disk.syncDirectory(groupFolder); // the process that created the file may have died before this fsync
-        VoteFile vote = directory.openVote();
+        VoteFile vote = isNew ? VoteFile.create(disk, groupFolder, directory.group()) : directory.openVote();
         try {
             if (sequences.isEmpty()) {
-                createFirst(vote, mustExist);
+                createFirst(vote, hasSnapshots, mustExist);
             }
             return open(sequences.isEmpty() ? List.of(1L) : sequences, vote);
         } catch (IOException | RuntimeException e) {
@@ -109,7 +113,9 @@ final class LogOpener {
         }
 
         // The directory has been validated, so from here on it may be changed.
-        disk.syncDirectory(log);
+        if (!isNew) {
+            disk.syncDirectory(log);
+        }
         snapshots.start();
         if (restarts) {
             return restart(vote, found, snapshots.point());
@@ -155,14 +161,16 @@ final class LogOpener {
         return open(directory.sequences(), vote);
     }
 
-    private void createFirst(VoteFile vote, boolean mustExist) throws IOException {
-        if (vote.log().sequence() > 0 || FileSnapshotStore.existIn(disk, directory.groupFolder())) {
+    private void createFirst(VoteFile vote, boolean hasSnapshots, boolean mustExist) throws IOException {
+        if (vote.log().sequence() > 0 || hasSnapshots) {
             throw CorruptLogException.missing(log, "the log's files are missing, although this member has run before.");
         }
         if (mustExist) {
             throw missing(log, "the log's files were not found");
         }
-        directory.prepareForNewSegment();
+        if (!isNew) {
+            directory.prepareForNewSegment();
+        }
         SegmentCreator.createFirst(directory, firstFormat);
         isNewestPreallocated = true;
     }
@@ -199,7 +207,10 @@ final class LogOpener {
                 snapshots.close();
                 throw e;
             }
-            vote.renew(writer.durable());
+            // A new log has nothing to lose until its first term is saved, which also records the segment.
+            if (!(isNew && isFirstOfMany)) {
+                vote.renew(writer.durable());
+            }
             return opened;
         } catch (IOException | RuntimeException e) {
             file.release();

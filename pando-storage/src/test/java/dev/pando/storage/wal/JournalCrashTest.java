@@ -46,7 +46,8 @@ class JournalCrashTest {
     @Test
     void nothingAcknowledgedIsLost() {
         Map<String, Integer> seen = new TreeMap<>();
-        for (long seed = 0; seed < Sweep.count(SEEDS); seed++) {
+        // The quick build's sample continues until it has met the rarest outcome.
+        for (long seed = 0; seed < (seen.containsKey("journal failed") ? Sweep.count(SEEDS) : SEEDS); seed++) {
             Run run = new Run(seed, seed % 6 == 5 ? Platform.WINDOWS : Platform.POSIX.unlessOverridden(), seen);
             for (int life = 0; life < LIVES; life++) {
                 End end = End.values()[run.random.nextInt(End.values().length)];

@@ -91,6 +91,13 @@ class ManyLogsTest {
     }
 
     @Test
+    void creatingALogFsyncsOnlyItsNewFilesAndTheirNames() throws IOException {
+        LogStore log = open(0);
+        assertThat(fsyncs).isEqualTo(5);
+        log.close();
+    }
+
+    @Test
     void reopening_a_small_log_reads_little_and_takes_four_fsyncs() throws IOException {
         try (LogStore log = open(0)) {
             log.write(List.of(LogStoreContract.term(1, null), append(entries(1, 10, 1, 100))));

@@ -1,6 +1,7 @@
 package dev.pando.storage.wal.format;
 
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 
 /** The names of the segment files and index files in a log's directory. */
@@ -13,7 +14,7 @@ public final class SegmentNames {
     private SegmentNames() {}
 
     public static Path log(Path directory, long sequence) {
-        return directory.resolve("%016x".formatted(sequence) + LOG);
+        return directory.resolve(HexFormat.of().toHexDigits(sequence) + LOG);
     }
 
     public static Path indexFileOf(Path log) {

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HexFormat;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +93,7 @@ public final class SegmentPreallocator implements AutoCloseable {
         this.disk = disk;
         this.directory = directory;
         this.options = options;
-        this.prefix = "spare-%016x-".formatted(options.random().nextLong());
+        this.prefix = "spare-" + HexFormat.of().toHexDigits(options.random().nextLong()) + "-";
     }
 
     /**
