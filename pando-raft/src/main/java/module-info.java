@@ -16,7 +16,17 @@ module dev.pando {
             dev.pando.testkit;
     exports dev.pando.client to
             dev.pando.testkit;
+    exports dev.pando.client.groups to
+            dev.pando.testkit;
     exports dev.pando.client.hosts to
+            dev.pando.testkit;
+    exports dev.pando.fleet.metadata to
+            dev.pando.testkit;
+    exports dev.pando.fleet.placement to
+            dev.pando.testkit;
+    exports dev.pando.fleet.protocol to
+            dev.pando.testkit;
+    exports dev.pando.fleet.survey to
             dev.pando.testkit;
     exports dev.pando.internal to
             dev.pando.testkit;

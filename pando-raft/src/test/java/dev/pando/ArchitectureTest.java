@@ -6,6 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +46,22 @@ final class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("dev.pando.storage..")
+                .check(PANDO);
+    }
+
+    @Test
+    void controllerUsesMembersOnlyThroughThePublicApi() {
+        noClasses()
+                .that()
+                .resideInAPackage("dev.pando.fleet..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("dev.pando.runtime..", "dev.pando.client..", "dev.pando.mux")
+                .check(PANDO);
+        SlicesRuleDefinition.slices()
+                .matching("dev.pando.fleet.(*)")
+                .should()
+                .beFreeOfCycles()
                 .check(PANDO);
     }
 
@@ -137,7 +154,7 @@ final class ArchitectureTest {
     void whatRunsOnLoopsNeitherSleepsNorReadsAClock() {
         noClasses()
                 .that()
-                .resideInAnyPackage("dev.pando.internal..", "dev.pando.mux", "dev.pando.runtime..")
+                .resideInAnyPackage("dev.pando.internal..", "dev.pando.mux", "dev.pando.fleet..", "dev.pando.runtime..")
                 .and()
                 .doNotHaveSimpleName("ThreadEventLoop") // time is real here
                 .and()

@@ -134,7 +134,7 @@ final class GroupRestoreTest {
                     .hasMessageContaining("The host's options for the group do not fit the backup.");
 
             assertThat(host.groups()).isEmpty();
-            assertThat(namesIn("replicas")).isEmpty();
+            assertThat(namesIn("replicas")).containsExactly("1-_fleet");
             assertThat(namesIn("uploads")).isEmpty();
         }
     }

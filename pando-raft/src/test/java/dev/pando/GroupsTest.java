@@ -11,6 +11,7 @@ import dev.pando.core.membership.MemberId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -124,7 +125,7 @@ final class GroupsTest {
 
     @Test
     void deletingOneClusterSparesAReplicaWhoseClusterIsUnknown(@TempDir Path data) throws IOException {
-        RaftOptions options = Raft.options().dataDir(data);
+        RaftOptions options = Raft.options().dataDir(data).electionTimeout(Duration.ofMillis(500));
         try (Host before = options.host("127.0.0.1:0", group -> Raft.options())) {
             before.start("twin");
         }

@@ -180,13 +180,15 @@ final class RebalanceTest {
         all.get(0).close();
 
         assertThatThrownBy(groups::rebalance).isInstanceOf(NoLeaderException.class);
-        assertThat(groups.drain(dead.replace("127.0.0.1", "localhost")).warnings())
+        String mistyped = dead.replace("127.0.0.1", "127.0.0.2");
+        assertThat(groups.drain(mistyped).warnings())
                 .first()
                 .asString()
                 .endsWith("check the address. These hosts have replicas and do not respond: " + dead + ".");
-        assertThat(groups.drain(dead).steps()).hasSize(2);
+        assertThat(groups.drain(dead.replace("127.0.0.1", "localhost")).steps()).hasSize(2);
 
         assertHealthy(groups.list(), 3);
+        assertThat(groups.removeHost(dead)).isTrue();
         assertThat(groups.drain(dead).warnings()).singleElement().asString().contains("check the address");
     }
 

@@ -178,7 +178,7 @@ final class LinkReader implements ConnectionHandler {
             throw new ProtocolException("The peer may not use channel number " + number + ".");
         }
         nextPeerNumber = number + 2;
-        if (!open.group().equals(Multiplexer.ADMIN) && !GroupNames.isValid(open.group())) {
+        if (!Multiplexer.isReserved(open.group()) && !GroupNames.isValid(open.group())) {
             throw new ProtocolException("The group name of channel " + number + " is not valid.");
         }
         Hello hello = WireFormat.decodeHello(handshakeBytes(open.hello()));

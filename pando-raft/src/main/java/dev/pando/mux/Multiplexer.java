@@ -90,7 +90,11 @@ public final class Multiplexer implements AutoCloseable {
      */
     public Transport channels(String group) {
         return new GroupTransport(
-                group.equals(ADMIN) ? ADMIN : GroupNames.check(group), links, context.acceptors(), this::port);
+                isReserved(group) ? group : GroupNames.check(group), links, context.acceptors(), this::port);
+    }
+
+    static boolean isReserved(String name) {
+        return name.equals(ADMIN) || name.equals(GroupNames.METADATA);
     }
 
     private int port() {

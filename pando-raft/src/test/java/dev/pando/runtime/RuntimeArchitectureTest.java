@@ -51,6 +51,7 @@ final class RuntimeArchitectureTest {
         usesAllAbove("node");
         usesAllAbove("local");
         usesAllAbove("bootstrap");
+        usesAllAbove("fleet");
         usesAllAbove("host");
     }
 

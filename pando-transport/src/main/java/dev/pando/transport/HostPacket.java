@@ -19,6 +19,16 @@ public sealed interface HostPacket extends Packet.OfHost {
     /** The most addresses in a response. */
     int MAX_HOSTS = 1_024;
 
+    /** The cluster id in the handshake of a host that understands {@link FleetMessage}. Older hosts send none. */
+    ClusterId SUPPORTS_FLEETS = new ClusterId(0, 1);
+
+    /**
+     * A request that concerns the host's fleet, or its response. {@link Operated} reports a failure.
+     *
+     * @hidden
+     */
+    record FleetMessage(ByteBuffer bytes) implements HostPacket {}
+
     /**
      * Asks whether the host has a replica of a group. Answered by {@link Located}.
      *
@@ -165,7 +175,7 @@ public sealed interface HostPacket extends Packet.OfHost {
         LEAVE,
         /** Transfers leadership to the replica. */
         LEAD,
-        /** Promotes the replica and removes the given voter, in one change. */
+        /** Promotes the replica and removes the given voter, if any. An argument is the expected number of voters. */
         TAKE_OVER,
         /** Removes the given member. */
         REMOVE,

@@ -1,276 +1,258 @@
 package dev.pando.client.groups;
 
-import dev.pando.Backup;
+import static dev.pando.client.groups.OperationCall.await;
+import static dev.pando.client.groups.OperationCall.awaitChange;
+
+import dev.pando.Fleet;
 import dev.pando.GroupListing;
 import dev.pando.Groups;
-import dev.pando.InvalidDataException;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.RebalanceOptions;
 import dev.pando.RebalanceReport;
-import dev.pando.UnknownGroupException;
-import dev.pando.client.groups.Task.Request;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.internal.Failures;
+import dev.pando.fleet.metadata.Command;
+import dev.pando.fleet.metadata.Goal;
+import dev.pando.fleet.plan.CreationPlan;
+import dev.pando.fleet.plan.RebalancePlan;
+import dev.pando.fleet.protocol.HostInfo;
+import dev.pando.fleet.protocol.Request;
+import dev.pando.fleet.survey.Census;
+import dev.pando.fleet.survey.Survey;
 import dev.pando.internal.GroupNames;
+import dev.pando.internal.Interrupts;
 import dev.pando.transport.Address;
-import dev.pando.transport.HostPacket.Operation;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** The {@link Groups} implementation. Each call surveys the hosts, plans, and runs the plan on the calling thread. */
+/** The {@link Groups} implementation. It checks arguments and blocks; the fleet decides and acts. Thread-safe. */
 public final class RemoteGroups implements Groups {
-    /** Half of the operations that a host runs at once. */
-    private static final int PARALLELISM = 32;
+    private final Supplier<FleetClient> clients;
+    private final Consumer<Fleet.Operation> listener;
 
-    /** Each restore sends a whole backup, and then the whole group to its other hosts. */
-    private static final int RESTORE_PARALLELISM = 4;
+    /** @param clients acquires the client's threads and connections on first use */
+    public RemoteGroups(Supplier<FleetClient> clients, Consumer<Fleet.Operation> listener) {
+        this.clients = clients;
+        this.listener = listener;
+    }
 
-    private final HostAccess hosts;
-    private final AbandonedRequests abandoned;
-    private final Surveyor surveyor;
+    private FleetClient client() {
+        FleetClient client = clients.get();
+        client.hosts.checkMayBlock();
+        Interrupts.check("the hosts were asked");
+        return client;
+    }
 
-    public RemoteGroups(HostAccess hosts) {
-        this.hosts = hosts;
-        this.abandoned = new AbandonedRequests(hosts);
-        this.surveyor = new Surveyor(hosts, abandoned, hosts.given());
+    @Override
+    public Groups withProgress(Consumer<Fleet.Operation> added) {
+        return new RemoteGroups(clients, listener.andThen(added));
     }
 
     @Override
     public GroupListing list() {
-        return surveyor.takeForListing().listing();
+        Survey survey = await(client().survey(List.of(), Set.of()));
+        Set<String> known = survey.addresses();
+        return survey.listing(
+                survey.hosts().isEmpty()
+                        ? client().given.stream()
+                                .map(host -> HostAliases.resolve(survey.census().resolve(host), known))
+                                .toList()
+                        : List.of());
     }
 
     @Override
     public String addressOf(String host) {
-        return surveyor.addressOf(normalized(host));
+        String address = normalized(host);
+        HostAccess hosts = client().hosts;
+        return await(hosts.run(() -> hosts.call(address, new Request.Describe())))
+                .address();
     }
 
     @Override
     public void create(List<String> names, int replicas) {
-        List<String> unused = create(checked(names), replicas, false);
+        run(Goal.creation(Goal.Kind.CREATE, names, replicas));
     }
 
+    /** Applications call this whenever they start, also during an upgrade or an outage of the metadata group. */
     @Override
     public List<String> ensure(List<String> names, int replicas) {
-        return create(checked(names), replicas, true);
+        Goal goal = Goal.creation(Goal.Kind.ENSURE, names, replicas);
+        if (await(client().census(List.of(), false)).found().stream().noneMatch(HostInfo::hasQuorum)
+                && isComplete(goal)) {
+            return List.of();
+        }
+        try {
+            return goal.names().stream().filter(Set.copyOf(run(goal))::contains).toList();
+        } catch (NoLeaderException e) {
+            if (isComplete(goal)) {
+                return List.of();
+            }
+            throw e;
+        }
     }
 
-    private List<String> create(List<String> names, int replicas, boolean mayExist) {
-        checkReplicas(replicas);
-        Survey survey =
-                mayExist ? surveyor.takeWhenNone(among(names).and(GroupView::isChanging)) : surveyor.takeForPlan();
-        Creation creation = new Creation(survey, replicas);
-        if (!mayExist) {
-            creation.requireAbsent(names, Creation.HOW_TO_COMPLETE);
-        }
-        survey.requireAllHosts(List.of());
-        List<Task> tasks = creation.tasks(names);
-        TaskRunner.run(hosts, abandoned, survey, tasks, PARALLELISM, Creation.HOW_TO_COMPLETE);
-        return tasks.stream().map(Task::group).toList();
+    private boolean isComplete(Goal goal) {
+        Survey survey = await(client().survey(List.of(), goal.names()));
+        return goal.names().stream().allMatch(name -> CreationPlan.isComplete(goal, survey, name));
     }
 
     @Override
     public void restore(Map<String, Path> backups, int replicas, long advanceIndexBy) {
-        checkReplicas(replicas);
-        List<String> names = checked(List.copyOf(new TreeSet<>(backups.keySet())));
-        Map<String, Path> files = Map.copyOf(backups);
-        names.forEach(name -> verify(Objects.requireNonNull(files.get(name))));
-        Survey survey = surveyor.takeForPlan();
-        Creation creation = new Creation(survey, replicas);
-        creation.requireAbsent(names, "Delete a group before restoring it. " + Creation.HOW_TO_COMPLETE_RESTORE);
-        survey.requireAllHosts(List.of());
-        List<Task> tasks = names.stream()
-                .map(name -> creation.restore(name, Objects.requireNonNull(files.get(name)), advanceIndexBy))
-                .toList();
-        TaskRunner.run(hosts, abandoned, survey, tasks, RESTORE_PARALLELISM, Creation.HOW_TO_COMPLETE_RESTORE);
-    }
-
-    private static void verify(Path backup) {
-        try {
-            Backup unused = Backup.verify(backup);
-        } catch (IOException e) {
-            throw new InvalidDataException(Failures.messageOf(e), e);
+        Map<String, Path> files = new TreeMap<>(Map.copyOf(backups));
+        Goal unusedAfterItsChecks = Goal.creation(Goal.Kind.CREATE, files.keySet(), replicas);
+        if (advanceIndexBy < 0) {
+            throw new IllegalArgumentException("The index cannot be advanced by " + advanceIndexBy + ".");
         }
-    }
-
-    private static void checkReplicas(int replicas) {
-        if (replicas < 1) {
-            throw new IllegalArgumentException("A group needs at least 1 replica, not " + replicas + ".");
-        }
+        files.values().forEach(BackupUploads::verify);
+        await(client().enrol(List.of(), false));
+        run(new BackupUploads(client(), await(client().survey(List.of(), Set.of())))
+                .send(files, replicas, advanceIndexBy));
     }
 
     @Override
     public List<String> delete(List<String> names) {
-        return deleteAll(among(checked(names)), true);
+        return run(Goal.deletion(names)).stream().sorted(GroupNames.ORDER).toList();
     }
 
     @Override
     public boolean delete(String name, ClusterId cluster) {
-        Objects.requireNonNull(cluster, "cluster");
-        Predicate<GroupView> isNamed = among(List.of(GroupNames.check(name)));
-        if (cluster.equals(ClusterId.UNKNOWN)) {
-            throw new IllegalArgumentException("The id " + cluster + " stands for an unknown cluster. Resume or replace"
-                    + " the replicas that do not know theirs, or delete the whole name.");
+        if (Objects.requireNonNull(cluster, "cluster").equals(ClusterId.UNKNOWN)) {
+            throw new IllegalArgumentException(
+                    "The id " + cluster
+                            + " stands for an unknown cluster. Resume or replace the replicas that do not know theirs, or delete the whole name.");
         }
-        return !deleteAll(isNamed.and(group -> group.cluster().equals(cluster)), false)
-                .isEmpty();
+        return !run(Goal.deletion(name, cluster)).isEmpty();
     }
 
-    private List<String> deleteAll(Predicate<GroupView> isSelected, boolean isByName) {
-        Survey survey = surveyor.takeWhenNone(isSelected.and(GroupView::isChanging));
-        survey.requireAllHosts(List.of());
-        List<GroupView> selected = survey.groups().stream().filter(isSelected).toList();
-        if (isByName) {
-            selected.forEach(group -> requireOneCluster(survey, group.name()));
+    /** Returns the groups that the operation has changed. */
+    private List<String> run(Goal goal) {
+        if (goal.names().isEmpty()) {
+            return List.of();
         }
-        List<Task> tasks = selected.stream()
-                .map(group -> new Task(group.name(), "delete group '" + group.name() + "'", deletion(group, isByName)))
-                .toList();
-        TaskRunner.run(hosts, abandoned, survey, tasks, PARALLELISM, "Delete again to finish.");
-        if (!tasks.isEmpty()) {
-            Survey unused = surveyor.takeWhenNone(isSelected); // a host deletes a replica shortly after it has left
-        }
-        return tasks.stream().map(Task::group).toList();
-    }
-
-    /**
-     * Replicas that do not run go first, so that the others keep their quorum as they leave.
-     *
-     * @param isByName if false, a replica that may belong to another cluster of the name keeps its files
-     */
-    private static List<Request> deletion(GroupView group, boolean isByName) {
-        if (group.leader() == null && group.hasQuorum()) {
-            throw noLeader(group);
-        }
-        List<Request> requests = new ArrayList<>();
-        boolean isOrderly = group.leader() != null && group.hasQuorum();
-        Predicate<Seat> leaves = seat -> isOrderly && seat.isRunning() && seat.role() != null;
-        for (Seat seat : group.seats().stream().filter(leaves.negate()).toList()) {
-            if (isOrderly && seat.role() != null) {
-                requests.add(Request.of(group.leaderHost(), Operation.REMOVE, group, seat.member()));
-            }
-            if (isByName ? seat.report() != null : seat.isProvenIn(group.cluster())) {
-                requests.add(Request.discarding(seat, group));
-            }
-        }
-        if (isOrderly) {
-            group.hosts(leaves).stream()
-                    .filter(host -> !host.equals(group.leader()))
-                    .forEach(host -> requests.add(Request.of(host, Operation.LEAVE, group, null)));
-            requests.add(Request.of(group.leaderHost(), Operation.DELETE, group, null));
-        }
-        return requests;
+        await(client().enrol(List.of(), false));
+        return new OperationCall(client(), listener, (step, left) -> {})
+                .run(goal)
+                .groups();
     }
 
     @Override
     public void resume(String group, String host) {
-        Survey survey = surveyWith(GroupNames.check(group), host);
-        Request request = new Request(resolve(survey, host), Operation.RESUME, ClusterId.UNKNOWN, null, List.of());
-        runOne(survey, group, "resume", request);
+        new ReplicaRepair(client(), GroupNames.check(group), normalized(host)).resume();
     }
 
     @Override
-    public void replace(String name, String host) {
-        Survey survey = surveyWith(GroupNames.check(name), host);
-        String address = resolve(survey, host);
-        requireOneCluster(survey, name);
-        for (GroupView group : survey.named(name)) {
-            for (Seat seat : group.seats()) {
-                if (seat.host().equals(address) && (seat.role() != null || group.leader() == null)) {
-                    runOne(survey, name, "replace", replacement(group, seat));
-                    return;
-                }
-            }
-        }
-        throw new UnknownGroupException(
-                "No group '" + name + "' has a member on host " + address + ". List the groups to see their hosts.");
-    }
-
-    private static Request replacement(GroupView group, Seat seat) {
-        if (seat.state() == Seat.State.UNREACHABLE) {
-            throw new NoLeaderException("Host " + seat.host() + " did not respond. Nothing has changed. Retry when it"
-                    + " is up, or drain it if it is permanently lost.");
-        }
-        if (!seat.isDown() && seat.state() != Seat.State.MISSING) {
-            throw new NotDoneException("The replica of group '" + group.name() + "' on " + seat.host() + " is "
-                    + seat.state().label() + ". Only one that has failed, is stopped or is missing can be replaced.");
-        }
-        if (seat.isUnfinishedMove()) {
-            throw new NotDoneException("The replica of group '" + group.name() + "' on " + seat.host()
-                    + " belongs to an unfinished move. Rebalance instead, which removes it.");
-        }
-        if (group.leader() == null) {
-            throw noLeader(group);
-        }
-        return seat.isDown()
-                ? Request.joining(seat.host(), Operation.REPLACE, group, null)
-                : Request.joining(seat.host(), Operation.JOIN, group, seat.member());
-    }
-
-    private Survey surveyWith(String group, String host) {
-        return surveyor.including(List.of(normalized(host)))
-                .takeWhenNone(among(List.of(group)).and(GroupView::isChanging));
-    }
-
-    private static String resolve(Survey survey, String host) {
-        return survey.resolve(normalized(host));
-    }
-
-    private static String normalized(String host) {
-        return Address.parse(Objects.requireNonNull(host, "host")).toString();
-    }
-
-    private void runOne(Survey survey, String group, String verb, Request request) {
-        String purpose = verb + " the replica of group '" + group + "' on " + request.host();
-        TaskRunner.run(hosts, abandoned, survey, List.of(new Task(group, purpose, List.of(request))), 1, "");
+    public void replace(String group, String host) {
+        new ReplicaRepair(client(), GroupNames.check(group), normalized(host)).replace();
     }
 
     @Override
     public RebalanceReport rebalance(RebalanceOptions options) {
-        return new Rebalance(hosts, abandoned, surveyor, Objects.requireNonNull(options, "options"), false).run();
+        return move(Goal.Kind.REBALANCE, options);
     }
 
     @Override
     public RebalanceReport drain(String host, RebalanceOptions options) {
-        return new Rebalance(hosts, abandoned, surveyor, options.drain(host), true).run();
+        return move(Goal.Kind.DRAIN, options.drain(host));
     }
 
-    private static List<String> checked(List<String> names) {
-        return names.stream().map(GroupNames::check).distinct().toList();
+    private RebalanceReport move(Goal.Kind kind, RebalanceOptions options) {
+        List<String> named = options.drained();
+        Survey survey = await(client().survey(named, Set.of()));
+        Goal goal = Goal.moves(
+                kind,
+                named.stream().map(host -> resolve(survey, host)).distinct().toList(),
+                options.parallelism());
+        if (options.isDryRun()) {
+            return new RebalancePlan(goal, survey, Map.of()).dryRun();
+        }
+        await(client().enrol(
+                        survey.census().found().stream()
+                                .filter(host -> !host.hasFleet() && goal.hosts().contains(host.address()))
+                                .map(host -> survey.census().route(host.address()))
+                                .toList(),
+                        !named.isEmpty()));
+        OperationCall call = new OperationCall(client(), listener, options.progress());
+        List<String> warnings = call.run(goal).warnings();
+        return new RebalanceReport(call.steps(), warnings);
     }
 
-    private static Predicate<GroupView> among(List<String> names) {
-        Set<String> wanted = Set.copyOf(names);
-        return group -> wanted.contains(group.name());
+    @Override
+    public void undrain(String host) {
+        String address = resolve(surveyWith(host), host);
+        requireFleet();
+        awaitChange(client().commit(new Command.Undrain(address)));
     }
 
-    private static void requireOneCluster(Survey survey, String name) {
-        List<GroupView> clusters = survey.named(name);
-        if (clusters.size() > 1) {
-            throw new NotDoneException("The name '" + name + "' was started more than once, and belongs to "
-                    + clusters.stream()
-                            .map(group ->
-                                    describe(group.cluster()) + " on " + String.join(", ", group.hosts(seat -> true)))
-                            .collect(Collectors.joining(" and "))
-                    + ". Nothing has changed. Delete all but one by cluster id (in the CLI, with --cluster).");
+    @Override
+    public boolean removeHost(String host) {
+        Survey survey = surveyWith(host);
+        String address = resolve(survey, host);
+        await(client().enrol(List.of(), true));
+        if (survey.census().found().stream().anyMatch(each -> each.address().equals(address) && each.hasFleet())) {
+            throw new NotDoneException("Host " + address
+                    + " is running, and would rejoin the fleet. Drain it, stop it, and then remove it.");
+        }
+        return awaitChange(client().commit(new Command.RemoveHost(address)));
+    }
+
+    @Override
+    public void rebuildFleet() {
+        awaitChange(client().rebuild());
+    }
+
+    @Override
+    public List<Fleet.Operation> operations() {
+        Census census = await(client().census(List.of(), false));
+        return Formation.anchor(census)
+                .map(anchor -> await(client().hosts.run(() -> census.call(anchor, new Request.Read("", 0))))
+                        .fleet()
+                        .operations())
+                .orElse(List.of());
+    }
+
+    @Override
+    public Fleet.Operation follow(long operation) {
+        requireFleet();
+        return new OperationCall(client(), listener, (step, left) -> {})
+                .follow(checked(operation), Long.MAX_VALUE)
+                .operation();
+    }
+
+    @Override
+    public boolean cancel(long operation) {
+        requireFleet();
+        return awaitChange(client().commit(new Command.Cancel(checked(operation))));
+    }
+
+    private void requireFleet() {
+        if (Formation.anchor(await(client().census(List.of(), false))).isEmpty()) {
+            throw new NotDoneException(
+                    "The hosts have not formed a fleet, so none is drained and there are no operations.");
         }
     }
 
-    private static String describe(ClusterId cluster) {
-        return cluster.equals(ClusterId.UNKNOWN) ? "an unknown cluster" : "cluster " + cluster;
+    private static long checked(long operation) {
+        if (operation < 1) {
+            throw new IllegalArgumentException("An operation's id is 1 or more, not " + operation + ".");
+        }
+        return operation;
     }
 
-    private static NoLeaderException noLeader(GroupView group) {
-        return new NoLeaderException(
-                "Group '" + group.name() + "' cannot be changed now. " + group.trouble() + " Nothing has changed.");
+    private Survey surveyWith(String host) {
+        return await(client().survey(List.of(normalized(host)), Set.of()));
+    }
+
+    private static String resolve(Survey survey, String host) {
+        return HostAliases.resolve(survey.census().resolve(normalized(host)), survey.addresses());
+    }
+
+    private static String normalized(String host) {
+        return Address.parse(Objects.requireNonNull(host, "host")).toString();
     }
 }

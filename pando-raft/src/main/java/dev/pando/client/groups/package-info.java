@@ -1,4 +1,4 @@
-/** Lists, creates, deletes and moves groups, by sending requests to their hosts. */
+/** The client's administration of groups: it enrols hosts, submits operations to their fleet, and follows them. */
 @NullMarked
 package dev.pando.client.groups;
 

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A client that has no cluster yet asks the hosts that it was given, and waits briefly for all of them, to notice a
  * name that was started twice. Only if none runs the group does it ask all known hosts and those that they name. A
  * client that has a cluster asks all at once, and takes the first address that is new to it.
+ *
+ * <p>In a fleet, only the metadata group can tell that a group does not exist.
  */
 final class GroupLookup {
     /** How long an unresponsive host delays a lookup. It delays later ones only after it has responded again. */
@@ -129,7 +131,7 @@ final class GroupLookup {
         if (isAskingAll) {
             ask(hosts.all());
         }
-        if (pending.isEmpty()) {
+        if (pending.isEmpty() || (isOverdue && isRecordedAsAbsent())) {
             finish(found);
         }
     }
@@ -142,9 +144,36 @@ final class GroupLookup {
         return located.cluster() != null && (!hasCluster() || wanted.equals(located.cluster()));
     }
 
+    /** Returns whether a host that is cut off from its fleet reports a cluster that the fleet no longer has. */
+    private boolean isOutdated(String address, Located located) {
+        return located.isInFleet()
+                && located.recorded() == null
+                && located.cluster() != null
+                && responses.values().stream()
+                        .anyMatch(other -> other.recorded() != null
+                                && other.otherHosts().contains(address)
+                                && !other.recorded().contains(located.cluster()));
+    }
+
+    /** Returns whether the group's fleet has confirmed that the group is gone. */
+    private boolean isRecordedAsAbsent() {
+        return responses.values().stream()
+                .anyMatch(located -> located.recorded() != null
+                        && (hasCluster()
+                                ? !located.recorded().contains(wanted)
+                                        && (members.isEmpty()
+                                                || members.stream()
+                                                        .anyMatch(member -> responses.containsKey(member)
+                                                                || located.otherHosts()
+                                                                        .contains(member)))
+                                : located.recorded().isEmpty()));
+    }
+
     private List<String> hostsWith(Predicate<Located> condition) {
         return asked.stream()
-                .filter(address -> responses.containsKey(address) && condition.test(responses.get(address)))
+                .filter(address -> responses.containsKey(address)
+                        && condition.test(responses.get(address))
+                        && !isOutdated(address, responses.get(address)))
                 .toList();
     }
 
@@ -169,7 +198,10 @@ final class GroupLookup {
     private Placement notFound() {
         List<String> stopped = hostsWith(located -> located.hasReplica() && located.cluster() == null);
         Map<ClusterId, List<String>> successors = successors();
-        if (!stopped.isEmpty() || mayBeOnFailedHost(!successors.isEmpty())) {
+        if (!stopped.isEmpty()
+                || (responses.values().stream().anyMatch(Located::isInFleet)
+                        ? !isRecordedAsAbsent()
+                        : mayBeOnFailedHost(!successors.isEmpty()))) {
             String replicas = stopped.isEmpty()
                     ? " No host that responded has group '" + group + "'."
                     : " The replica of group '" + group + "' on " + list(stopped) + " is not running.";

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * One request to a host, over a channel of its own. A request whose response is lost is retried, unless the host has
  * restarted and so no longer recognizes an operation's id. Runs on the client's loop.
  */
-final class HostCall<P extends HostPacket, T> implements ConnectionHandler {
+final class HostCall<T> implements ConnectionHandler {
     private static final int MAX_ATTEMPTS = 4;
     private static final long BACK_OFF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -31,9 +31,7 @@ final class HostCall<P extends HostPacket, T> implements ConnectionHandler {
     private final EventLoop loop;
     private final AtomicInteger electionTimeoutMs;
     private final String address;
-    private final HostPacket request;
-    private final Class<P> responseType;
-    private final Function<P, T> convert;
+    private final Exchange<T> exchange;
     private final CompletableFuture<T> result;
 
     private @Nullable Connection channel;
@@ -43,26 +41,36 @@ final class HostCall<P extends HostPacket, T> implements ConnectionHandler {
     /** The handshake of the channel on which the request was last sent; null until then. */
     private Verdict.@Nullable Welcome sentTo;
 
+    /** How a request is treated when its response is late or lost. */
+    enum Kind {
+        /** Has a timeout, and is retried. */
+        QUERY,
+        /** Has no timeout, and is retried while the host remembers its id. */
+        OPERATION,
+        /** Has no timeout, and is not retried. */
+        ONCE
+    }
+
     /**
-     * @param electionTimeoutMs the value that a host stated last, or 0; shared with other calls
+     * @param forOlderHost what to send instead to a host that does not support fleets; null if nothing can be
      * @param convert turns the response into the result, or throws the exception that it reports
      */
+    record Exchange<T>(
+            Kind kind, HostPacket request, @Nullable HostPacket forOlderHost, Function<Packet, T> convert) {}
+
+    /** @param electionTimeoutMs the value that a host stated last, or 0; shared with other calls */
     HostCall(
             Transport transport,
             EventLoop loop,
             AtomicInteger electionTimeoutMs,
             String address,
-            HostPacket request,
-            Class<P> responseType,
-            Function<P, T> convert,
+            Exchange<T> exchange,
             CompletableFuture<T> result) {
         this.transport = transport;
         this.loop = loop;
         this.electionTimeoutMs = electionTimeoutMs;
         this.address = address;
-        this.request = request;
-        this.responseType = responseType;
-        this.convert = convert;
+        this.exchange = exchange;
         this.result = result;
     }
 
@@ -110,6 +118,11 @@ final class HostCall<P extends HostPacket, T> implements ConnectionHandler {
             }
             cancelTimeout();
         }
+        HostPacket request = welcome.cluster().equals(ClusterId.UNKNOWN) ? exchange.forOlderHost : exchange.request;
+        if (request == null) {
+            fail("it must be upgraded to support fleets");
+            return;
+        }
         sentTo = welcome;
         if (!opened.send(0, request)) {
             opened.close();
@@ -117,27 +130,26 @@ final class HostCall<P extends HostPacket, T> implements ConnectionHandler {
     }
 
     private void onResponse(Packet packet) {
-        if (!responseType.isInstance(packet)) {
-            fail("it sent an unexpected " + packet.getClass().getSimpleName());
-            return;
-        }
+
         release();
         try {
-            result.complete(convert.apply(responseType.cast(packet)));
+            result.complete(exchange.convert.apply(packet));
+        } catch (ClassCastException e) {
+            fail("it sent an unexpected " + packet.getClass().getSimpleName());
         } catch (RuntimeException reported) {
             result.completeExceptionally(reported);
         }
     }
 
     private void onClosed(CloseReason reason) {
-        if (reason.refusal() == Verdict.Code.HOST && request instanceof HostPacket.Locate) {
+        if (reason.refusal() == Verdict.Code.HOST && exchange.forOlderHost instanceof HostPacket.Locate) {
             // A single-group member has no groups, so it must not keep one from being reported as unknown.
             onResponse(new HostPacket.Located(ClusterId.UNKNOWN, false, List.of()));
         } else if (reason.refusal() == Verdict.Code.HOST) {
             release();
             result.completeExceptionally(new NoLeaderException(
                     address + " is a single-group member, not a host. Remove it from the addresses of hosts."));
-        } else if (sentTo == null || attempts == MAX_ATTEMPTS) {
+        } else if (sentTo == null || attempts == MAX_ATTEMPTS || exchange.kind == Kind.ONCE) {
             fail(reason.detail().replaceFirst("\\.$", ""));
         } else {
             release();
@@ -155,7 +167,7 @@ final class HostCall<P extends HostPacket, T> implements ConnectionHandler {
     }
 
     private boolean isOperation() {
-        return request instanceof HostPacket.Operate;
+        return exchange.kind != Kind.QUERY;
     }
 
     private void release() {

@@ -2,10 +2,12 @@ package dev.pando.client.hosts;
 
 import dev.pando.client.ThreadlessClient;
 import dev.pando.client.connection.KnownAddresses;
+import dev.pando.client.groups.FleetClient;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.GroupNames;
 import dev.pando.mux.Multiplexer;
 import dev.pando.transport.Transport;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -32,6 +34,12 @@ public final class HostConnections {
     public ThreadlessClient threadlessClient(String group, EventLoop loop, RandomGenerator random, long sessionTtlMs) {
         GroupNames.check(group);
         return new ThreadlessClient(loop, channels(group), random, addresses(group, loop), sessionTtlMs);
+    }
+
+    /** Returns a client of the fleet for the simulator. */
+    public FleetClient fleetClient(EventLoop loop, Duration timeout) {
+        return new FleetClient(
+                new HostRequests(channels(Multiplexer.ADMIN), loop), loop, hosts.given(), hosts::all, timeout);
     }
 
     /** Returns a new transport, whose connections are channels to a group's replicas or to the hosts themselves. */

@@ -1,8 +1,14 @@
 package dev.pando.client.hosts;
 
 import dev.pando.ClosedException;
+import dev.pando.OutcomeUnknownException;
+import dev.pando.client.groups.HostAccess;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.metadata.RecordCodec;
+import dev.pando.fleet.protocol.HostInfo;
+import dev.pando.fleet.protocol.Request;
 import dev.pando.internal.ApplicationLoop;
+import dev.pando.internal.Async;
 import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.QueryFailures;
@@ -11,18 +17,18 @@ import dev.pando.transport.Transport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to hosts over their admin channels. Any thread may call it. The futures complete on the loop, or in
- * {@link #close}, with an unwrapped exception: {@link dev.pando.NoLeaderException} if the host does not respond.
+ * Sends requests to hosts over their admin channels. Any thread may call it. The futures complete on the loop,
+ * with an unwrapped exception: {@link dev.pando.NoLeaderException} if the host does not respond.
  */
-public final class HostRequests {
+public final class HostRequests implements HostAccess {
     private final Transport transport;
     private final EventLoop loop;
     private final BlockingGuard guard;
@@ -31,16 +37,29 @@ public final class HostRequests {
     // Guarded by this.
     private final Map<Long, CompletableFuture<?>> pending = new TreeMap<>();
     private long lastNumber;
-    private boolean isClosed;
+
+    /** Null while open. */
+    private @Nullable String closeMessage;
 
     /**
      * What one host knows of a group.
      *
      * @param cluster null if the host has no running replica
      * @param hasReplica whether it has a replica in any state
-     * @param otherHosts the hosts in that replica's roster, then the other hosts that it is connected to
+     * @param otherHosts the hosts in that replica's roster, then the other hosts of its fleet or that it is connected to
+     * @param recorded the name's clusters, if the host's fleet has confirmed them
      */
-    public record Located(@Nullable ClusterId cluster, boolean hasReplica, List<String> otherHosts) {}
+    public record Located(
+            @Nullable ClusterId cluster,
+            boolean hasReplica,
+            List<String> otherHosts,
+            boolean isInFleet,
+            @Nullable List<ClusterId> recorded) {
+        /** Creates the response of a standalone host. */
+        public Located(@Nullable ClusterId cluster, boolean hasReplica, List<String> otherHosts) {
+            this(cluster, hasReplica, otherHosts, false, null);
+        }
+    }
 
     public HostRequests(Transport adminTransport, EventLoop loop) {
         this.transport = adminTransport;
@@ -50,79 +69,112 @@ public final class HostRequests {
                 .rejecting(ApplicationLoop::isSharedByGroups, "a state machine or a future's continuation on a host");
     }
 
-    /** @throws IllegalStateException if this client, or a host in this process, may need the current thread to respond */
-    void checkMayBlock() {
+    @Override
+    public void checkMayBlock() {
         guard.check();
     }
 
-    long nanoTime() {
-        return loop.nanoTime();
-    }
-
     public CompletableFuture<Located> locate(String hostAddress, String group) {
+        return Async.start(() -> call(hostAddress, new Request.Find(group)).thenApply(found -> {
+            HostPacket.Located replica = found.replica();
+            return new Located(
+                    replica.cluster().equals(ClusterId.UNKNOWN) ? null : replica.cluster(),
+                    replica.hasReplica(),
+                    replica.otherHosts(),
+                    found.isInFleet(),
+                    found.clusters().orElse(null));
+        }));
+    }
+
+    /** Translates the queries that hosts without support for fleets can answer too. */
+    @Override
+    public <T> CompletableFuture<T> call(String address, Request<T> request) {
+        HostPacket older = request instanceof Request.Find find
+                ? new HostPacket.Locate(find.group())
+                : request instanceof Request.Inspect inspect
+                        ? new HostPacket.ListReplicas(inspect.after())
+                        : request instanceof Request.Describe ? new HostPacket.ListReplicas("") : null;
+        Class<T> type = request.responseType();
         return send(
-                hostAddress,
-                new HostPacket.Locate(group),
-                HostPacket.Located.class,
-                located -> new Located(
-                        located.cluster().equals(ClusterId.UNKNOWN) ? null : located.cluster(),
-                        located.hasReplica(),
-                        located.otherHosts()));
+                address,
+                new HostCall.Exchange<>(
+                        request instanceof Request.Query ? HostCall.Kind.QUERY : HostCall.Kind.ONCE,
+                        new HostPacket.FleetMessage(request.encode()),
+                        older,
+                        response -> {
+                            if (response instanceof HostPacket.FleetMessage message) {
+                                return new RecordCodec<>(type).decode(message.bytes());
+                            } else if (response instanceof HostPacket.Operated outcome) {
+                                return type.cast(check(address, outcome));
+                            } else if (response instanceof HostPacket.Located located) {
+                                return type.cast(new Request.Location(located, false, Optional.empty()));
+                            }
+                            return type.cast(
+                                    request instanceof Request.Describe
+                                            ? HostInfo.of((HostPacket.ReplicaPage) response)
+                                            : response);
+                        }));
     }
 
-    /** Requests the host's replicas of the groups whose names sort after a name. */
-    public CompletableFuture<HostPacket.ReplicaPage> list(String hostAddress, String after) {
-        return send(hostAddress, new HostPacket.ListReplicas(after), HostPacket.ReplicaPage.class, page -> page);
-    }
-
-    /** Runs an operation. The future fails with the host's exception if the operation fails. */
+    @Override
     public CompletableFuture<HostPacket.Operated> operate(String hostAddress, HostPacket.Operate request) {
-        return sendForOutcome(hostAddress, request);
+        return sendForOutcome(hostAddress, HostCall.Kind.OPERATION, request);
     }
 
-    /** Sends a chunk of a backup. The future fails with the host's exception if the host rejects it. */
+    @Override
     public CompletableFuture<HostPacket.Operated> upload(String hostAddress, HostPacket.Upload chunk) {
-        return sendForOutcome(hostAddress, chunk);
+        return sendForOutcome(hostAddress, HostCall.Kind.QUERY, chunk);
     }
 
-    private CompletableFuture<HostPacket.Operated> sendForOutcome(String hostAddress, HostPacket request) {
-        return send(hostAddress, request, HostPacket.Operated.class, outcome -> {
-            if (!outcome.exception().isEmpty()) {
-                throw QueryFailures.recreate("Host " + hostAddress, outcome.exception(), outcome.message(), 0);
-            }
-            return outcome;
-        });
+    private CompletableFuture<HostPacket.Operated> sendForOutcome(
+            String address, HostCall.Kind kind, HostPacket request) {
+        return send(
+                address,
+                new HostCall.Exchange<>(
+                        kind, request, request, response -> check(address, (HostPacket.Operated) response)));
     }
 
-    /** Returns a future that completes after a back-off. */
-    public CompletableFuture<Boolean> after(long delayMs) {
-        CompletableFuture<Boolean> elapsed = track();
-        loop.execute(() -> loop.schedule(TimeUnit.MILLISECONDS.toNanos(delayMs), () -> elapsed.complete(true)));
-        return elapsed;
-    }
-
-    /** Fails all pending and later requests. The transport and the loop stay open. */
-    public void close() {
-        List<CompletableFuture<?>> abandoned;
-        synchronized (this) {
-            isClosed = true;
-            abandoned = new ArrayList<>(pending.values());
+    /** A host that is closing must not look like a closed client. */
+    private static HostPacket.Operated check(String address, HostPacket.Operated outcome) {
+        if (outcome.exception().equals(ClosedException.class.getName())) {
+            throw new OutcomeUnknownException(
+                    "Host " + address + " did not complete the request: " + outcome.message());
+        } else if (!outcome.exception().isEmpty()) {
+            throw QueryFailures.recreate("Host " + address, outcome.exception(), outcome.message(), 0);
         }
-        abandoned.forEach(result -> result.completeExceptionally(closed()));
+        return outcome;
     }
 
-    private <P extends HostPacket, T> CompletableFuture<T> send(
-            String address, HostPacket request, Class<P> responseType, Function<P, T> convert) {
+    @Override
+    public <T extends @Nullable Object> CompletableFuture<T> run(Supplier<CompletableFuture<T>> action) {
         CompletableFuture<T> result = track();
-        HostCall<P, T> call =
-                new HostCall<>(transport, loop, electionTimeoutMs, address, request, responseType, convert, result);
-        loop.execute(call::connect);
+        loop.execute(() -> {
+            if (!result.isDone()) {
+                Async.forward(action, result);
+            }
+        });
         return result;
     }
 
-    private synchronized <T> CompletableFuture<T> track() {
-        if (isClosed) {
-            return CompletableFuture.failedFuture(closed());
+    /** Fails all pending and later actions of {@link #run}. The transport and the loop stay open. */
+    public void close(String message) {
+        List<CompletableFuture<?>> abandoned;
+        synchronized (this) {
+            closeMessage = message;
+            abandoned = new ArrayList<>(pending.values());
+        }
+        abandoned.forEach(result -> result.completeExceptionally(new ClosedException(message)));
+    }
+
+    private <T> CompletableFuture<T> send(String address, HostCall.Exchange<T> exchange) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        loop.execute(new HostCall<>(transport, loop, electionTimeoutMs, address, exchange, result)::connect);
+        return result;
+    }
+
+    private synchronized <T extends @Nullable Object> CompletableFuture<T> track() {
+        if (closeMessage != null) {
+            return CompletableFuture.failedFuture(new ClosedException(closeMessage));
         }
         CompletableFuture<T> result = new CompletableFuture<>();
         long number = ++lastNumber;
@@ -133,9 +185,5 @@ public final class HostRequests {
 
     private synchronized void forget(long number) {
         pending.remove(number);
-    }
-
-    private static ClosedException closed() {
-        return new ClosedException("The client is closed.");
     }
 }

@@ -5,7 +5,9 @@ import dev.pando.Groups;
 import dev.pando.PandoClient;
 import dev.pando.client.ClientResources;
 import dev.pando.client.RemoteClient;
+import dev.pando.client.groups.FleetClient;
 import dev.pando.client.groups.RemoteGroups;
+import dev.pando.internal.EventLoop;
 import dev.pando.internal.GroupNames;
 import dev.pando.internal.Interrupts;
 import dev.pando.mux.Multiplexer;
@@ -43,7 +45,9 @@ public final class HostsClient extends GrouplessClient {
     /** Null until the first request to the hosts themselves. From then on, the pools stay until {@link #close}. */
     private @Nullable HostRequests requests;
 
-    /** @param timeout how long {@link #group} waits */
+    private @Nullable FleetClient fleet;
+
+    /** @param timeout how long {@link #group} waits, and an operation may be blocked */
     HostsClient(
             String threadPrefix,
             List<String> via,
@@ -52,7 +56,7 @@ public final class HostsClient extends GrouplessClient {
             @Nullable Supplier<Transport> reopen) {
         this.threadPrefix = threadPrefix;
         this.hosts = new KnownHosts(via);
-        this.groups = new RemoteGroups(new SharedHostAccess(hosts, this::requests));
+        this.groups = new RemoteGroups(this::fleet, operation -> {});
         this.timeout = timeout;
         this.network = network;
         this.reopen = reopen;
@@ -82,11 +86,13 @@ public final class HostsClient extends GrouplessClient {
         return groups;
     }
 
-    private synchronized HostRequests requests() {
-        if (requests == null) {
-            requests = new HostRequests(pools().connections().channels(Multiplexer.ADMIN), pools().newLoop());
+    private synchronized FleetClient fleet() {
+        if (fleet == null) {
+            EventLoop loop = pools().newLoop();
+            requests = new HostRequests(pools().connections().channels(Multiplexer.ADMIN), loop);
+            fleet = new FleetClient(requests, loop, hosts.given(), hosts::all, timeout);
         }
-        return requests;
+        return fleet;
     }
 
     @Override
@@ -99,7 +105,7 @@ public final class HostsClient extends GrouplessClient {
             pending = requests;
         }
         if (pending != null) {
-            pending.close();
+            pending.close("The client is closed.");
         }
         for (RemoteClient client : open) {
             CompletableFuture<?> unused = client.stop(null);

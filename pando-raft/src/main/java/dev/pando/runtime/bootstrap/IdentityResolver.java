@@ -3,7 +3,6 @@ package dev.pando.runtime.bootstrap;
 import dev.pando.InvalidDataException;
 import dev.pando.RaftOptions;
 import dev.pando.core.StoredLog;
-import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
@@ -84,15 +83,11 @@ final class IdentityResolver {
                         + ": nothing to resume. Check that the right disk is mounted. Use start to"
                         + " create a new cluster, or join to enter an existing one.");
             case START ->
-                new Identity(
-                                id,
-                                new ClusterId(environment.random(), environment.random()),
-                                Identity.State.FOUNDING,
-                                advertised,
-                                Admission.NONE)
+                new Identity(id, environment.newCluster(), Identity.State.FOUNDING, advertised, Admission.NONE)
                         .withLoneSeed(options.peers().size() > 1);
             case JOIN ->
-                new Identity(id, ClusterId.UNKNOWN, Identity.State.JOINING, advertised, admission(via, Admission.NONE));
+                new Identity(
+                        id, environment.cluster(), Identity.State.JOINING, advertised, admission(via, Admission.NONE));
         };
     }
 

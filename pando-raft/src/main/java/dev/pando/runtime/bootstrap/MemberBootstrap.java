@@ -142,7 +142,15 @@ public final class MemberBootstrap {
             String address = ListenAddresses.toAdvertise(
                     listen, ListenAddresses.parse(listen).port(), options);
             PeerDiscovery discovery = new PeerDiscovery(
-                    loop, environment, config, log, BootstrapPlan.of(config, restores), address, otherData, decision);
+                    loop,
+                    environment,
+                    environment.transport(),
+                    config,
+                    log,
+                    BootstrapPlan.of(config, restores),
+                    address,
+                    otherData,
+                    decision);
             Transport.Listening listening = bind(listen, discovery.acceptor());
             cleanup.push(listening::close);
             DataDirectory directory = open(dataDir(listening::port), Intent.JOIN, loop);
@@ -280,7 +288,7 @@ public final class MemberBootstrap {
             throws IOException {
         try (DataDirectory directory = open(path, Intent.START, loops.preallocator)) {
             MemberId member = new MemberId(environment.random(), environment.random());
-            ClusterId cluster = new ClusterId(environment.random(), environment.random());
+            ClusterId cluster = environment.newCluster();
             new BackupRestorer(directory, backup, config.highestLevel())
                     .advancing(advanceBy, options)
                     .limitedTo(config.maxEntryBytes())

@@ -1,7 +1,10 @@
 package dev.pando.runtime.bootstrap;
 
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.GroupNames;
 import dev.pando.internal.UnknownAddress;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.context.NodeConfig;
@@ -12,6 +15,7 @@ import dev.pando.transport.Backoff;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -38,7 +42,7 @@ import org.slf4j.event.Level;
  * <p>A cluster may also live on in unlisted members. They are polled too, once they dial this member or appear in a
  * status. Every peer must have been empty for long enough to be dialled before the cluster is bootstrapped.
  */
-final class PeerDiscovery {
+public final class PeerDiscovery {
     /** A follower may take one election timeout to find that its leader does not respond. */
     private static final int PROBE_ELECTION_TIMEOUTS = 3;
 
@@ -59,6 +63,7 @@ final class PeerDiscovery {
 
     private final EventLoop loop;
     private final Environment environment;
+    private final Transport transport;
     private final NodeConfig config;
     private final MemberLogger log;
     private final BootstrapPlan plan;
@@ -99,6 +104,7 @@ final class PeerDiscovery {
     PeerDiscovery(
             EventLoop loop,
             Environment environment,
+            Transport transport,
             NodeConfig config,
             MemberLogger log,
             BootstrapPlan plan,
@@ -107,6 +113,7 @@ final class PeerDiscovery {
             CompletableFuture<Discovered> decision) {
         this.loop = loop;
         this.environment = environment;
+        this.transport = transport;
         this.config = config;
         this.log = log;
         this.plan = plan;
@@ -123,6 +130,37 @@ final class PeerDiscovery {
                 incarnation,
                 otherData,
                 hello -> loop.execute(() -> learn(hello.address(), hello.cluster())));
+    }
+
+    /**
+     * Decides whether a host bootstraps its fleet's metadata group. Called on the loop.
+     *
+     * @param channels that group's transport, which is closed when the result completes or is cancelled
+     */
+    public static CompletableFuture<Discovered> forHost(
+            EventLoop loop, Environment environment, Transport channels, RaftOptions host, String address) {
+        NodeConfig config = NodeConfig.from(
+                Raft.options().peers(host.peers()).electionTimeout(Duration.ofMillis(host.electionTimeoutMs())),
+                environment);
+        CompletableFuture<Discovered> decision = new CompletableFuture<>();
+        decision.whenComplete((found, failure) -> channels.close());
+        PeerDiscovery discovery = new PeerDiscovery(
+                loop,
+                environment,
+                channels,
+                config,
+                new MemberLogger(GroupNames.METADATA, environment.isSilent()),
+                BootstrapPlan.of(config, false),
+                address,
+                null,
+                decision);
+        try {
+            Transport.Listening unused = channels.listen(address, discovery.acceptor());
+            discovery.start();
+        } catch (IOException e) {
+            decision.completeExceptionally(e);
+        }
+        return decision;
     }
 
     Transport.Acceptor acceptor() {
@@ -174,7 +212,7 @@ final class PeerDiscovery {
         long requestedAt = emptyPeers.now();
         boolean hasPeerListened = nanosLeftToListen(peer) == 0;
         long timeoutNanos = Math.max(MIN_PROBE_NANOS, PROBE_ELECTION_TIMEOUTS * config.electionTimeoutNanos());
-        probes.put(peer, new StatusProbe(loop, environment.transport(), peer, incarnation, timeoutNanos, result -> {
+        probes.put(peer, new StatusProbe(loop, transport, peer, incarnation, timeoutNanos, result -> {
             Packet.StatusReply status = result.status();
             if (others.contains(peer)) {
                 listedResponded(peer, requestedAt, hasPeerListened, result);

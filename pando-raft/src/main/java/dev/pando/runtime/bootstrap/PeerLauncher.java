@@ -62,6 +62,14 @@ public final class PeerLauncher {
                 + ". Either these members are already running, or another program uses their ports.");
     }
 
+    /** Returns a host's options with its address among its peers, if it has any. Queries DNS. */
+    public static RaftOptions placeHost(RaftOptions options, String listen) {
+        return options.peers().isEmpty()
+                ? options
+                : options.advertise(
+                        OwnAddress.candidates(options, listen).get(0).advertised());
+    }
+
     private static Path defaultDataDir(OwnAddress own) {
         return MemberBootstrap.defaultDataDir(
                 ListenAddresses.parse(own.listen()).port());

@@ -1,6 +1,7 @@
 package dev.pando.runtime.env;
 
 import dev.pando.core.CoreOptions;
+import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.EventLoop;
 import dev.pando.storage.Disk;
@@ -29,6 +30,16 @@ public interface Environment extends AutoCloseable {
     /** The name of the member's group on a host; null for a member with a port of its own. */
     default @Nullable String groupName() {
         return null;
+    }
+
+    /** Returns the only cluster that a new member may start or join; {@link ClusterId#UNKNOWN} for any. */
+    default ClusterId cluster() {
+        return ClusterId.UNKNOWN;
+    }
+
+    /** Returns the id for a cluster that this member starts. */
+    default ClusterId newCluster() {
+        return cluster().equals(ClusterId.UNKNOWN) ? new ClusterId(random(), random()) : cluster();
     }
 
     Disk disk();

@@ -1,7 +1,8 @@
 package dev.pando.runtime.env;
 
+import dev.pando.internal.Permits;
+import dev.pando.internal.Permits.Permit;
 import dev.pando.internal.SharedBudget;
-import dev.pando.runtime.env.Permits.Permit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

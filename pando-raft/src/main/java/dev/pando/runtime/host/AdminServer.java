@@ -1,10 +1,18 @@
 package dev.pando.runtime.host;
 
-import dev.pando.core.membership.ClusterId;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import dev.pando.OverloadedException;
 import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.fleet.metadata.MetadataGroup;
+import dev.pando.fleet.metadata.RecordCodec;
+import dev.pando.fleet.protocol.Request;
+import dev.pando.internal.Async;
 import dev.pando.internal.EventLoop;
 import dev.pando.mux.Multiplexer;
 import dev.pando.runtime.env.LoopKind;
+import dev.pando.runtime.fleet.FleetAgent;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;
@@ -14,6 +22,10 @@ import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -24,10 +36,15 @@ final class AdminServer implements Transport.Acceptor {
     /** Beyond this, the channel of a request is closed, and its client retries. */
     private static final int MAX_QUEUED = 256;
 
+    final ReplicaReports reports;
+    final Uploads uploads;
+    final ReplicaOperations steps;
+
+    private final FleetAgent fleet;
     private final Verdict.Welcome welcome;
-    private final ReplicaReports reports;
+
     private final OperationTable operations;
-    private final Uploads uploads;
+
     private final EventLoop loop;
     private final EventLoop uploadLoop;
 
@@ -35,14 +52,15 @@ final class AdminServer implements Transport.Acceptor {
     private final EventLoop listingLoop;
 
     private final AtomicInteger queued = new AtomicInteger();
+    private final AtomicInteger inspections = new AtomicInteger();
 
     AdminServer(HostRuntime host) {
         HostResources resources = host.resources;
         this.welcome = new Verdict.Welcome(
                 ProtocolLevel.HIGHEST,
-                ClusterId.UNKNOWN,
+                HostPacket.SUPPORTS_FLEETS,
                 resources.directory.id(),
-                resources.options.maxEntryBytes(),
+                MetadataGroup.MAX_BYTES,
                 resources.environment.random(),
                 0,
                 resources.options.electionTimeoutMs());
@@ -51,7 +69,9 @@ final class AdminServer implements Transport.Acceptor {
         this.reports = new ReplicaReports(resources, host.replicas);
         this.uploadLoop = resources.loop(LoopKind.DISK, "pando-host-upload-reader");
         this.uploads = new Uploads(uploadLoop, resources.environment.disk(), resources.directory.path(), resources.log);
-        this.operations = new OperationTable(loop, resources.address, new ReplicaOperations(host, uploads)::run);
+        this.fleet = resources.fleet;
+        this.steps = new ReplicaOperations(host, uploads);
+        this.operations = new OperationTable(loop, resources.address, steps::run);
     }
 
     /** Accepts channels until the multiplexer closes. */
@@ -105,9 +125,19 @@ final class AdminServer implements Transport.Acceptor {
 
     private void dispatch(Connection channel, Packet packet) {
         if (packet instanceof HostPacket.Locate locate) {
-            enqueue(loop, channel, () -> respond(channel, reports.locate(locate.group())));
+            enqueue(
+                    loop,
+                    channel,
+                    () -> respond(
+                            channel, serve(new Request.Find(locate.group())).thenApply(Request.Location::replica)));
+        } else if (packet instanceof HostPacket.FleetMessage message) {
+            enqueue(
+                    loop,
+                    channel,
+                    () -> respond(
+                            channel, Async.<HostPacket>start(() -> serveEncoded(Request.decode(message.bytes())))));
         } else if (packet instanceof HostPacket.ListReplicas list) {
-            enqueue(listingLoop, channel, () -> respond(channel, reports.pageAfter(list.after())));
+            enqueue(listingLoop, channel, () -> respond(channel, reports.pageAfter(list.after(), List.of())));
         } else if (packet instanceof HostPacket.Operate operate) {
             enqueue(loop, channel, () -> operations.submit(operate, outcome -> respond(channel, outcome)));
         } else if (packet instanceof HostPacket.Upload upload
@@ -116,6 +146,35 @@ final class AdminServer implements Transport.Acceptor {
         } else {
             channel.close();
         }
+    }
+
+    private <T> CompletableFuture<HostPacket> serveEncoded(Request<T> request) {
+        return serve(request)
+                .thenApply(response -> new HostPacket.FleetMessage(
+                        ByteBuffer.wrap(new RecordCodec<>(request.responseType()).encode(response))));
+    }
+
+    <T> CompletableFuture<T> serve(Request<T> request) {
+        CompletableFuture<?> response;
+        if (request instanceof Request.Inspect inspect) {
+            if (inspections.incrementAndGet() > MAX_QUEUED) {
+                inspections.decrementAndGet();
+                return failedFuture(new OverloadedException("The host is busy with other listings. Retry later."));
+            }
+            response = CompletableFuture.supplyAsync(
+                    () -> {
+                        inspections.decrementAndGet();
+                        return reports.pageAfter(inspect.after(), inspect.groups());
+                    },
+                    listingLoop);
+        } else if (request instanceof Request.Keep keep) {
+            response = CompletableFuture.supplyAsync(() -> uploads.keep(keep.upload()), uploadLoop);
+        } else if (request instanceof Request.Find find && fleet.isStandalone()) {
+            response = completedFuture(new Request.Location(reports.locate(find.group()), false, Optional.empty()));
+        } else {
+            response = fleet.serve(request);
+        }
+        return response.thenApply(request.responseType()::cast);
     }
 
     private void enqueue(EventLoop target, Connection channel, Runnable task) {
@@ -134,5 +193,10 @@ final class AdminServer implements Transport.Acceptor {
         if (!channel.send(0, response)) {
             channel.close();
         }
+    }
+
+    private static void respond(Connection channel, CompletableFuture<? extends HostPacket> response) {
+        response.whenComplete(
+                (packet, failure) -> respond(channel, failure == null ? packet : OperationTable.outcome(failure)));
     }
 }

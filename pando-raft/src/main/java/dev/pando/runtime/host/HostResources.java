@@ -14,6 +14,8 @@ import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.HostBudgets;
 import dev.pando.runtime.env.LoopKind;
+import dev.pando.runtime.fleet.FleetAgent;
+import dev.pando.runtime.fleet.FleetHost;
 import dev.pando.storage.host.HostDirectory;
 import dev.pando.transport.Verdict;
 import java.io.IOException;
@@ -39,6 +41,7 @@ final class HostResources {
     final Multiplexer mux;
     final int port;
     final String address;
+    final FleetAgent fleet;
 
     /** Stops the host because of a failure that affects all replicas. Called by any thread. */
     final Consumer<Throwable> fail;
@@ -56,6 +59,7 @@ final class HostResources {
             RaftOptions options,
             HostOptions hostOptions,
             String listen,
+            FleetHost replicas,
             Function<String, Verdict.Refusal> notListening,
             Consumer<Throwable> fail) {
         this.environment = environment;
@@ -94,6 +98,10 @@ final class HostResources {
             address = ListenAddresses.toAdvertise(listen, port, options);
             mux.advertise(address);
             log.setAddress(address);
+            fleet = new FleetAgent(
+                    replicas,
+                    new FleetHost.Resources(address, options, hostOptions, directory, environment, mux, log),
+                    loop(LoopKind.NOTIFIER, "pando-host-fleet"));
         } catch (RuntimeException | Error e) {
             close();
             throw e;

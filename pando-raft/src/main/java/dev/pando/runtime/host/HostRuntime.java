@@ -1,9 +1,12 @@
 package dev.pando.runtime.host;
 
+import dev.pando.Fleet;
 import dev.pando.HostOptions;
 import dev.pando.HostStatus;
 import dev.pando.HostedGroup;
 import dev.pando.RaftOptions;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.internal.Async;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.internal.GroupNames;
@@ -12,7 +15,9 @@ import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;
 import dev.pando.runtime.local.LocalMember;
+import dev.pando.runtime.local.ReplicaView;
 import dev.pando.transport.Verdict;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +34,7 @@ public final class HostRuntime {
     final HostResources resources;
     final ReplicaTable replicas;
 
-    private final AdminServer admin;
+    final AdminServer admin;
     private final CompletableFuture<Void> resumed;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -42,16 +47,18 @@ public final class HostRuntime {
             HostOptions hostOptions,
             String listen,
             Function<String, ? extends @Nullable RaftOptions> groups) {
-        resources = new HostResources(environment, options, hostOptions, listen, this::notListening, this::fail);
+        resources = new HostResources(
+                environment, options, hostOptions, listen, new FleetAccess(this), this::notListening, this::fail);
         replicas = new ReplicaTable(resources, groups);
         replicas.load();
         admin = new AdminServer(this);
         isLoaded = true;
         resumed = replicas.recoverAll();
         admin.listen(resources.mux);
+        resumed.whenComplete((done, failure) -> resources.fleet.onResumed());
         // A replica that is awake may be acknowledging writes to deleted files, so it is checked more often.
-        ReplicaRotation awake = new ReplicaRotation(replicas::viewsAfter, ReplicaView::isAwake);
-        ReplicaRotation quiescent = new ReplicaRotation(replicas::viewsAfter, ReplicaView::isQuiescent);
+        ReplicaRotation awake = new ReplicaRotation(replicas::allViewsAfter, ReplicaView::isAwake);
+        ReplicaRotation quiescent = new ReplicaRotation(replicas::allViewsAfter, ReplicaView::isQuiescent);
         resources.watchdog.start(() -> {
             awake.next().forEach(this::checkFiles);
             quiescent.next().forEach(this::checkFiles);
@@ -86,7 +93,9 @@ public final class HostRuntime {
 
     /** @param evenIfLeft whether the caller knows that the group that an earlier replica left no longer exists */
     public CompletableFuture<LocalMember> start(String group, boolean evenIfLeft) {
-        return replicas.submit(GroupNames.check(group), (replica, result) -> replica.start(evenIfLeft, result));
+        return resources.fleet.start(
+                GroupNames.check(group),
+                cluster -> replicas.submit(group, (replica, result) -> replica.start(cluster, evenIfLeft, result)));
     }
 
     public CompletableFuture<LocalMember> join(String group, List<String> via) {
@@ -97,7 +106,7 @@ public final class HostRuntime {
     public CompletableFuture<LocalMember> join(String group, List<String> via, UnaryOperator<RaftOptions> role) {
         return replicas.submit(GroupNames.check(group), (replica, result) -> {
             MemberLauncher.requireValidAddress(via);
-            replica.join(via, role, result);
+            replica.join(ClusterId.UNKNOWN, via, role, result);
         });
     }
 
@@ -118,11 +127,16 @@ public final class HostRuntime {
     }
 
     public CompletableFuture<Void> delete(String group) {
-        return replicas.submit(GroupNames.check(group), Replica::delete);
+        return resources.fleet.delete(
+                GroupNames.check(group),
+                record -> replicas.submit(group, (replica, result) -> replica.delete(record, result)));
     }
 
     public CompletableFuture<Void> discard(String group) {
-        return replicas.submit(GroupNames.check(group), Replica::discard);
+        GroupNames.check(group);
+        return Async.start(() -> replicas.submit(group, Replica::discard)
+                .thenCompose(done -> resources.fleet.onDiscarded(group))
+                .thenAccept(isFreed -> {}));
     }
 
     public Optional<LocalMember> member(String group) {
@@ -131,7 +145,19 @@ public final class HostRuntime {
     }
 
     public List<HostedGroup> groups() {
-        return replicas.viewsAfter("").map(ReplicaView::describe).toList();
+        return replicas.viewsAfter("")
+                .map(ReplicaView::describe)
+                .sorted(Comparator.comparing(HostedGroup::name, GroupNames.ORDER))
+                .toList();
+    }
+
+    public Optional<Fleet> fleet() {
+        return resources.fleet.describe();
+    }
+
+    /** Returns this host's member of the metadata group, for the simulator. */
+    public Optional<LocalMember> metadataMember() {
+        return Optional.ofNullable(replicas.view(GroupNames.METADATA)).map(ReplicaView::member);
     }
 
     public HostStatus status() {
@@ -162,6 +188,7 @@ public final class HostRuntime {
             resources.log.log(
                     Level.ERROR, cause, "The host is stopping after a failure: {}", Failures.messageOf(cause));
         }
+        resources.fleet.close();
         EventLoop loop = resources.loop(LoopKind.DISK, "pando-host-shutdown-reader");
         replicas.submitToAll((replica, result) -> replica.stop(cause, result))
                 .whenComplete((done, failure) -> loop.execute(() -> {
@@ -195,5 +222,6 @@ public final class HostRuntime {
 
     private void checkFiles(String group) {
         replicas.submit(group, Replica::checkFiles);
+        resources.fleet.check(group, /* atOnce= */ false);
     }
 }

@@ -6,6 +6,7 @@ import dev.pando.Member;
 import dev.pando.Status;
 import dev.pando.Vitals;
 import dev.pando.runtime.local.LocalMember;
+import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.journal.Journal;
 import dev.pando.transport.Transport;
 import java.util.ArrayList;

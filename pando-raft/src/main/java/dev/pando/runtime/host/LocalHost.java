@@ -1,6 +1,7 @@
 package dev.pando.runtime.host;
 
 import dev.pando.ClosedException;
+import dev.pando.Fleet;
 import dev.pando.Host;
 import dev.pando.HostOptions;
 import dev.pando.HostStatus;
@@ -17,6 +18,7 @@ import dev.pando.internal.Futures;
 import dev.pando.internal.Interrupts;
 import dev.pando.internal.PendingCalls;
 import dev.pando.runtime.bootstrap.MemberLauncher;
+import dev.pando.runtime.bootstrap.PeerLauncher;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;
 import dev.pando.runtime.local.ReadOnlyFuture;
@@ -62,8 +64,9 @@ public final class LocalHost implements Host {
         Objects.requireNonNull(groups, "groups");
         Objects.requireNonNull(hostOptions, "hostOptions");
         Interrupts.check("the host was started");
-        Environment environment = MemberLauncher.pooledEnvironment(options, hostOptions, listen);
-        LocalHost host = new LocalHost(HostRuntime.open(environment, options, hostOptions, listen, groups));
+        RaftOptions placed = PeerLauncher.placeHost(options, listen);
+        Environment environment = MemberLauncher.pooledEnvironment(placed, hostOptions, listen);
+        LocalHost host = new LocalHost(HostRuntime.open(environment, placed, hostOptions, listen, groups));
         try {
             await(
                     host.runtime.resumed(),
@@ -170,6 +173,11 @@ public final class LocalHost implements Host {
     @Override
     public HostStatus status() {
         return runtime.status();
+    }
+
+    @Override
+    public Optional<Fleet> fleet() {
+        return runtime.fleet();
     }
 
     @Override

@@ -12,14 +12,17 @@ import dev.pando.internal.Failures;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.env.LoopKind;
 import dev.pando.runtime.local.LocalMember;
+import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.directory.Identity;
 import dev.pando.storage.host.ReplicaRecord;
 import dev.pando.storage.host.ReplicaRecord.State;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 
 /**
  * The operations on one group name of a host: they check the replica's state, and create, start or delete it. Runs on
@@ -116,31 +119,36 @@ final class Replica {
         settled.complete(null);
     }
 
-    /** @param evenIfLeft whether the caller knows that the group that an earlier replica left no longer exists */
-    void start(boolean evenIfLeft, CompletableFuture<LocalMember> result) throws IOException {
+    /**
+     * @param cluster the id that the fleet has issued; {@link ClusterId#UNKNOWN} on a standalone host
+     * @param evenIfLeft whether the caller knows that the group that an earlier replica left no longer exists
+     */
+    void start(ClusterId cluster, boolean evenIfLeft, CompletableFuture<LocalMember> result) throws IOException {
         checkAbsent();
-        if (files.is(State.REMOVED) && !evenIfLeft) {
+        if (files.is(State.REMOVED) && !evenIfLeft && cluster.equals(ClusterId.UNKNOWN)) {
             throw new GroupExistsException("This host has left group '" + group + "', so starting it would create a"
                     + " second cluster with that name. Join the group instead. If it no longer exists, call discard()"
                     + " first.");
         }
-        create(table.optionsOf(group), Intent.START, List.of(), result);
+        create(cluster, table.optionsOf(group), Intent.START, List.of(), result);
     }
 
-    void restore(Restoration backup, CompletableFuture<LocalMember> result) throws IOException {
+    void restore(ClusterId cluster, Restoration backup, CompletableFuture<LocalMember> result) throws IOException {
         checkAbsent();
         RaftOptions options = table.optionsOf(group);
-        createFiles();
+        createFiles(cluster);
         runner.launch(options, Intent.RESUME, List.of(), backup, result, () -> {});
     }
 
-    void join(List<String> via, UnaryOperator<RaftOptions> role, CompletableFuture<LocalMember> result)
+    /** @param cluster the only cluster to join, or {@link ClusterId#UNKNOWN} for any */
+    void join(
+            ClusterId cluster, List<String> via, UnaryOperator<RaftOptions> role, CompletableFuture<LocalMember> result)
             throws IOException {
         if (isJoinUnfinished()) {
             runner.launch(role.apply(table.optionsOf(group)), Intent.JOIN, via, result, () -> {});
         } else {
             checkAbsent();
-            create(role.apply(table.optionsOf(group)), Intent.JOIN, via, result);
+            create(cluster, role.apply(table.optionsOf(group)), Intent.JOIN, via, result);
         }
     }
 
@@ -179,10 +187,11 @@ final class Replica {
     private void createSuccessor(RaftOptions options, List<String> via, CompletableFuture<LocalMember> result)
             throws IOException {
         MemberId lost = files.admittedMember();
-        create(lost == null ? options : options.replaces(lost), Intent.JOIN, via, result);
+        create(ClusterId.UNKNOWN, lost == null ? options : options.replaces(lost), Intent.JOIN, via, result);
     }
 
-    void delete(CompletableFuture<Void> result) {
+    /** @param record records the deletion in the fleet, once the member has stopped */
+    void delete(Function<ClusterId, CompletableFuture<?>> record, CompletableFuture<Void> result) {
         checkPresent();
         LocalMember running = runner.member();
         if (running == null) {
@@ -191,11 +200,19 @@ final class Replica {
                             + " running. Resume the replica first, or discard it.");
         }
         CompletableFuture<Void> stopped = runner.idle();
+        long launch = runner.launchId();
         running.stopIfAlone()
                 .whenComplete((isAlone, failure) -> loop.execute(() -> {
                     if (Boolean.TRUE.equals(isAlone)) {
                         runner.expectStop(running);
-                        stopped.thenRun(() -> deleteStopped(result));
+                        stopped.thenCompose(done -> record.apply(running.cluster()))
+                                .whenComplete((done, unrecorded) -> {
+                                    if (unrecorded == null) {
+                                        loop.execute(() -> deleteStopped(launch, result));
+                                    } else {
+                                        result.completeExceptionally(Failures.unchecked(unrecorded));
+                                    }
+                                });
                     } else {
                         result.completeExceptionally(new NotDoneException("Group '" + group + "' cannot be deleted"
                                 + " unless its only member runs on this host. Let the other members leave first."));
@@ -203,9 +220,26 @@ final class Replica {
                 }));
     }
 
-    private void deleteStopped(CompletableFuture<Void> result) {
+    /** Stops the replica at once and deletes it, unless it was started again after the given launch. */
+    void purge(long launch, CompletableFuture<Void> result) {
+        if (runner.launchId() == launch) {
+            runner.abort();
+            runner.idle().thenRun(() -> deleteStopped(launch, result));
+        } else {
+            deleteStopped(launch, result);
+        }
+    }
+
+    private void deleteStopped(long launch, CompletableFuture<Void> result) {
         try {
-            discard(result);
+            if (!files.hasReplica()) {
+                result.complete(null);
+            } else if (runner.launchId() == launch) {
+                discard(result);
+            } else {
+                throw new NotDoneException("The replica of group '" + group + "' at " + host.address
+                        + " was restarted or replaced after it was listed, so it was not deleted.");
+            }
         } catch (IOException e) {
             runner.reportFailure(e);
             result.completeExceptionally(new StorageFailedException(Failures.messageOf(e), e));
@@ -222,7 +256,7 @@ final class Replica {
         files.deleteAll();
         runner.setCluster(ClusterId.UNKNOWN);
         runner.publishStopped("");
-        host.log.info("The replica of group '{}' was deleted.", group);
+        host.log.logLimited(Level.INFO, "The replica of group '{}' was deleted.", group);
         result.complete(null);
     }
 
@@ -267,20 +301,25 @@ final class Replica {
 
     // ---- starting ----
 
-    private void create(RaftOptions options, Intent intent, List<String> via, CompletableFuture<LocalMember> result)
+    private void create(
+            ClusterId cluster,
+            RaftOptions options,
+            Intent intent,
+            List<String> via,
+            CompletableFuture<LocalMember> result)
             throws IOException {
-        createFiles();
+        createFiles(cluster);
         runner.launch(options, intent, via, result, () -> {});
     }
 
-    private void createFiles() throws IOException {
+    private void createFiles(ClusterId cluster) throws IOException {
         table.checkOpen();
         if (files.is(State.DELETED)) {
             files.finishDeletion();
         }
         runner.takeSlot();
         files.create();
-        runner.setCluster(ClusterId.UNKNOWN);
+        runner.setCluster(cluster);
     }
 
     private void restart(CompletableFuture<LocalMember> result, Runnable waitsForOthers) throws IOException {

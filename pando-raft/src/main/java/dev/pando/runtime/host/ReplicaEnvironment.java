@@ -1,7 +1,9 @@
 package dev.pando.runtime.host;
 
 import dev.pando.core.CoreOptions;
+import dev.pando.core.membership.ClusterId;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.GroupNames;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;
@@ -21,6 +23,7 @@ final class ReplicaEnvironment implements Environment {
 
     private final HostResources host;
     private final ReplicaRecord replica;
+    private final ClusterId cluster;
     private final boolean isBlocking;
     private final Transport channels;
     private final CoreObserver observer;
@@ -29,12 +32,13 @@ final class ReplicaEnvironment implements Environment {
     /** Null if the replica bypasses the journal. */
     private final @Nullable JournaledDisk journaled;
 
-    ReplicaEnvironment(HostResources host, ReplicaRecord replica, boolean hasCustomLog) {
+    ReplicaEnvironment(HostResources host, ReplicaRecord replica, ClusterId cluster, boolean hasCustomLog) {
+        this.cluster = cluster;
         this.journaled = hasCustomLog ? null : host.journal.diskOf(replica);
         this.host = host;
         this.replica = replica;
         this.observer = host.environment.observer(replica.group());
-        this.isBlocking = host.hostOptions.isBlocking(replica.group());
+        this.isBlocking = !replica.group().equals(GroupNames.METADATA) && host.hostOptions.isBlocking(replica.group());
         this.budgets = host.budgets.forReplica();
         this.channels = host.mux.channels(replica.group());
     }
@@ -48,6 +52,11 @@ final class ReplicaEnvironment implements Environment {
     @Override
     public String groupName() {
         return replica.group();
+    }
+
+    @Override
+    public ClusterId cluster() {
+        return cluster;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.pando.runtime.host;
 
 import dev.pando.InvalidDataException;
+import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.Failures;
 import dev.pando.storage.directory.Identity;
@@ -165,7 +166,7 @@ final class ReplicaFiles {
     }
 
     /**
-     * Leaves only a tombstone. The replica's removal must be committed.
+     * Leaves only a tombstone, or nothing in a fleet. The replica's removal must be committed.
      *
      * @param hasLeft whether the replica is known to have requested its removal
      */
@@ -183,7 +184,7 @@ final class ReplicaFiles {
         if (host.environment.disk().exists(path())) {
             tidy(() -> host.journal.deleteFiles(current()));
         }
-        tidy(this::forgetPredecessors);
+        tidy(host.directory.fleet().id().equals(ClusterId.UNKNOWN) ? this::forgetPredecessors : this::deleteAll);
     }
 
     /** Leaves nothing. The current record goes last, or a crash would make a predecessor current again. */

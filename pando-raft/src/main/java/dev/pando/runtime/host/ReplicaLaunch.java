@@ -5,8 +5,10 @@ import dev.pando.InvalidDataException;
 import dev.pando.JoinException;
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
+import dev.pando.core.membership.ClusterId;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Failures;
+import dev.pando.internal.GroupNames;
 import dev.pando.internal.Timeouts;
 import dev.pando.runtime.bootstrap.LaunchFailures;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
@@ -29,6 +31,7 @@ final class ReplicaLaunch {
     private final HostResources host;
     private final EventLoop loop;
     private final ReplicaRecord replica;
+    private final ClusterId cluster;
     private final RaftOptions options;
     private final Intent intent;
     private final List<String> via;
@@ -46,6 +49,9 @@ final class ReplicaLaunch {
         /** The launch depends on other members, and may take long. */
         void waitsForOthers();
 
+        /** Returns a future that completes when callers may use a member that is ready. */
+        CompletableFuture<Boolean> admit(LocalMember ready);
+
         void ready(MemberBootstrap.Started started);
 
         /** @param stopped the member, which has released its files; null if none was started */
@@ -57,6 +63,7 @@ final class ReplicaLaunch {
             HostResources host,
             EventLoop loop,
             ReplicaRecord replica,
+            ClusterId cluster,
             RaftOptions groupOptions,
             Intent intent,
             List<String> via,
@@ -64,6 +71,7 @@ final class ReplicaLaunch {
         this.host = host;
         this.loop = loop;
         this.replica = replica;
+        this.cluster = cluster;
         this.options = groupOptions
                 .dataDir(host.directory.pathOf(replica))
                 .advertise(host.address)
@@ -78,10 +86,11 @@ final class ReplicaLaunch {
         startMember(backup, /* mayRepair= */ backup == null);
     }
 
-    /** Gives up, because the host is closing. */
+    /** Gives up, because the host is closing or the replica is being deleted. */
     void cancel() {
         if (failure == null) {
-            failure = new ClosedException("The host was closed while group '" + replica.group() + "' was starting.");
+            failure = new ClosedException(
+                    "The host was closed, or the replica deleted, while group '" + replica.group() + "' was starting.");
         }
         if (repair != null) {
             repair.close();
@@ -91,7 +100,7 @@ final class ReplicaLaunch {
     }
 
     private MemberBootstrap bootstrap() {
-        return new MemberBootstrap(new ReplicaEnvironment(host, replica, options.logStore() != null), options);
+        return new MemberBootstrap(new ReplicaEnvironment(host, replica, cluster, options.logStore() != null), options);
     }
 
     /** The channels ignore the address to bind, but a member checks that it is allowed. */
@@ -122,7 +131,9 @@ final class ReplicaLaunch {
         }
         LocalMember starting = started.member();
         member = starting;
-        host.totals.track(starting);
+        if (!replica.group().equals(GroupNames.METADATA)) {
+            host.totals.track(starting);
+        }
         if (intent == Intent.JOIN) {
             listener.waitsForOthers();
         }
@@ -137,10 +148,31 @@ final class ReplicaLaunch {
                         giveUp(starting, Failures.unchecked(cause));
                     } else if (failure == null) {
                         timer.cancel();
-                        member = null;
-                        listener.ready(started);
+                        awaitAdmission(started);
                     }
                 }));
+    }
+
+    private void awaitAdmission(MemberBootstrap.Started started) {
+        CompletableFuture<Boolean> admitted = listener.admit(started.member());
+        if (admitted.isDone()) {
+            member = null;
+            listener.ready(started);
+            return;
+        }
+        listener.waitsForOthers();
+        started.member()
+                .closed()
+                .whenComplete((done, cause) -> admitted.completeExceptionally(
+                        cause != null ? cause : new ClosedException("The replica has stopped.")));
+        admitted.whenComplete((done, cause) -> loop.execute(() -> {
+            if (cause != null) {
+                stop(started.member(), Failures.unchecked(cause));
+            } else if (failure == null) {
+                member = null;
+                listener.ready(started);
+            }
+        }));
     }
 
     private RuntimeException timeout(LocalMember starting) {

@@ -6,12 +6,14 @@ import dev.pando.RaftOptions;
 import dev.pando.Roster;
 import dev.pando.StaleRosterException;
 import dev.pando.core.membership.Change;
+import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.internal.Failures;
 import dev.pando.internal.GroupNames;
 import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.runtime.local.LocalMember;
+import dev.pando.runtime.local.ReplicaView;
 import dev.pando.transport.Address;
 import dev.pando.transport.HostPacket.Operate;
 import java.util.List;
@@ -19,7 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks and starts the operations that clients request. A client acts on a listing that may be old, so each operation
+ * Checks and starts the operations that clients and the controller request.
+ * A caller acts on a listing that may be old, so each operation
  * is bound to the cluster or member that it means. Never blocks. Stateless.
  */
 final class ReplicaOperations {
@@ -39,23 +42,54 @@ final class ReplicaOperations {
             case START -> host.start(group, /* evenIfLeft= */ true); // the client has asked all hosts
             case JOIN -> host.join(group, via(request), options -> member == null ? options : options.replaces(member));
             case JOIN_AS_READ_REPLICA -> host.join(group, via(request), RaftOptions::readReplica);
-            case RESTORE -> restore(request);
+            case RESTORE -> host.resources.fleet.start(group, cluster -> restore(request, cluster));
             case RESUME -> host.resume(group);
             case REPLACE -> host.replace(group, via(request));
             case DELETE -> {
                 LocalMember unused = running(request);
                 yield host.delete(group);
             }
-            case DISCARD -> discard(request);
+            case DISCARD -> discard(request).thenCompose(done -> host.resources.fleet.onDiscarded(group));
             case LEAVE -> running(request).leaveAsync();
             case LEAD -> {
                 LocalMember local = running(request);
                 yield local.transferLeadershipAsync(local.self().id());
             }
-            case TAKE_OVER -> takeOver(running(request), subject(request));
+            case TAKE_OVER ->
+                takeOver(running(request), request.argument() == 0 ? subject(request) : member, request.argument());
             case REMOVE -> running(request).removeAsync(subject(request));
             case REMOVE_NON_VOTER -> removeNonVoter(running(request), subject(request));
         };
+    }
+
+    /** Like {@link #run}, for a request that the fleet has decided, which may concern its metadata group. */
+    CompletableFuture<?> runForFleet(Operate request) {
+        ClusterId cluster = request.cluster();
+        MemberId replaced = request.member();
+        ReplicaTable.Operation<LocalMember> launch;
+        switch (request.operation()) {
+            case START -> launch = (replica, result) -> replica.start(cluster, true, result);
+            case JOIN ->
+                launch = (replica, result) -> replica.join(
+                        cluster,
+                        via(request),
+                        options -> replaced == null ? options : options.replaces(replaced),
+                        result);
+            case JOIN_AS_READ_REPLICA ->
+                launch = (replica, result) -> replica.join(cluster, via(request), RaftOptions::readReplica, result);
+            case RESUME -> launch = Replica::resume;
+            case REPLACE -> launch = (replica, result) -> replica.replace(via(request), result);
+            case RESTORE -> {
+                return restore(request, cluster);
+            }
+            case DISCARD -> {
+                return discard(request);
+            }
+            default -> {
+                return run(request);
+            }
+        }
+        return host.replicas.submit(request.group(), launch);
     }
 
     /** Each entry must be a single address, so that the packet's limit on their number holds. */
@@ -89,35 +123,25 @@ final class ReplicaOperations {
         return member;
     }
 
-    private CompletableFuture<?> restore(Operate request) {
+    private CompletableFuture<LocalMember> restore(Operate request, ClusterId cluster) {
         String group = request.group();
         return uploads.use(request.id(), "The backup of group '" + group + "'", source -> {
             MemberLauncher.checkAdvance(request.argument());
             Restoration backup = new Restoration(source, request.argument());
-            return host.replicas.<LocalMember>submit(group, (replica, result) -> replica.restore(backup, result));
+            return host.replicas.<LocalMember>submit(
+                    group, (replica, result) -> replica.restore(cluster, backup, result));
         });
     }
 
-    private CompletableFuture<?> discard(Operate request) {
-        return ifUnchanged(request, (replica, result) -> replica.stop(null, result))
-                .thenCompose(stopped -> ifUnchanged(request, Replica::discard));
-    }
-
-    /**
-     * Runs a step unless the replica was started again after the client's listing: it may then have become a voter, or
-     * be another member. The check runs on the replica's loop, so nothing comes between it and the step.
-     */
-    private CompletableFuture<Void> ifUnchanged(Operate request, ReplicaTable.Operation<Void> step) {
+    /** A replica that was started again after the listing may have become a voter, or be another member. */
+    private CompletableFuture<Void> discard(Operate request) {
         return host.replicas.submit(request.group(), (replica, result) -> {
             ReplicaView view = replica.view();
-            if (view == null) {
-                result.complete(null);
-            } else if (view.launch() == request.argument() && isSame(view.id(), request.member())) {
-                step.run(replica, result);
-            } else {
+            if (view != null && !isSame(view.id(), request.member())) {
                 throw new NotDoneException(
                         describe(view) + " was restarted or replaced after it was listed, so it was not deleted.");
             }
+            replica.purge(request.argument(), result);
         });
     }
 
@@ -130,19 +154,25 @@ final class ReplicaOperations {
      * The change is conditional on the roster that it was checked against, so the number of voters stays the same. If
      * the roster already shows it, the leader still confirms that it is committed, because a discard may follow.
      */
-    private static CompletableFuture<?> takeOver(LocalMember local, MemberId predecessor) {
+    private static CompletableFuture<?> takeOver(
+            LocalMember local, @Nullable MemberId predecessor, long expectedVoters) {
         Roster roster = local.roster();
         MemberId self = local.self().id();
         boolean isAppended = has(roster.voters(), self) && !has(roster.voters(), predecessor);
-        if (!isAppended && !(has(roster.replicas(), self) && has(roster.voters(), predecessor))) {
-            throw new StaleRosterException("Member " + local.self() + " cannot take the vote of member "
-                    + predecessor.brief() + ": the first must be a read replica and the second a voter, but the voters"
-                    + " are " + roster.voters() + ". Another caller may be changing the group.");
+        boolean isAsPlanned = has(roster.replicas(), self)
+                && (predecessor == null || has(roster.voters(), predecessor))
+                && (expectedVoters == 0 || expectedVoters == roster.voters().size());
+        if (!isAppended && !isAsPlanned) {
+            throw new StaleRosterException("Member " + local.self()
+                    + " cannot take the vote that was planned for it, because the voters are now " + roster.voters()
+                    + ". Another caller may be changing the group.");
         }
+        Reconfiguration wanted = predecessor == null
+                ? Reconfiguration.of(new Change.Promote(self))
+                : Reconfiguration.of(new Change.Promote(self), new Change.Remove(predecessor));
         String problem = ReplicaReports.problemOf(local);
         CompletableFuture<Void> change = isAppended || problem.isEmpty() // a leader of an older version does not check
-                ? local.reconfigureAsync(Reconfiguration.of(new Change.Promote(self), new Change.Remove(predecessor))
-                        .ifCurrentIs(roster.index()))
+                ? local.reconfigureAsync(wanted.ifCurrentIs(roster.index()))
                 : CompletableFuture.failedFuture(new NotDoneException("Only a healthy member can become a voter. "
                         + Failures.sentence(problem) + " Fix that first."));
         return change.exceptionallyCompose(failure -> abandonIfUnhealthy(local).thenCompose(removed -> change));
@@ -166,7 +196,7 @@ final class ReplicaOperations {
                 Reconfiguration.of(new Change.Remove(member)).ifCurrentIs(roster.index()));
     }
 
-    private static boolean has(List<Peer> peers, MemberId id) {
+    private static boolean has(List<Peer> peers, @Nullable MemberId id) {
         return peers.stream().anyMatch(peer -> peer.id().equals(id));
     }
 

@@ -1,20 +1,20 @@
 package dev.pando.runtime.host;
 
 import dev.pando.HostedGroup;
-import dev.pando.Peer;
 import dev.pando.Readiness;
 import dev.pando.Roster;
 import dev.pando.Status;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.core.membership.Server;
+import dev.pando.fleet.metadata.GroupRecord;
+import dev.pando.internal.GroupNames;
 import dev.pando.runtime.local.LocalMember;
+import dev.pando.runtime.local.ReplicaView;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.HostPacket.ReplicaPage;
-import dev.pando.transport.HostPacket.Role;
-import dev.pando.transport.HostPacket.RosterEntry;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -34,21 +34,29 @@ final class ReplicaReports {
     }
 
     HostPacket.Located locate(String group) {
-        ReplicaView view = replicas.view(group);
+        ReplicaView view = GroupNames.isValid(group) ? replicas.view(group) : null;
         LocalMember member = view == null ? null : view.member();
         Stream<String> inRoster = member == null
                 ? Stream.empty()
-                : entries(member.roster()).stream().map(entry -> entry.server().address());
+                : GroupRecord.membersOf(member.roster()).stream()
+                        .map(entry -> entry.server().address());
         return new HostPacket.Located(
                 view == null || member == null ? ClusterId.UNKNOWN : view.cluster(),
                 view != null,
                 otherHosts(inRoster));
     }
 
-    ReplicaPage pageAfter(String group) {
+    /** @param names sorted; none for all */
+    ReplicaPage pageAfter(String group, List<String> names) {
         List<HostPacket.Replica> page = new ArrayList<>();
         int rosterEntries = 0;
-        Iterator<ReplicaView> views = replicas.viewsAfter(group).iterator();
+        Iterator<ReplicaView> views = (names.isEmpty()
+                        ? replicas.viewsAfter(group)
+                        : names.stream()
+                                .filter(name -> name.compareTo(group) > 0)
+                                .map(replicas::view)
+                                .filter(Objects::nonNull))
+                .iterator();
         while (views.hasNext() && page.size() < ReplicaPage.MAX_REPLICAS && rosterEntries < MAX_PAGE_ROSTER_ENTRIES) {
             HostPacket.Replica report = report(views.next());
             page.add(report);
@@ -58,7 +66,8 @@ final class ReplicaReports {
     }
 
     private List<String> otherHosts(Stream<String> first) {
-        return Stream.concat(first, host.mux.connectedHosts().stream())
+        return Stream.of(first, host.fleet.hosts().stream(), host.mux.connectedHosts().stream())
+                .flatMap(addresses -> addresses)
                 .filter(address -> !address.equals(host.address))
                 .distinct()
                 .limit(HostPacket.MAX_HOSTS)
@@ -95,7 +104,7 @@ final class ReplicaReports {
                 status.term(),
                 status.commitIndex(),
                 status.leader().orElse(null),
-                entries(roster),
+                GroupRecord.membersOf(roster),
                 view.launch());
     }
 
@@ -114,17 +123,5 @@ final class ReplicaReports {
         } catch (RuntimeException e) {
             return true; // the answer with which a rebalance leaves the replica alone
         }
-    }
-
-    private static List<RosterEntry> entries(Roster roster) {
-        List<RosterEntry> entries = new ArrayList<>();
-        add(roster.voters(), Role.VOTER, entries);
-        add(roster.learners(), Role.LEARNER, entries);
-        add(roster.replicas(), Role.READ_REPLICA, entries);
-        return entries;
-    }
-
-    private static void add(List<Peer> peers, Role role, List<RosterEntry> entries) {
-        peers.forEach(peer -> entries.add(new RosterEntry(new Server(peer.id(), peer.address()), role)));
     }
 }

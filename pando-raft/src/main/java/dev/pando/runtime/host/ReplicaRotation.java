@@ -1,5 +1,6 @@
 package dev.pando.runtime.host;
 
+import dev.pando.runtime.local.ReplicaView;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

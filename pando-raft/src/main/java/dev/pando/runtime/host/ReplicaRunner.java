@@ -1,5 +1,7 @@
 package dev.pando.runtime.host;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.pando.ClosedException;
 import dev.pando.HostedGroup;
 import dev.pando.NotDoneException;
@@ -9,9 +11,11 @@ import dev.pando.StorageFailedException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Failures;
+import dev.pando.internal.GroupNames;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.local.LocalMember;
+import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.host.ReplicaRecord.State;
 import java.io.IOException;
 import java.util.List;
@@ -60,7 +64,7 @@ final class ReplicaRunner {
         this.loop = loop;
         this.launchNanos = loop.nanoTime();
         if (files.hasReplica()) {
-            holdsSlot = table.takeSlot(/* evenIfFull= */ true);
+            holdsSlot = !isMetadata() && table.takeSlot(/* evenIfFull= */ true);
             publishStarting();
         }
     }
@@ -72,6 +76,15 @@ final class ReplicaRunner {
 
     @Nullable LocalMember member() {
         return member;
+    }
+
+    private boolean isMetadata() {
+        return group.equals(GroupNames.METADATA);
+    }
+
+    /** See {@link ReplicaView#launch}. */
+    long launchId() {
+        return launchNanos;
     }
 
     CompletableFuture<Void> idle() {
@@ -102,7 +115,7 @@ final class ReplicaRunner {
 
     /** Counts this name against the host's limit until it has no replica. Throws if the host is full. */
     void takeSlot() {
-        holdsSlot = holdsSlot || table.takeSlot(/* evenIfFull= */ false);
+        holdsSlot = holdsSlot || (!isMetadata() && table.takeSlot(/* evenIfFull= */ false));
     }
 
     // ---- starting ----
@@ -126,11 +139,29 @@ final class ReplicaRunner {
             CompletableFuture<LocalMember> result,
             Runnable onWait) {
         table.checkOpen();
-        ReplicaLaunch attempt =
-                new ReplicaLaunch(host, loop, files.current(), options, intent, via, new ReplicaLaunch.Listener() {
+        ReplicaLaunch attempt = new ReplicaLaunch(
+                host, loop, files.current(), cluster, options, intent, via, new ReplicaLaunch.Listener() {
                     @Override
                     public void waitsForOthers() {
                         onWait.run();
+                    }
+
+                    @Override
+                    public CompletableFuture<Boolean> admit(LocalMember ready) {
+                        if (isMetadata() || !files.is(State.CREATING)) {
+                            return completedFuture(true);
+                        }
+                        cluster = ready.cluster();
+                        view = new ReplicaView(
+                                group,
+                                HostedGroup.State.STARTING,
+                                "",
+                                ready.self().id(),
+                                cluster,
+                                launchNanos,
+                                null);
+                        host.fleet.check(group, /* atOnce= */ false);
+                        return host.fleet.admit(ready);
                     }
 
                     @Override
@@ -151,6 +182,7 @@ final class ReplicaRunner {
         launch = attempt;
         idle = new CompletableFuture<>();
         publishStarting();
+        host.fleet.check(group, /* atOnce= */ false);
         attempt.start(backup);
     }
 
@@ -178,7 +210,10 @@ final class ReplicaRunner {
         }
         view = new ReplicaView(
                 group, HostedGroup.State.RUNNING, "", started.self().id(), cluster, launchNanos, started);
-        host.subscribers.started(started);
+        if (!isMetadata()) {
+            host.subscribers.started(started);
+        }
+        host.fleet.check(group, /* atOnce= */ true);
         result.complete(started);
     }
 
@@ -218,6 +253,15 @@ final class ReplicaRunner {
         }
     }
 
+    /** Stops the member or its launch without leaving the group or transferring leadership. */
+    void abort() {
+        if (launch != null) {
+            launch.cancel();
+        } else if (member != null) {
+            member.stopAsync(null);
+        }
+    }
+
     /** Stops a member whose files are gone, because its writes to deleted files would still succeed. */
     void checkFiles() {
         if (fileCheck != null) {
@@ -238,6 +282,9 @@ final class ReplicaRunner {
             if (isRemoved(stopped, cause)) {
                 files.bury(stopped.hasLeft());
                 publishStopped("");
+                table.<Void>submit(
+                        group, (replica, result) -> result.complete(null)); // drops the name if nothing is left
+
             } else if (cause == null) {
                 publishStopped("");
             } else {
@@ -269,6 +316,7 @@ final class ReplicaRunner {
         if (files.hasReplica()) {
             HostedGroup.State state = problem.isEmpty() ? HostedGroup.State.STOPPED : HostedGroup.State.FAILED;
             view = new ReplicaView(group, state, problem, files.member(), cluster, launchNanos, null);
+            host.fleet.check(group, /* atOnce= */ false);
         } else {
             view = null;
             if (holdsSlot) {

@@ -7,7 +7,9 @@ import dev.pando.StartException;
 import dev.pando.UnknownGroupException;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Failures;
+import dev.pando.internal.GroupNames;
 import dev.pando.runtime.env.LoopKind;
+import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.host.ReplicaRecord;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -70,6 +72,7 @@ final class ReplicaTable {
         replicas.keySet().forEach(group -> unrecovered.put(group, new CompletableFuture<>()));
         CompletableFuture<Void> all =
                 CompletableFuture.allOf(unrecovered.values().toArray(CompletableFuture<?>[]::new));
+        recoverIfDue(GroupNames.METADATA, () -> {});
         for (int i = 0; i < host.hostOptions.diskThreads() + QUEUED_RECOVERIES; i++) {
             recoverNext();
         }
@@ -151,8 +154,13 @@ final class ReplicaTable {
         return replica == null ? null : replica.view();
     }
 
-    /** Returns the replicas whose names sort after the given one, in order. */
+    /** Returns the application's replicas whose names sort after the given one, in order. */
     Stream<ReplicaView> viewsAfter(String group) {
+        return allViewsAfter(group).filter(view -> !view.group().equals(GroupNames.METADATA));
+    }
+
+    /** Like {@link #viewsAfter}, including the metadata group's replica. */
+    Stream<ReplicaView> allViewsAfter(String group) {
         return replicas.tailMap(group, false).values().stream()
                 .map(Replica::view)
                 .filter(Objects::nonNull);
@@ -160,6 +168,9 @@ final class ReplicaTable {
 
     /** Asks the application for a group's options. */
     RaftOptions optionsOf(String group) {
+        if (group.equals(GroupNames.METADATA)) {
+            return host.fleet.metadataOptions();
+        }
         RaftOptions options;
         try {
             options = groupOptions.apply(group);

@@ -1,8 +1,11 @@
 package dev.pando.runtime.host;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.pando.NotDoneException;
 import dev.pando.OverloadedException;
 import dev.pando.backup.BackupReader;
+import dev.pando.fleet.metadata.OperationRecord;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.storage.Disk;
@@ -12,26 +15,40 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
  * Keeps the backups that clients send to a host, until they are restored or abandoned. A restore reads its backup more
- * than once, so each is a file. Nothing is fsynced, because a restart deletes them all. Runs on a loop that may block;
- * any thread may call {@link #use}.
+ * than once, so each is a file. A restart deletes all but those that are kept for an operation of the fleet. Runs on a
+ * loop that may block; any thread may call {@link #use} and {@link #release}.
  */
 final class Uploads {
     static final int MAX_UPLOADS = 16;
     static final long ABANDONED_SECONDS = 60;
+
+    /** How long kept uploads wait for their operation to be recorded, once no more arrive. */
+    private static final long UNCLAIMED_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    private static final String KEPT = ".kept";
 
     private final EventLoop loop;
     private final Disk disk;
     private final Path directory;
     private final HostLogger log;
     private final Map<Long, Received> byId = new LinkedHashMap<>();
+
+    /** Read by any thread. */
+    private final Set<Long> kept = new ConcurrentSkipListSet<>();
+
+    private long lastChunkNanos;
 
     /** @param expiry deletes the file unless more arrives */
     private record Received(long bytes, EventLoop.Timer expiry) {}
@@ -41,11 +58,13 @@ final class Uploads {
         this.disk = disk;
         this.directory = hostDirectory.resolve("uploads");
         this.log = log;
+        this.lastChunkNanos = loop.nanoTime();
         loop.execute(this::deleteLeftovers);
     }
 
     Operated write(Upload chunk) {
         long id = chunk.id();
+        lastChunkNanos = loop.nanoTime();
         Received earlier = byId.get(id);
         if (chunk.offset() > (earlier == null ? 0 : earlier.bytes)) {
             return OperationTable.outcome(missing());
@@ -78,23 +97,76 @@ final class Uploads {
         }
     }
 
+    /** Makes a complete upload durable, so that it outlasts its client and a restart. */
+    boolean keep(long id) {
+        Path received = pathOf(id);
+        claim(id);
+        try {
+            try (Disk.File file = disk.open(received)) {
+                file.sync();
+            }
+            disk.rename(received, directory.resolve(Long.toHexString(id) + KEPT));
+            kept.add(id);
+            disk.syncDirectory(directory);
+            return true;
+        } catch (IOException e) {
+            delete(id);
+            throw new NotDoneException(
+                    "The host cannot store the backup in " + directory + ": " + Failures.messageOf(e));
+        }
+    }
+
+    /** Deletes the kept uploads that no operation will need. */
+    CompletableFuture<?> release(Collection<OperationRecord> operations) {
+        if (kept.isEmpty()) {
+            return completedFuture(true);
+        }
+        return CompletableFuture.runAsync(
+                () -> {
+                    Map<Long, Boolean> isNeeded = new HashMap<>();
+                    operations.forEach(operation -> operation
+                            .goal()
+                            .backups()
+                            .values()
+                            .forEach(backup -> isNeeded.put(backup.id(), operation.isRunning())));
+                    boolean mayBeClaimed = loop.nanoTime() - lastChunkNanos < UNCLAIMED_NANOS;
+                    kept.stream()
+                            .filter(id -> !isNeeded.getOrDefault(id, mayBeClaimed))
+                            .toList()
+                            .forEach(this::delete);
+                },
+                loop);
+    }
+
     /**
-     * Passes an upload to its only user, and deletes it before the result completes.
+     * Passes an upload to a user. Unless it is kept, deletes it before the result completes.
      *
      * @param name names the backup in error messages
      */
     <T> CompletableFuture<T> use(long id, String name, Function<BackupReader.Source, CompletableFuture<T>> user) {
         return CompletableFuture.supplyAsync(() -> take(id, name), loop)
                 .thenCompose(user)
-                .whenCompleteAsync((result, failure) -> delete(id), loop);
+                .whenCompleteAsync(
+                        (result, failure) -> {
+                            if (!kept.contains(id)) {
+                                delete(id);
+                            }
+                        },
+                        loop);
     }
 
-    private BackupReader.Source take(long id, String name) {
+    private void claim(long id) {
         Received received = byId.remove(id);
         if (received == null) {
             throw missing();
         }
         received.expiry.cancel();
+    }
+
+    private BackupReader.Source take(long id, String name) {
+        if (!kept.contains(id)) {
+            claim(id);
+        }
         return new BackupReader.Source() {
             @Override
             public InputStream open() throws IOException {
@@ -138,7 +210,7 @@ final class Uploads {
     }
 
     private Path pathOf(long id) {
-        return directory.resolve(Long.toHexString(id));
+        return directory.resolve(Long.toHexString(id) + (kept.contains(id) ? KEPT : ""));
     }
 
     private void delete(long id) {
@@ -148,12 +220,17 @@ final class Uploads {
         } catch (IOException e) {
             warn(e);
         }
+        kept.remove(id);
     }
 
     private void deleteLeftovers() {
         try {
             for (String name : disk.list(directory)) {
-                disk.delete(directory.resolve(name));
+                if (name.matches("[0-9a-f]{1,16}\\" + KEPT)) {
+                    kept.add(Long.parseUnsignedLong(name.replace(KEPT, ""), 16));
+                } else {
+                    disk.delete(directory.resolve(name));
+                }
             }
         } catch (IOException e) {
             warn(e);

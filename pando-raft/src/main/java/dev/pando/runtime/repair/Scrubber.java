@@ -1,10 +1,10 @@
 package dev.pando.runtime.repair;
 
+import dev.pando.internal.Permits.Permit;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.HostBudgets;
-import dev.pando.runtime.env.Permits.Permit;
 import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Scrub;

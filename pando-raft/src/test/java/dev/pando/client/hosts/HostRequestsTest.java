@@ -8,6 +8,7 @@ import dev.pando.NoLeaderException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import dev.pando.fleet.protocol.Request;
 import dev.pando.runtime.ManualLoop;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
@@ -61,6 +62,31 @@ final class HostRequestsTest {
     }
 
     @Test
+    void olderHostReceivesNoFleetMessage() {
+        CompletableFuture<?> change = requests.call("h:1", new Request.Keep(1));
+        accept(1);
+        requests.locate("h:1", "g");
+        accept(1);
+
+        assertThat(sent).containsExactly(new HostPacket.Locate("g"));
+        assertThatThrownBy(() -> change.getNow(null)).hasMessageContaining("must be upgraded");
+    }
+
+    @Test
+    void fleetChangeWhoseResponseIsLostIsNotSentAgain() {
+        CompletableFuture<?> change = requests.call("h:1", new Request.Keep(1));
+        pass(0);
+        ScriptedChannel channel = channels.get(0);
+        channel.handler.opened(
+                channel, new Verdict.Welcome(2, HostPacket.SUPPORTS_FLEETS, new MemberId(1, 1), 1, 1, 0));
+        channel.lose();
+        pass(10);
+
+        assertThat(channels).hasSize(1);
+        assertThatThrownBy(() -> change.getNow(null)).hasCauseInstanceOf(OutcomeUnknownException.class);
+    }
+
+    @Test
     void anOperationIsNotRetriedOnAHostThatHasRestarted() {
         CompletableFuture<?> result = requests.operate("h:1", START);
         accept(1).lose();
@@ -75,8 +101,8 @@ final class HostRequestsTest {
         CompletableFuture<?> unanswered = requests.locate("h:1", "g");
         accept(1);
         pass(5);
-        CompletableFuture<?> pending = requests.after(1_000);
-        requests.close();
+        CompletableFuture<?> pending = requests.run(CompletableFuture::new);
+        requests.close("The client is closed.");
 
         assertThatThrownBy(() -> unanswered.getNow(null)).hasCauseInstanceOf(NoLeaderException.class);
         assertThatThrownBy(() -> pending.getNow(null)).hasCauseInstanceOf(ClosedException.class);

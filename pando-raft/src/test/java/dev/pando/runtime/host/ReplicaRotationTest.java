@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.HostedGroup;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.runtime.local.ReplicaView;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  *
  * <pre>
  * lock, .pando-owner             as in a member's directory
- * host-identity                  the directory's format and the host's ID
+ * host-identity                  the directory's format, and the host's ID and fleet
  * catalog/NUMBER-GROUP.replica   a replica's record, and later its tombstone
  * catalog/NUMBER.forgotten       keeps the number of a forgotten record from being reused
  * replicas/NUMBER-GROUP/         the replica's {@link DataDirectory}
@@ -54,6 +54,7 @@ public final class HostDirectory implements AutoCloseable {
     /** Shared during a change; exclusive while closing, so that no change outlasts the directory's lock. */
     private final ReadWriteLock changes = new ReentrantReadWriteLock();
 
+    private volatile FleetMembership fleet;
     private boolean isClosed; // guarded by changes
 
     private HostDirectory(Disk disk, Path directory, Disk.Lock lock, Supplier<MemberId> newHostId, Notices notices)
@@ -63,6 +64,7 @@ public final class HostDirectory implements AutoCloseable {
         this.lock = lock;
         this.replicas = directory.resolve(HostLayout.REPLICAS);
         this.id = identify(disk, directory, newHostId);
+        this.fleet = HostIdentityFile.readFleet(disk, directory);
         Path records = directory.resolve(HostLayout.CATALOG);
         watched.add(directory);
         for (Path child : List.of(records, replicas)) {
@@ -144,6 +146,26 @@ public final class HostDirectory implements AutoCloseable {
     /** Returns the host's ID, which never changes. */
     public MemberId id() {
         return id;
+    }
+
+    public FleetMembership fleet() {
+        return fleet;
+    }
+
+    /** Durably records the host's fleet, unless it is recorded already. */
+    public void saveFleet(FleetMembership changed) throws StorageException {
+        if (changed.equals(fleet)) {
+            return;
+        }
+        synchronized (placement) {
+            checkInPlace();
+            placement.forget(directory.resolve(HostLayout.IDENTITY));
+            fleet = change(() -> {
+                HostIdentityFile.writeFleet(disk, directory, id, changed);
+                return changed;
+            });
+            checkInPlace(); // records the new file
+        }
     }
 
     public Path path() {
@@ -250,11 +272,11 @@ public final class HostDirectory implements AutoCloseable {
     }
 
     /** Changes the directory, and returns the affected record. */
-    private interface Change {
-        ReplicaRecord run() throws IOException;
+    private interface Change<T> {
+        T run() throws IOException;
     }
 
-    private ReplicaRecord change(Change change) throws StorageException {
+    private <T> T change(Change<T> change) throws StorageException {
         changes.readLock().lock();
         try {
             if (isClosed) {

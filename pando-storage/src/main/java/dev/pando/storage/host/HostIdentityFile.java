@@ -1,5 +1,6 @@
 package dev.pando.storage.host;
 
+import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.storage.Disk;
 import dev.pando.storage.JournalBarrier;
@@ -17,9 +18,13 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The file that marks a directory as a host's, and holds its format and the host's ID. Stateless. */
+/** The file that marks a directory as a host's, and holds its format, ID and fleet. Stateless. */
 final class HostIdentityFile {
     private static final int FORMAT = 1;
+
+    /** Adds the fleet. An older version, which would ignore the fleet, rejects it. */
+    private static final int FLEET_FORMAT = 2;
+
     private static final String TITLE = "pando-host ";
 
     /** Names allowed in an empty directory: leftovers of an earlier attempt, and what a file system puts in its root. */
@@ -67,13 +72,34 @@ final class HostIdentityFile {
         DurableFiles.replace(disk, directory, HostLayout.IDENTITY, bytes);
     }
 
+    /** Reads the fleet from a file that {@link #read} has accepted. */
+    static FleetMembership readFleet(Disk disk, Path directory) throws IOException {
+        Path path = directory.resolve(HostLayout.IDENTITY);
+        ChecksummedText text = ChecksummedText.decode(ChecksummedText.read(disk, path), TITLE);
+        if (text == null) {
+            throw new StorageException(path + " is corrupt: its checksum is wrong." + REMEDY);
+        }
+        String fleet = text.optional("fleet");
+        return fleet == null
+                ? FleetMembership.NONE
+                : new FleetMembership(ClusterId.parse(fleet), text.required("address"), text.values("contact"));
+    }
+
+    static void writeFleet(Disk disk, Path directory, MemberId id, FleetMembership fleet) throws IOException {
+        StringBuilder text = new StringBuilder(
+                TITLE + FLEET_FORMAT + "\nid " + id + "\nfleet " + fleet.id() + "\naddress " + fleet.address() + "\n");
+        fleet.contacts()
+                .forEach(contact -> text.append("contact ").append(contact).append('\n'));
+        DurableFiles.replace(disk, directory, HostLayout.IDENTITY, ChecksummedText.encode(text.toString()));
+    }
+
     private static MemberId decode(byte[] bytes, Path path) throws StorageException {
         ChecksummedText text = ChecksummedText.decode(bytes, TITLE);
         if (text == null) {
             throw new StorageException(path + " is corrupt: its checksum is wrong." + REMEDY);
         }
-        if (!text.format().equals(Integer.toString(FORMAT))) {
-            throw new UnknownFormatException(path, text.format(), FORMAT);
+        if (!text.format().equals(Integer.toString(FORMAT)) && !text.format().equals(Integer.toString(FLEET_FORMAT))) {
+            throw new UnknownFormatException(path, text.format(), FLEET_FORMAT);
         }
         try {
             return MemberId.parse(text.required("id"));

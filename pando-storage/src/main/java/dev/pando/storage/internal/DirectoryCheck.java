@@ -62,6 +62,11 @@ public final class DirectoryCheck {
         }
     }
 
+    /** Accepts that the owner is replacing a watched file. */
+    public void forget(Path path) {
+        keys.remove(path);
+    }
+
     private Optional<Object> keyOf(Path path) throws IOException {
         try {
             return Optional.ofNullable(disk.fileKey(path));

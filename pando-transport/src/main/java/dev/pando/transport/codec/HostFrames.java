@@ -4,7 +4,7 @@ import dev.pando.transport.HostPacket;
 import java.io.IOException;
 import java.util.List;
 
-/** Encodes and decodes a client's requests to a host, and the responses: frame types 244 to 250. */
+/** Encodes and decodes a client's requests to a host, and the responses: frame types 244 to 251. */
 final class HostFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(244, HostPacket.Locate.class, HostFrames::write, HostFrames::locate),
@@ -13,7 +13,12 @@ final class HostFrames {
             new FrameType<>(247, HostPacket.ReplicaPage.class, HostFrames::write, HostFrames::page),
             new FrameType<>(248, HostPacket.Operate.class, HostFrames::write, HostFrames::operate),
             new FrameType<>(249, HostPacket.Operated.class, HostFrames::write, HostFrames::operated),
-            new FrameType<>(250, HostPacket.Upload.class, HostFrames::write, HostFrames::upload));
+            new FrameType<>(250, HostPacket.Upload.class, HostFrames::write, HostFrames::upload),
+            new FrameType<>(
+                    251,
+                    HostPacket.FleetMessage.class,
+                    (message, out) -> out.blob(message.bytes()),
+                    in -> new HostPacket.FleetMessage(in.slice())));
 
     private static final int MIN_REPLICA_BYTES = 52;
     private static final int MIN_ROSTER_ENTRY_BYTES = 19;

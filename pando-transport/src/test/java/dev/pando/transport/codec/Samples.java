@@ -160,6 +160,7 @@ final class Samples {
                     "Operate-" + operation, new HostPacket.Operate(21, operation, "g", CLUSTER, A, List.of("b:2"), 9));
         }
         samples.put("Upload", new HostPacket.Upload(21, 258, ByteBuffer.wrap(utf8("one"))));
+        samples.put("FleetMessage", new HostPacket.FleetMessage(ByteBuffer.wrap(utf8("one"))));
         samples.put("Operated", new HostPacket.Operated("dev.pando.JoinException", "gone"));
         return samples;
     }

@@ -1,0 +1,99 @@
+package dev.pando.client.groups;
+
+import static dev.pando.client.groups.OperationCall.await;
+
+import dev.pando.Backup;
+import dev.pando.GroupExistsException;
+import dev.pando.InvalidDataException;
+import dev.pando.backup.BackupReader;
+import dev.pando.fleet.metadata.Goal;
+import dev.pando.fleet.placement.NewReplicas;
+import dev.pando.fleet.placement.Placement;
+import dev.pando.fleet.plan.CreationPlan;
+import dev.pando.fleet.protocol.Request;
+import dev.pando.fleet.survey.Seat;
+import dev.pando.fleet.survey.Survey;
+import dev.pando.internal.Async;
+import dev.pando.internal.Failures;
+import dev.pando.internal.Interrupts;
+import dev.pando.transport.HostPacket;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Sends backups to the hosts that will restore them, so that the operation needs the client no longer. Blocks. */
+record BackupUploads(FleetClient client, Survey survey) {
+    /** One host may be lost before it has restored the backup. */
+    private static final int COPIES = 2;
+
+    static void verify(Path backup) {
+        try {
+            Backup unused = Backup.verify(backup);
+        } catch (IOException e) {
+            throw new InvalidDataException(Failures.messageOf(e), e);
+        }
+    }
+
+    /** The checks here only save a futile upload. The fleet repeats them. */
+    Goal send(Map<String, Path> backups, int replicas, long advanceIndexBy) {
+        NewReplicas placement = new NewReplicas(
+                survey.groups().stream()
+                        .map(group -> new Placement(
+                                group.name(),
+                                group.hosts(Seat::isVoter),
+                                group.leader(),
+                                List.of(),
+                                List.of(),
+                                Placement.Mobility.FIXED))
+                        .toList(),
+                survey.topology(List.of()));
+        Map<String, Goal.Upload> uploads = new LinkedHashMap<>();
+        for (String name : backups.keySet()) {
+            if (!survey.named(name).isEmpty()) {
+                throw new GroupExistsException("Group '" + name
+                        + "' already exists. Nothing has changed. Delete a group before restoring it.");
+            }
+            List<String> hosts = placement.choose(name, List.of(), List.of(), replicas);
+            if (hosts.size() < replicas) {
+                throw CreationPlan.tooFewHosts(name, replicas, hosts.size(), survey.describeUnavailable());
+            }
+            uploads.put(
+                    name,
+                    new Goal.Upload(
+                            OperationCall.IDS.nextLong(),
+                            hosts.stream().limit(COPIES).toList(),
+                            advanceIndexBy));
+        }
+        uploads.forEach((name, upload) -> send(Objects.requireNonNull(backups.get(name)), upload));
+        return Goal.restore(uploads, replicas);
+    }
+
+    private void send(Path backup, Goal.Upload upload) {
+        try (InputStream in = BackupReader.Source.of(backup).open()) {
+            for (long offset = 0; ; offset += HostPacket.Upload.MAX_BYTES) {
+                HostPacket.Upload chunk = new HostPacket.Upload(
+                        upload.id(), offset, ByteBuffer.wrap(in.readNBytes(HostPacket.Upload.MAX_BYTES)));
+                if (!chunk.bytes().hasRemaining()) {
+                    break;
+                }
+                toAll(upload, host -> client.hosts.upload(host, chunk));
+            }
+        } catch (IOException e) {
+            Interrupts.check("the backup was sent");
+            throw new InvalidDataException(Failures.messageOf(e), e);
+        }
+        toAll(upload, host -> client.hosts.call(host, new Request.Keep(upload.id())));
+    }
+
+    private <T> void toAll(Goal.Upload upload, Function<String, CompletableFuture<T>> request) {
+        await(client.hosts.run(() -> Async.forAll(
+                upload.hosts(), host -> request.apply(survey.census().route(host)))));
+    }
+}

@@ -1,0 +1,195 @@
+package dev.pando.client.groups;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.pando.NoLeaderException;
+import dev.pando.NotDoneException;
+import dev.pando.OutcomeUnknownException;
+import dev.pando.OverloadedException;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.metadata.Command;
+import dev.pando.fleet.metadata.MetadataGroup;
+import dev.pando.fleet.protocol.HostInfo;
+import dev.pando.fleet.protocol.Hosts;
+import dev.pando.fleet.protocol.Request;
+import dev.pando.fleet.survey.Census;
+import dev.pando.fleet.survey.Survey;
+import dev.pando.fleet.survey.Surveyor;
+import dev.pando.internal.Async;
+import dev.pando.internal.EventLoop;
+import dev.pando.internal.Failures;
+import dev.pando.internal.Timeouts;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The non-blocking part of {@link RemoteGroups}, which also runs in the simulator. Any thread may call it. */
+public final class FleetClient {
+    /** How long a change is retried, in election timeouts and at least, unless the client's timeout is shorter. */
+    private static final int RETRY_ELECTIONS = 12;
+
+    private static final long MIN_RETRY_NANOS = 10_000_000_000L;
+
+    final HostAccess hosts;
+    final List<String> given;
+    final Async async;
+    final long timeoutNanos;
+
+    private final Supplier<List<String>> learned;
+
+    // Used on the loop.
+    private List<String> fleetHosts = List.of();
+    private long electionNanos;
+
+    /** @param learned returns the hosts to ask if none of the given ones responds */
+    public FleetClient(
+            HostAccess hosts, EventLoop loop, List<String> given, Supplier<List<String>> learned, Duration timeout) {
+        this.hosts = hosts;
+        this.async = new Async(loop);
+        this.given = given;
+        this.learned = learned;
+        this.timeoutNanos = Timeouts.toNanos(timeout);
+    }
+
+    /** Finds the given hosts and, if {@code all}, every host that they know; otherwise only those near standalone ones. */
+    public CompletableFuture<Census> census(List<String> more, boolean all) {
+        return hosts.run(() -> find(more, all));
+    }
+
+    private CompletableFuture<Census> find(List<String> more, boolean all) {
+        Predicate<HostInfo> follows = host -> all || !host.hasFleet();
+        return Census.take(hosts, Stream.concat(given.stream(), more.stream()).toList(), follows)
+                .thenCompose(first -> !first.found().isEmpty()
+                        ? completedFuture(first)
+                        : Census.take(
+                                        hosts,
+                                        (fleetHosts.isEmpty() ? learned.get() : fleetHosts)
+                                                .stream()
+                                                        .filter(host -> !given.contains(host))
+                                                        .toList(),
+                                        follows)
+                                .thenApply(second -> {
+                                    if (second.found().isEmpty()) {
+                                        throw new NoLeaderException(String.join(
+                                                        " ", first.failures().values()) + " Retry when a host is up.");
+                                    }
+                                    return second;
+                                }))
+                .thenApply(census -> {
+                    HostInfo anchor =
+                            Formation.anchor(census).orElse(census.found().get(0));
+                    fleetHosts = Stream.concat(
+                                    Stream.of(census.route(anchor.address())),
+                                    anchor.neighbours().stream()
+                                            .map(census::route)
+                                            .sorted(Comparator.comparing(census.failures()::containsKey)))
+                            .distinct()
+                            .toList();
+                    electionNanos = anchor.electionTimeoutMs() * 1_000_000L;
+                    return census;
+                });
+    }
+
+    /** Surveys the named groups, or all. This needs neither a fleet nor its quorum. */
+    public CompletableFuture<Survey> survey(List<String> more, Set<String> names) {
+        AtomicInteger attempts = new AtomicInteger();
+        return hosts.run(() -> async.retry(
+                () -> find(more, true).thenCompose(census -> {
+                    attempts.incrementAndGet();
+                    return Formation.anchor(census)
+                            .map(anchor -> Surveyor.directory(census, anchor)
+                                    .thenCompose(directory -> Surveyor.survey(census, directory, names)))
+                            .orElseGet(() -> Surveyor.survey(census, null, names));
+                }),
+                failure -> attempts.getAndIncrement() == 1)); // once, if the host with the directory has failed
+    }
+
+    /** Brings the given hosts, and any more, into one fleet. See {@link Formation#advance}. */
+    public CompletableFuture<List<HostInfo>> enrol(List<String> more, boolean excusesDead) {
+        long startNanos = async.loop().nanoTime();
+        return hosts.run(() -> async.retry(
+                () -> find(more, false).thenCompose(census -> new Formation(census)
+                        .advance(excusesDead, elapsed(startNanos) > retryNanos() / 2)),
+                failure -> Hosts.isTransient(failure) && elapsed(startNanos) < retryNanos()));
+    }
+
+    /** Commits a command, after {@link #enrol}. Returns false if what it was to remove or cancel was gone. */
+    public CompletableFuture<Boolean> commit(Command.OfClient command) {
+        return hosts.run(() -> callAny(new Request.Commit(command), retryNanos()));
+    }
+
+    /** Returns an operation once it has changed, or after a second. */
+    public CompletableFuture<Request.Update> follow(Request.Follow request) {
+        return hosts.run(() -> callAny(request, timeoutNanos));
+    }
+
+    /** Implements {@link dev.pando.Groups#rebuildFleet}. */
+    public CompletableFuture<List<HostInfo>> rebuild() {
+        return hosts.run(() -> find(List.of(), true).thenCompose(census -> {
+            ClusterId lost = Formation.anchor(census)
+                    .filter(HostInfo::hasFleet)
+                    .orElseThrow(() -> new NotDoneException("The hosts have no fleet to rebuild."))
+                    .fleet();
+            List<HostInfo> members = census.found().stream()
+                    .filter(host -> host.fleet().equals(lost))
+                    .toList();
+            return Async.<HostInfo, Request.Directory>forAll(
+                            members, host -> census.call(host, new Request.Read("", 0)))
+                    .thenCompose(reads -> {
+                        if (reads.stream().anyMatch(Request.Directory::isCurrent)) {
+                            throw new NotDoneException(MetadataGroup.HAS_QUORUM);
+                        }
+                        return census.bootstrap(lost);
+                    })
+                    .thenCompose(done -> enrol(
+                            members.stream()
+                                    .map(host -> census.route(host.address()))
+                                    .toList(),
+                            true));
+        }));
+    }
+
+    /** Tries one host of the fleet after another. The error is that of a host that responded, if any did. */
+    private <T> CompletableFuture<T> callAny(Request<T> request, long limitNanos) {
+        long startNanos = async.loop().nanoTime();
+        List<String> order = new ArrayList<>(fleetHosts);
+        List<RuntimeException> failures = new ArrayList<>();
+        return async.retry(() -> hosts.call(order.get(0), request), failure -> {
+                    failures.add(failure);
+                    Collections.rotate(order, -1);
+                    return Hosts.isTransient(failure)
+                            && elapsed(startNanos)
+                                    < (failure instanceof OverloadedException ? timeoutNanos : limitNanos);
+                })
+                .handle((response, failure) -> {
+                    if (failure == null) {
+                        if (!failures.isEmpty()) {
+                            fleetHosts = order;
+                        }
+                        return response;
+                    }
+                    throw Collections.max(
+                            failures,
+                            Comparator.<RuntimeException, Boolean>comparing(each -> !Hosts.isTransient(each))
+                                    .thenComparing(OutcomeUnknownException.class::isInstance)
+                                    .thenComparing(
+                                            each -> !Failures.messageOf(each).contains("did not respond")));
+                });
+    }
+
+    private long retryNanos() {
+        return Math.min(timeoutNanos, Math.max(MIN_RETRY_NANOS, RETRY_ELECTIONS * electionNanos));
+    }
+
+    long elapsed(long sinceNanos) {
+        return async.loop().nanoTime() - sinceNanos;
+    }
+}

@@ -1,0 +1,63 @@
+package dev.pando.fleet.controller;
+
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import dev.pando.NoLeaderException;
+import dev.pando.fleet.metadata.Command;
+import dev.pando.fleet.metadata.GroupRecord;
+import dev.pando.fleet.metadata.Metadata;
+import dev.pando.fleet.metadata.MetadataGroup;
+import dev.pando.fleet.plan.Task;
+import dev.pando.fleet.protocol.HostInfo;
+import dev.pando.fleet.protocol.Hosts;
+import dev.pando.fleet.protocol.Request;
+import dev.pando.internal.Async;
+import dev.pando.storage.Notices;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * What the controller of one term acts through. Every command and step names the term.
+ *
+ * @param self describes the controller's own host
+ */
+public record Mandate(
+        long term,
+        MetadataGroup group,
+        Hosts hosts,
+        Supplier<HostInfo> self,
+        Async async,
+        long electionNanos,
+        LongSupplier random,
+        Notices log) {
+
+    public boolean isValid() {
+        return group.member().isLeader()
+                && group.member().term().number() == term
+                && !group.member().closed().isDone()
+                && !state().lineage().isDissolved();
+    }
+
+    Metadata state() {
+        return group.state();
+    }
+
+    long nowNanos() {
+        return async.loop().nanoTime();
+    }
+
+    CompletableFuture<Boolean> submit(Command command) {
+        return isValid() ? group.submit(new Command.Fenced(term, command)) : deposed();
+    }
+
+    CompletableFuture<GroupRecord> run(Task.Step step) {
+        return isValid()
+                ? hosts.call(step.host(), new Request.Step(state().lineage().id(), term, step.request()))
+                : deposed();
+    }
+
+    private static <T> CompletableFuture<T> deposed() {
+        return failedFuture(new NoLeaderException("The controller was deposed."));
+    }
+}

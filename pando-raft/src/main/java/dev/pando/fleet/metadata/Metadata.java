@@ -1,0 +1,127 @@
+package dev.pando.fleet.metadata;
+
+import dev.pando.NotDoneException;
+import dev.pando.core.membership.ClusterId;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The state of the metadata group. Only {@link MetadataMachine} changes the collections, and queries return a copy.
+ *
+ * @param index the index of the last command
+ * @param term the term of the latest controller
+ * @param removals how many clusters have been deleted or abandoned
+ * @param hosts by address, sorted
+ * @param groups by name, sorted. Several clusters that are no orphans are a conflict
+ * @param bindings the clusters that are being created. No caller can use them yet
+ * @param imported the clusters that the fleet has recorded without having issued their ids, also deleted ones
+ * @param operations by token, the ended ones in the order in which they ended
+ */
+public record Metadata(
+        long index,
+        long term,
+        long removals,
+        Lineage lineage,
+        Map<String, HostRecord> hosts,
+        Map<String, List<GroupRecord>> groups,
+        Map<ClusterId, Command.Bind> bindings,
+        Set<ClusterId> imported,
+        Map<Long, OperationRecord> operations) {
+
+    public static final Metadata EMPTY = new Metadata(
+            0, 0, 0, Lineage.of(ClusterId.UNKNOWN, false, List.of()), Map.of(), Map.of(), Map.of(), Set.of(), Map.of());
+
+    /** Returns the clusters of a name, including orphans. */
+    public List<GroupRecord> named(String name) {
+        return groups.getOrDefault(name, List.of());
+    }
+
+    /** Returns the clusters of a name that clients may use: normally one, or none. */
+    public List<GroupRecord> active(String name) {
+        return named(name).stream().filter(group -> !group.isOrphan()).toList();
+    }
+
+    public Optional<GroupRecord> find(String name, ClusterId cluster) {
+        return named(name).stream()
+                .filter(group -> group.cluster().equals(cluster))
+                .findFirst();
+    }
+
+    public Stream<GroupRecord> allGroups() {
+        return groups.values().stream().flatMap(List::stream);
+    }
+
+    /** Returns whether a cluster is, or ever was, the fleet's. */
+    public boolean hasRegistered(ClusterId cluster) {
+        return lineage.hasIssued(cluster) || imported.contains(cluster);
+    }
+
+    /**
+     * Returns whether the fleet has deleted or abandoned a cluster. That is evidence only if this state comes from a
+     * linearizable read that began after the cluster was seen; an earlier state may precede its creation.
+     */
+    public boolean isDeleted(String name, ClusterId cluster) {
+        return hasRegistered(cluster)
+                && !bindings.containsKey(cluster)
+                && find(name, cluster).isEmpty();
+    }
+
+    public Stream<OperationRecord> running() {
+        return operations.values().stream().filter(OperationRecord::isRunning);
+    }
+
+    public boolean isRunning(long token) {
+        OperationRecord operation = operations.get(token);
+        return operation != null && operation.isRunning();
+    }
+
+    /** @param reference an id, or a token, which is negative */
+    public OperationRecord operation(long reference) {
+        return operations.values().stream()
+                .filter(operation -> operation.id() == reference || operation.token() == reference)
+                .findFirst()
+                .orElseThrow(() -> new NotDoneException(
+                        "The fleet has no operation " + reference + ", or has forgotten it. List the operations."));
+    }
+
+    public boolean isDrained(String host) {
+        HostRecord found = hosts.get(host);
+        return found != null && found.isDrained();
+    }
+
+    /** Returns why the fleet cannot tell that a name is free; empty if it can. */
+    public String whyIncomplete() {
+        List<String> awaited = hosts.values().stream()
+                .filter(HostRecord::isAwaited)
+                .map(HostRecord::address)
+                .toList();
+        return awaited.isEmpty()
+                ? ""
+                : "The fleet has not imported the groups of " + String.join(", ", awaited)
+                        + ", so it cannot tell which names are free. Start or upgrade each such host. If one is permanently lost, remove it with removeHost() (pando groups remove-host).";
+    }
+
+    Metadata copy() {
+        return new Metadata(
+                index,
+                term,
+                removals,
+                lineage,
+                new TreeMap<>(hosts),
+                new TreeMap<>(groups),
+                new LinkedHashMap<>(bindings),
+                new LinkedHashSet<>(imported),
+                new LinkedHashMap<>(operations));
+    }
+
+    /** Shares the collections with this state. */
+    Metadata with(long newIndex, long newTerm, long newRemovals, Lineage newLineage) {
+        return new Metadata(newIndex, newTerm, newRemovals, newLineage, hosts, groups, bindings, imported, operations);
+    }
+}

@@ -1,0 +1,69 @@
+package dev.pando.fleet.protocol;
+
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
+import dev.pando.fleet.metadata.Lineage;
+import dev.pando.fleet.metadata.Metadata;
+import dev.pando.transport.HostPacket;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a host reports about itself.
+ *
+ * @param id null if the host is too old to support fleets
+ * @param lineage of the fleet that it has entered; the id is {@link ClusterId#UNKNOWN} if there is none
+ * @param problem why it is not enrolled although it has a fleet, or was started to form or join one; otherwise empty
+ * @param hasQuorum whether it is in contact with a quorum of the metadata group
+ * @param neighbours its fleet's hosts; until it is enrolled, also those that its groups name or that are connected
+ * @param condition see {@link dev.pando.Fleet.HostState#condition}
+ * @param freeSlots how many more replicas it can take
+ */
+public record HostInfo(
+        String address,
+        @Nullable MemberId id,
+        int electionTimeoutMs,
+        Lineage lineage,
+        boolean isEnrolled,
+        String problem,
+        boolean hasQuorum,
+        List<String> neighbours,
+        String zone,
+        String condition,
+        int replicas,
+        int freeSlots) {
+
+    /** Describes a host that does not support fleets. */
+    public static HostInfo of(HostPacket.ReplicaPage page) {
+        Stream<String> named = page.replicas().stream()
+                .flatMap(replica -> replica.roster().stream())
+                .map(entry -> entry.server().address());
+        return new HostInfo(
+                page.address(),
+                null,
+                0,
+                Metadata.EMPTY.lineage(),
+                false,
+                "",
+                false,
+                Stream.concat(named, page.connectedHosts().stream()).distinct().toList(),
+                "",
+                "ok",
+                page.replicas().size(),
+                1_000_000);
+    }
+
+    public ClusterId fleet() {
+        return lineage.id();
+    }
+
+    public boolean hasFleet() {
+        return !fleet().equals(ClusterId.UNKNOWN);
+    }
+
+    /** Returns whether the hosts of another fleet belong in this host's. */
+    public boolean succeeds(ClusterId other) {
+        return lineage.predecessors().contains(other);
+    }
+}

@@ -1,0 +1,89 @@
+package dev.pando.fleet.protocol;
+
+import dev.pando.Fleet;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.metadata.Command;
+import dev.pando.fleet.metadata.GroupRecord;
+import dev.pando.fleet.metadata.Metadata;
+import dev.pando.fleet.metadata.Progress;
+import dev.pando.fleet.metadata.RecordCodec;
+import dev.pando.transport.HostPacket;
+import dev.pando.transport.HostPacket.Operate;
+import java.lang.reflect.ParameterizedType;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A request to a host. {@link RecordCodec} makes these declarations a wire format.
+ *
+ * @param <T> the response
+ */
+public sealed interface Request<T> {
+
+    /** A request that changes nothing and is answered promptly. Any other has no timeout, and is sent only once. */
+    sealed interface Query<T> extends Request<T> {}
+
+    /** Asks a host about itself. */
+    record Describe() implements Query<HostInfo> {}
+
+    /** Requests the replicas of these groups or, if there are none, of those that sort after a name. */
+    record Inspect(List<String> groups, String after) implements Query<HostPacket.ReplicaPage> {}
+
+    /** Asks where a group is. */
+    record Find(String group) implements Query<Location> {}
+
+    /** Requests the fleet's state, with at most {@code limit} of the names that sort after one. */
+    record Read(String after, int limit) implements Query<Directory> {}
+
+    /** Commits a command. */
+    record Commit(Command.OfClient command) implements Request<Boolean> {}
+
+    /** Requests an operation, by id or token. Waits briefly while it equals the one that the caller has seen. */
+    record Follow(long operation, Optional<Fleet.Operation> seen, int knownSteps) implements Request<Update> {}
+
+    /** Makes a complete upload durable, until the operation that restores it has ended. */
+    record Keep(long upload) implements Request<Boolean> {}
+
+    /** Forms a fleet that awaits other hosts, if the host's present fleet, which may be none, is {@code replaced}. */
+    record Bootstrap(ClusterId replaced, List<String> expected) implements Request<Boolean> {}
+
+    /** Makes a host enter another host's fleet, unless it has one that the other does not succeed. */
+    record Enrol(HostInfo with) implements Request<Boolean> {}
+
+    /** Dissolves the host's fleet, and returns its final state. */
+    record Merge(ClusterId fleet, Command.Dissolve command) implements Request<Metadata> {}
+
+    /** Runs one step for the controller of a fleet and term. The response has the members after a start or join. */
+    record Step(ClusterId fleet, long term, Operate operation) implements Request<GroupRecord> {}
+
+    /**
+     * Where a group is.
+     *
+     * @param clusters the name's clusters, if the metadata group has confirmed them
+     */
+    record Location(HostPacket.Located replica, boolean isInFleet, Optional<List<ClusterId>> clusters) {}
+
+    /**
+     * A fleet and some of its groups.
+     *
+     * @param isCurrent whether the read was linearizable
+     */
+    record Directory(Fleet fleet, boolean isCurrent, List<GroupRecord> groups) {}
+
+    /** An operation, with the steps that the caller does not know yet. */
+    record Update(Fleet.Operation operation, Progress progress) {}
+
+    default ByteBuffer encode() {
+        return ByteBuffer.wrap(new RecordCodec<>(Request.class).encode(this));
+    }
+
+    static Request<?> decode(ByteBuffer bytes) {
+        return new RecordCodec<>(Request.class).decode(bytes);
+    }
+
+    @SuppressWarnings("unchecked") // each request implements one interface, whose type argument is T
+    default Class<T> responseType() {
+        return (Class<T>) ((ParameterizedType) getClass().getGenericInterfaces()[0]).getActualTypeArguments()[0];
+    }
+}

@@ -1,0 +1,225 @@
+package dev.pando.fleet.survey;
+
+import dev.pando.Fleet;
+import dev.pando.GroupListing;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.metadata.GroupRecord;
+import dev.pando.fleet.placement.Topology;
+import dev.pando.fleet.protocol.HostInfo;
+import dev.pando.fleet.protocol.Request;
+import dev.pando.internal.GroupNames;
+import dev.pando.internal.UnknownAddress;
+import dev.pando.transport.HostPacket;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The groups and hosts at about one time. In a fleet, the metadata decides which groups exist, and the hosts add their
+ * state. A host is named by its advertised address.
+ */
+public final class Survey {
+    private final Census census;
+    private final @Nullable Fleet fleet;
+    private final Map<String, HostInfo> responding = new TreeMap<>();
+    private final Map<String, List<GroupView.Report>> reports = new TreeMap<>();
+    private final Map<String, List<GroupView>> byName = new TreeMap<>();
+
+    Survey(
+            Census census,
+            Request.@Nullable Directory directory,
+            Map<String, List<HostPacket.Replica>> replicas,
+            Predicate<String> isWanted) {
+        this.census = census;
+        this.fleet = directory == null ? null : directory.fleet();
+        for (HostInfo host : census.found()) {
+            if (!host.isEnrolled()
+                    && census.found().stream()
+                            .anyMatch(other -> other.isEnrolled() && Objects.equals(other.id(), host.id()))) {
+                census.fail(
+                        host.address(),
+                        "Host " + host.address()
+                                + " runs on a copy of another host's data directory. Restart it with an empty one.");
+                continue;
+            }
+            responding.put(host.address(), host);
+            for (HostPacket.Replica replica : replicas.getOrDefault(host.address(), List.of())) {
+                reports.computeIfAbsent(replica.group(), unused -> new ArrayList<>())
+                        .add(new GroupView.Report(host.address(), replica));
+            }
+        }
+        Map<String, List<GroupRecord>> records = directory == null
+                ? Map.of()
+                : directory.groups().stream().collect(Collectors.groupingBy(GroupRecord::name));
+        boolean isCurrent = directory != null && directory.isCurrent();
+        Stream.concat(reports.keySet().stream(), records.keySet().stream())
+                .filter(isWanted)
+                .distinct()
+                .forEach(name -> {
+                    List<GroupRecord> recorded = records.getOrDefault(name, List.of());
+                    List<GroupView.Report> shown = reports(name).stream()
+                            .filter(report -> !isCurrent || mayExist(report, recorded))
+                            .toList();
+                    byName.put(name, GroupView.of(name, shown, recorded, responding.keySet()));
+                });
+    }
+
+    /** Rules out the replicas of clusters that the fleet has deleted, or is still creating. */
+    private boolean mayExist(GroupView.Report report, List<GroupRecord> recorded) {
+        ClusterId cluster = report.replica().cluster();
+        return cluster.equals(ClusterId.UNKNOWN)
+                || !isInFleet(report.host())
+                || recorded.stream().anyMatch(group -> group.cluster().equals(cluster));
+    }
+
+    private boolean isInFleet(String address) {
+        HostInfo host = responding.get(address);
+        return host != null
+                && fleet != null
+                && fleet.id().equals(Optional.of(host.fleet()))
+                && fleet.hosts().stream()
+                        .anyMatch(each -> each.address().equals(address)
+                                && !each.condition().equals("enrolling"));
+    }
+
+    public Census census() {
+        return census;
+    }
+
+    /** Returns all clusters but orphans, sorted by name. */
+    public List<GroupView> groups() {
+        return byName.values().stream()
+                .flatMap(List::stream)
+                .filter(group -> !group.isOrphan())
+                .toList();
+    }
+
+    /** Returns the clusters of a name that are no orphans: normally one, or none. */
+    public List<GroupView> named(String name) {
+        return byName.getOrDefault(name, List.of()).stream()
+                .filter(group -> !group.isOrphan())
+                .toList();
+    }
+
+    /** Returns every replica with a name, whatever its cluster. */
+    public List<GroupView.Report> reports(String name) {
+        return reports.getOrDefault(name, List.of());
+    }
+
+    public boolean responds(String host) {
+        return responding.containsKey(host);
+    }
+
+    /** Returns the fleet's hosts in their present condition. */
+    public List<Fleet.HostState> hosts() {
+        return fleet == null
+                ? List.of()
+                : fleet.hosts().stream()
+                        .map(host -> {
+                            HostInfo info = responding.get(host.address());
+                            return new Fleet.HostState(
+                                    host.address(),
+                                    host.zone(),
+                                    host.isDrained(),
+                                    host.isVoter(),
+                                    info == null
+                                            ? "unreachable"
+                                            : isInFleet(host.address()) && info.isEnrolled()
+                                                    ? info.condition()
+                                                    : "enrolling");
+                        })
+                        .toList();
+    }
+
+    /** Returns where replicas may go. A host that is not the fleet's yet appears only in a client's dry run. */
+    public Topology topology(Collection<String> excluded) {
+        Map<String, String> zones = new TreeMap<>();
+        Map<String, Integer> slots = new TreeMap<>();
+        responding.forEach((address, host) -> {
+            zones.put(address, host.zone());
+            slots.put(address, host.condition().equals("ok") ? host.freeSlots() : 0);
+        });
+        for (Fleet.HostState host : hosts()) {
+            zones.put(host.address(), host.zone());
+            if (host.isDrained() || host.condition().equals("enrolling")) {
+                slots.remove(host.address());
+            }
+        }
+        excluded.forEach(slots::remove);
+        return new Topology(zones, slots);
+    }
+
+    /** Names the hosts that cannot take replicas, in sentences that each start with a space. */
+    public String describeUnavailable() {
+        return hosts().stream()
+                .filter(host -> host.isDrained() || !host.condition().equals("ok"))
+                .map(host ->
+                        " Host " + host.address() + " is " + (host.isDrained() ? "drained" : host.condition()) + ".")
+                .collect(Collectors.joining());
+    }
+
+    /** Returns the hosts that have replicas and did not respond, sorted. */
+    public List<String> deadHosts() {
+        return groups().stream()
+                .flatMap(group ->
+                        group.hosts(seat -> !responds(seat.host()) && !UnknownAddress.is(seat.host())).stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** @param named further hosts to list, although they have no replicas and did not respond */
+    public GroupListing listing(Collection<String> named) {
+        Map<String, Integer> replicas = new TreeMap<>();
+        Map<String, Integer> leaders = new TreeMap<>();
+        for (GroupView group : groups()) {
+            group.seats().forEach(seat -> replicas.merge(seat.host(), 1, Integer::sum));
+            if (group.leader() != null) {
+                leaders.merge(group.leader(), 1, Integer::sum);
+            }
+        }
+        return new GroupListing(
+                byName.values().stream()
+                        .flatMap(List::stream)
+                        .map(GroupView::listed)
+                        .sorted(Comparator.comparing(GroupListing.Group::name, GroupNames.ORDER))
+                        .toList(),
+                Stream.concat(addresses().stream(), named.stream())
+                        .distinct()
+                        .sorted()
+                        .map(host -> new GroupListing.HostLoad(
+                                host,
+                                replicas.getOrDefault(host, 0),
+                                leaders.getOrDefault(host, 0),
+                                responds(host)
+                                        ? ""
+                                        : census.failures().getOrDefault(host, "Host " + host + " was not reached.")))
+                        .toList(),
+                Optional.ofNullable(fleet)
+                        .map(known -> new Fleet(
+                                known.id(),
+                                known.controller().filter(this::responds),
+                                known.problem(),
+                                hosts(),
+                                known.operations())));
+    }
+
+    /** Returns the hosts that respond, belong to the fleet, or have replicas. */
+    public Set<String> addresses() {
+        Set<String> all = new TreeSet<>(responding.keySet());
+        all.addAll(deadHosts());
+        hosts().forEach(host -> all.add(host.address()));
+        return all;
+    }
+}

@@ -1,0 +1,49 @@
+package dev.pando.runtime.fleet;
+
+import dev.pando.NotDoneException;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.metadata.Lineage;
+import dev.pando.fleet.metadata.Metadata;
+import dev.pando.runtime.local.LocalMember;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Holds new replicas back from callers until the fleet has recorded their cluster. Runs on the fleet's loop. */
+final class Activations {
+    private final Map<LocalMember, CompletableFuture<Boolean>> held = new LinkedHashMap<>();
+    private final Map<ClusterId, CompletableFuture<LocalMember>> launching = new HashMap<>();
+
+    /** Returns the member of a launch as soon as it is ready, even if it is held. */
+    CompletableFuture<LocalMember> whenReady(ClusterId cluster, CompletableFuture<?> launch) {
+        CompletableFuture<LocalMember> ready = new CompletableFuture<>();
+        launching.putIfAbsent(cluster, ready);
+        launch.whenComplete((member, failure) -> ready.completeExceptionally(
+                failure != null
+                        ? failure
+                        : new NotDoneException("The replica belongs to another cluster than " + cluster + ".")));
+        return ready.whenComplete((member, failure) -> launching.remove(cluster, ready));
+    }
+
+    void hold(LocalMember member, CompletableFuture<Boolean> release) {
+        held.put(member, release);
+        CompletableFuture<LocalMember> ready = launching.get(member.cluster());
+        if (ready != null) {
+            ready.complete(member);
+        }
+    }
+
+    /** A replica whose cluster was abandoned stays held until it is deleted. */
+    void release(Metadata state, Lineage lineage) {
+        held.entrySet().removeIf(each -> {
+            LocalMember member = each.getKey();
+            if (!lineage.hasIssued(member.cluster())
+                    || state.find(member.group().orElseThrow(), member.cluster())
+                            .isPresent()) {
+                each.getValue().complete(true);
+            }
+            return each.getValue().isDone();
+        });
+    }
+}

@@ -1,0 +1,270 @@
+package dev.pando.runtime.fleet;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import dev.pando.HostedGroup;
+import dev.pando.NoLeaderException;
+import dev.pando.StorageFailedException;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.metadata.Command;
+import dev.pando.fleet.metadata.HostRecord;
+import dev.pando.fleet.metadata.Lineage;
+import dev.pando.fleet.metadata.MetadataGroup;
+import dev.pando.fleet.protocol.HostInfo;
+import dev.pando.fleet.protocol.Hosts;
+import dev.pando.fleet.protocol.Request;
+import dev.pando.fleet.survey.Census;
+import dev.pando.internal.Async;
+import dev.pando.internal.Failures;
+import dev.pando.internal.GroupNames;
+import dev.pando.runtime.bootstrap.Discovered;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.runtime.bootstrap.PeerDiscovery;
+import dev.pando.runtime.local.ReplicaView;
+import dev.pando.storage.host.FleetMembership;
+import dev.pando.transport.HostPacket.Operate;
+import dev.pando.transport.HostPacket.Operation;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which fleet a host belongs to, and keeps a replica of that fleet's metadata group running. Runs on the fleet's loop. */
+final class Enrolment {
+    private static final int RETRY_ELECTIONS = 10;
+
+    private final FleetHost host;
+    private final FleetHost.Resources resources;
+    private final Hosts hosts;
+    private final Async async;
+
+    /** The other peers, or the hosts to join. */
+    private final List<String> seeds;
+
+    private @Nullable CompletableFuture<Discovered> discovery;
+    private boolean isBootstrapping;
+    private boolean isLaunching;
+    private long nextRepairNanos;
+
+    /** Read by any thread. */
+    private volatile String problem = "The host is entering its fleet.";
+
+    Enrolment(FleetHost host, FleetHost.Resources resources, Hosts hosts, Async async) {
+        this.host = host;
+        this.resources = resources;
+        this.hosts = hosts;
+        this.async = async;
+        this.nextRepairNanos = async.loop().nanoTime();
+        this.seeds = Stream.concat(
+                        resources.options().peers().stream(), resources.hostOptions().joinAddresses().stream())
+                .filter(seed -> !seed.equalsIgnoreCase(resources.address()))
+                .toList();
+    }
+
+    /** Returns the host's fleet, or {@link ClusterId#UNKNOWN}. Called by any thread. */
+    ClusterId fleet() {
+        return resources.directory().fleet().id();
+    }
+
+    /** Returns whether the host has no fleet, and is not looking for one. Called by any thread. */
+    boolean isStandalone() {
+        return !hasFleet() && seeds.isEmpty() && !hasPeers();
+    }
+
+    boolean hasFleet() {
+        return !fleet().equals(ClusterId.UNKNOWN);
+    }
+
+    private boolean hasPeers() {
+        return !resources.options().peers().isEmpty();
+    }
+
+    /** Returns why no replica of the metadata group is running. */
+    String problem() {
+        return problem;
+    }
+
+    List<String> contacts() {
+        return resources.directory().fleet().contacts();
+    }
+
+    /** Takes one step towards a replica that is in contact with its fleet. */
+    CompletableFuture<?> advance() {
+        ReplicaView replica = host.view(GroupNames.METADATA);
+        if (isBootstrapping) {
+            return completedFuture(true);
+        }
+        if (replica != null
+                && (!hasFleet()
+                        || !(replica.cluster().equals(fleet())
+                                || replica.cluster().equals(ClusterId.UNKNOWN)))) {
+            return async.onLoop(host.purge(replica));
+        }
+        List<String> others = Stream.concat(seeds.stream(), contacts().stream())
+                .filter(address -> !address.equals(resources.address()))
+                .distinct()
+                .toList();
+        if (hasFleet()) {
+            return Async.forAll(
+                            others,
+                            address -> Async.succeeds(
+                                    hosts.call(address, new Request.Describe()).thenApply(this::follow)))
+                    .thenRun(() -> launch(List.of()));
+        }
+        return isStandalone()
+                ? completedFuture(true)
+                : Census.take(hosts, others, other -> !other.hasFleet())
+                        .thenCompose(this::seek)
+                        .whenComplete((done, failure) -> {
+                            if (failure != null) {
+                                stopDiscovery();
+                                report(failure);
+                            }
+                        });
+    }
+
+    /** Enters another host's fleet, if this host has none or one that was succeeded. Returns whether both now share it. */
+    boolean follow(HostInfo other) {
+        if (isBootstrapping || !other.hasFleet() || other.lineage().isDissolved()) {
+            return false;
+        }
+        List<String> via = Stream.concat(Stream.of(other.address()), other.neighbours().stream())
+                .filter(address -> !address.equals(resources.address()))
+                .distinct()
+                .toList();
+        if (!hasFleet() || other.succeeds(fleet())) {
+            stopDiscovery();
+            save(other.fleet(), via);
+            resources.log().info("This host enters fleet {} through {}.", other.fleet(), other.address());
+        }
+        if (other.fleet().equals(fleet()) && other.hasQuorum()) {
+            launch(List.of(other.address()));
+        }
+        return other.fleet().equals(fleet());
+    }
+
+    /** @param via a host that is in contact with a quorum, if one is known */
+    private void launch(List<String> via) {
+        ReplicaView replica = host.view(GroupNames.METADATA);
+        if (isLaunching
+                || isBootstrapping
+                || (replica == null
+                        ? via.isEmpty()
+                        : replica.member() != null
+                                || replica.state() == HostedGroup.State.STARTING
+                                || async.loop().nanoTime() - nextRepairNanos < 0)) {
+            return;
+        }
+        if (replica != null && !resources.directory().fleet().address().equals(resources.address())) {
+            // This may be a copy of another host's directory, which must not take the place of the original.
+            problem = replica.problem();
+            return;
+        }
+        isLaunching = true;
+        nextRepairNanos = async.loop().nanoTime() + RETRY_ELECTIONS * resources.electionNanos();
+        CompletableFuture<Boolean> launched = replica == null
+                ? run(Operation.JOIN_AS_READ_REPLICA, fleet(), via)
+                : run(Operation.RESUME, fleet(), via)
+                        .exceptionallyCompose(failure ->
+                                via.isEmpty() ? failedFuture(failure) : run(Operation.REPLACE, fleet(), via));
+        launched.whenComplete((done, failure) -> {
+            isLaunching = false;
+            if (failure != null) {
+                report(failure);
+            }
+        });
+    }
+
+    private CompletableFuture<Boolean> seek(Census census) {
+        if (hasFleet() || census.found().stream().anyMatch(this::follow)) {
+            return completedFuture(true);
+        }
+        census.requireCompatible();
+        if (!census.failures().isEmpty() && (hasPeers() || census.found().isEmpty())) {
+            throw new NoLeaderException(String.join(" ", census.failures().values()));
+        }
+        if (!hasPeers()) {
+            return census.bootstrap(ClusterId.UNKNOWN);
+        }
+        if (discovery == null) {
+            problem =
+                    "The host waits for its peers to form a fleet. All of them need the same list of peers; see their logs.";
+            discovery = PeerDiscovery.forHost(
+                    async.loop(),
+                    resources.environment(),
+                    resources.mux().channels(GroupNames.METADATA),
+                    resources.options(),
+                    resources.address());
+            async.onLoop(discovery)
+                    .thenCompose(found -> found.intent() == MemberBootstrap.Intent.START && !hasFleet()
+                            ? bootstrap(
+                                    true,
+                                    resources.options().peers().stream()
+                                            .map(HostRecord::expected)
+                                            .toList(),
+                                    List.of())
+                            : hosts.call(found.via().get(0), new Request.Describe())
+                                    .thenApply(this::follow))
+                    .whenComplete((done, failure) -> discovery = null);
+        }
+        return completedFuture(true);
+    }
+
+    private void stopDiscovery() {
+        if (discovery != null) {
+            discovery.cancel(false);
+        }
+    }
+
+    /** Starts a new fleet. No other host learns of it until this host has recorded it, so a crash leaves nothing in use. */
+    CompletableFuture<Boolean> bootstrap(boolean isDeclared, List<HostRecord> expected, List<ClusterId> predecessors) {
+        if (isBootstrapping) {
+            return completedFuture(false);
+        }
+        isBootstrapping = true;
+        ClusterId id = new ClusterId(
+                resources.environment().random(), resources.environment().random());
+        ReplicaView old = host.view(GroupNames.METADATA);
+        return (old == null ? completedFuture(true) : async.onLoop(host.purge(old)))
+                .thenCompose(purged -> run(Operation.START, id, List.of()))
+                .thenCompose(started -> new MetadataGroup(
+                                Objects.requireNonNull(Objects.requireNonNull(host.view(GroupNames.METADATA))
+                                        .member()),
+                                async,
+                                resources.electionNanos())
+                        .submit(new Command.Init(Lineage.of(id, isDeclared, predecessors), expected)))
+                .thenApply(done -> {
+                    save(id, expected.stream().map(HostRecord::address).toList());
+                    resources.log().info("This host has formed fleet {}.", id);
+                    return true;
+                })
+                .whenComplete((done, failure) -> isBootstrapping = false);
+    }
+
+    private CompletableFuture<Boolean> run(Operation operation, ClusterId cluster, List<String> via) {
+        return async.onLoop(host.run(new Operate(0, operation, GroupNames.METADATA, cluster, null, via)))
+                .thenApply(done -> true);
+    }
+
+    /** Durably records the fleet, and the hosts through which to find it. */
+    void save(ClusterId fleet, Collection<String> contacts) {
+        try {
+            resources.directory().saveFleet(new FleetMembership(fleet, resources.address(), List.copyOf(contacts)));
+        } catch (IOException e) {
+            throw new StorageFailedException(
+                    "Host " + resources.address() + " cannot record its fleet: " + Failures.messageOf(e), e);
+        }
+    }
+
+    private void report(Throwable failure) {
+        String latest = "The host is waiting for its fleet. " + Failures.messageOf(Failures.unchecked(failure));
+        if (!latest.equals(problem)) {
+            resources.log().warn("{}", latest);
+        }
+        problem = latest;
+    }
+}

@@ -1,0 +1,346 @@
+package dev.pando.runtime.fleet;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.pando.Fleet;
+import dev.pando.Member;
+import dev.pando.NoLeaderException;
+import dev.pando.RaftOptions;
+import dev.pando.client.hosts.HostRequests;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.controller.Controller;
+import dev.pando.fleet.controller.Mandate;
+import dev.pando.fleet.metadata.Command;
+import dev.pando.fleet.metadata.Lineage;
+import dev.pando.fleet.metadata.Metadata;
+import dev.pando.fleet.metadata.MetadataGroup;
+import dev.pando.fleet.protocol.Hosts;
+import dev.pando.fleet.protocol.Request;
+import dev.pando.internal.Async;
+import dev.pando.internal.EventLoop;
+import dev.pando.internal.Failures;
+import dev.pando.internal.GroupNames;
+import dev.pando.internal.SingleFlight;
+import dev.pando.mux.Multiplexer;
+import dev.pando.runtime.local.LocalMember;
+import dev.pando.runtime.local.ReplicaView;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a host's part in its fleet on one loop, which may block. Any thread may call the public methods. A standalone
+ * host has no timer here, and its calls pass straight through.
+ */
+public final class FleetAgent implements Hosts {
+    private static final int ENROL_ELECTIONS = 10;
+
+    final FleetHost host;
+    final FleetHost.Resources resources;
+    final Async async;
+    final Enrolment enrolment;
+    final Activations activations = new Activations();
+
+    private final HostRequests requests;
+    private final DirectCalls direct;
+    private final FleetServer server;
+    private final SingleFlight enrol;
+    private final SingleFlight refresh = new SingleFlight(this::refresh);
+    private final SingleFlight reconcile = new SingleFlight(this::reconcile);
+    private final AtomicBoolean isWakeQueued = new AtomicBoolean();
+    private final NavigableSet<String> changed = new ConcurrentSkipListSet<>();
+
+    /** The starts that began while the host was standalone. The host is enrolled only after them. */
+    private final AtomicInteger standaloneStarts = new AtomicInteger();
+
+    /** Null unless the replica of the metadata group is running. Read by any thread. */
+    private volatile @Nullable Attachment attachment;
+
+    private volatile boolean hasResumed;
+    private @Nullable Controller controller;
+    private boolean isTicking;
+    private String reconcileProblem = "The host is reporting its replicas.";
+
+    private record Attachment(MetadataGroup group, Reconciler reconciler) {}
+
+    public FleetAgent(FleetHost host, FleetHost.Resources resources, EventLoop loop) {
+        this.host = host;
+        this.resources = resources;
+        this.async = new Async(loop);
+        this.requests = new HostRequests(resources.mux().channels(Multiplexer.ADMIN), loop);
+        this.enrolment = new Enrolment(host, resources, this, async);
+        this.enrol = new SingleFlight(() -> enrolment.advance().thenRun(this::wake));
+        this.direct = new DirectCalls(host, resources, async, activations);
+        this.server = new FleetServer(this);
+    }
+
+    public boolean isStandalone() {
+        return enrolment.isStandalone();
+    }
+
+    /** Returns the options of the metadata group's replica. */
+    public RaftOptions metadataOptions() {
+        return MetadataGroup.options(this::wake)
+                .joinTimeout(Duration.ofNanos(Math.max(10_000_000_000L, 20 * resources.electionNanos())));
+    }
+
+    /** Called once the host has tried to resume each replica. */
+    public void onResumed() {
+        hasResumed = true;
+        wake();
+    }
+
+    /** Has a replica compared with the metadata: at once, or within an election timeout. */
+    public void check(String group, boolean atOnce) {
+        if (enrolment.hasFleet() && !group.equals(GroupNames.METADATA)) {
+            changed.add(group);
+        }
+        if (atOnce) {
+            wake();
+        }
+    }
+
+    /** Creates a group. The function starts its first replica with a cluster id, or with {@link ClusterId#UNKNOWN} for any. */
+    public CompletableFuture<LocalMember> start(
+            String group, Function<ClusterId, CompletableFuture<LocalMember>> launch) {
+        standaloneStarts.incrementAndGet();
+        if (isStandalone()) {
+            CompletableFuture<LocalMember> started = Async.start(() -> launch.apply(ClusterId.UNKNOWN));
+            started.whenComplete((member, failure) -> standaloneStarts.decrementAndGet());
+            return started;
+        }
+        standaloneStarts.decrementAndGet();
+        return whenEnrolled(attached -> direct.start(attached.group, attached.reconciler, group, launch));
+    }
+
+    /** Runs a deletion, and passes it the action that records it. */
+    public CompletableFuture<Void> delete(
+            String group, Function<Function<ClusterId, CompletableFuture<?>>, CompletableFuture<Void>> deletion) {
+        return !enrolment.hasFleet()
+                ? deletion.apply(cluster -> completedFuture(true))
+                : whenEnrolled(attached -> deletion.apply(
+                        cluster -> requests.run(() -> attached.group.submit(new Command.Forget(group, cluster)))));
+    }
+
+    /** Frees a group's name if no host has a replica left. Does not fail. */
+    public CompletableFuture<Boolean> onDiscarded(String group) {
+        return !enrolment.hasFleet()
+                ? completedFuture(false)
+                : Async.succeeds(requests.run(() -> direct.forgetIfGone(metadata(), this, group)));
+    }
+
+    /** Completes when callers may use a new replica. The caller completes the future itself if the replica stops. */
+    public CompletableFuture<Boolean> admit(LocalMember member) {
+        CompletableFuture<Boolean> release = new CompletableFuture<>();
+        if (enrolment.hasFleet()) {
+            async.loop().execute(() -> {
+                activations.hold(member, release);
+                activations.release(state(), lineage());
+            });
+        } else {
+            release.complete(true);
+        }
+        return release;
+    }
+
+    /** Serves a request other than one for replicas or uploads. */
+    public <T> CompletableFuture<T> serve(Request<T> request) {
+        return requests.run(() -> server.serve(request).thenApply(request.responseType()::cast));
+    }
+
+    @Override
+    public <T> CompletableFuture<T> call(String address, Request<T> request) {
+        return address.equals(resources.address())
+                ? async.onLoop(host.serve(request))
+                : requests.call(address, request);
+    }
+
+    public Optional<Fleet> describe() {
+        Attachment attached = attachment;
+        return isStandalone()
+                ? Optional.empty()
+                : Optional.of(
+                        attached != null
+                                ? attached.group.describe()
+                                : new Fleet(
+                                        Optional.of(enrolment.fleet()).filter(id -> enrolment.hasFleet()),
+                                        Optional.empty(),
+                                        enrolment.problem(),
+                                        List.of(),
+                                        List.of()));
+    }
+
+    /** Returns the addresses of the fleet's hosts. */
+    public Collection<String> hosts() {
+        Set<String> known = state().hosts().keySet();
+        return known.isEmpty() ? enrolment.contacts() : known;
+    }
+
+    /** Fails the calls in flight, and ends all work. */
+    public void close() {
+        async.loop().close();
+        requests.close("The host is closed.");
+    }
+
+    // ---- on the loop ----
+
+    Optional<MetadataGroup> group() {
+        return Optional.ofNullable(attachment).map(Attachment::group);
+    }
+
+    /** @throws NoLeaderException unless the replica of the metadata group is running */
+    MetadataGroup metadata() {
+        return group().orElseThrow(() -> new NoLeaderException(
+                resources.address() + ": " + (isStandalone() ? "The host belongs to no fleet." : enrolment.problem())));
+    }
+
+    Metadata state() {
+        return group().map(MetadataGroup::state).orElse(Metadata.EMPTY);
+    }
+
+    Lineage lineage() {
+        Lineage known = state().lineage();
+        return known.id().equals(enrolment.fleet()) ? known : Lineage.of(enrolment.fleet(), false, List.of());
+    }
+
+    /** Returns why the host is not enrolled; empty if it is, or is standalone. */
+    String whyNotEnrolled() {
+        Attachment attached = attachment;
+        if (attached == null || !state().lineage().id().equals(enrolment.fleet())) {
+            return isStandalone()
+                    ? ""
+                    : attached != null && attached.group.controller().isEmpty()
+                            ? MetadataGroup.NO_QUORUM
+                            : enrolment.problem();
+        }
+        return attached.reconciler.isEnrolled()
+                ? ""
+                : attached.group.controller().isEmpty() ? MetadataGroup.NO_QUORUM : reconcileProblem;
+    }
+
+    private <T extends @Nullable Object> CompletableFuture<T> whenEnrolled(
+            Function<Attachment, CompletableFuture<T>> action) {
+        long endNanos = async.loop().nanoTime() + ENROL_ELECTIONS * resources.electionNanos();
+        return requests.run(() -> async.retry(
+                        () -> metadata().read().thenApply(state -> {
+                            String problem = whyNotEnrolled();
+                            if (!problem.isEmpty()
+                                    || (!state.whyIncomplete().isEmpty()
+                                            && async.loop().nanoTime() - endNanos < -resources.electionNanos())) {
+                                throw new NoLeaderException(problem + state.whyIncomplete());
+                            }
+                            return Objects.requireNonNull(attachment);
+                        }),
+                        failure -> async.loop().nanoTime() - endNanos < 0)
+                .thenCompose(action));
+    }
+
+    /** Reacts to a change of the metadata, its leader, or a replica. Called by any thread. */
+    void wake() {
+        if (!isStandalone() && isWakeQueued.compareAndSet(false, true)) {
+            async.loop().execute(() -> {
+                isWakeQueued.set(false);
+                refresh.run();
+                if (!isTicking && hasResumed) {
+                    isTicking = true;
+                    tick();
+                }
+            });
+        }
+    }
+
+    private void tick() {
+        async.loop().schedule(resources.electionNanos(), this::tick);
+        attach();
+        if (group().flatMap(MetadataGroup::controller).isEmpty() || lineage().isDissolved()) {
+            enrol.run();
+        }
+        react();
+        if (controller != null) {
+            controller.tick();
+        }
+    }
+
+    private CompletableFuture<?> refresh() {
+        attach();
+        return group().map(MetadataGroup::refresh)
+                .orElseGet(() -> completedFuture(Metadata.EMPTY))
+                .thenRun(this::react);
+    }
+
+    private void attach() {
+        ReplicaView replica = host.view(GroupNames.METADATA);
+        LocalMember member = replica != null && replica.cluster().equals(enrolment.fleet()) ? replica.member() : null;
+        if (member == null) {
+            attachment = null;
+            controller = null;
+        } else if (group().filter(group -> group.member().equals(member)).isEmpty()) {
+            MetadataGroup group = new MetadataGroup(member, async, resources.electionNanos());
+            attachment = new Attachment(group, new Reconciler(host, resources, group, async));
+            controller = null;
+            Member.Subscription unused = member.onTerm(term -> wake());
+        }
+    }
+
+    private void react() {
+        activations.release(state(), lineage());
+        server.onChange();
+        reconcile.run();
+        if (controller != null && controller.isValid()) {
+            controller.onChange();
+        } else {
+            controller = group().map(group -> new Mandate(
+                            group.member().term().number(),
+                            group,
+                            this,
+                            server::describe,
+                            async,
+                            resources.electionNanos(),
+                            resources.environment()::random,
+                            resources.log()))
+                    .filter(Mandate::isValid)
+                    .map(mandate ->
+                            new Controller(mandate, resources.hostOptions().replaceAfter()))
+                    .orElse(null);
+        }
+    }
+
+    private CompletableFuture<?> reconcile() {
+        Attachment attached = attachment;
+        if (attached == null
+                || !hasResumed
+                || standaloneStarts.get() > 0
+                || attached.group.controller().isEmpty()
+                || lineage().isDissolved()) {
+            return completedFuture(true);
+        }
+        List<String> names =
+                Stream.generate(changed::pollFirst).takeWhile(Objects::nonNull).toList();
+        return attached.reconciler
+                .run(names)
+                .thenCompose(done -> direct.abandonInterrupted(attached.group))
+                .thenRun(() -> {
+                    Metadata state = attached.group.state();
+                    host.releaseUploads(state);
+                    if (state.lineage().id().equals(enrolment.fleet())) {
+                        enrolment.save(enrolment.fleet(), state.hosts().keySet());
+                    }
+                })
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        reconcileProblem = Failures.messageOf(Failures.unchecked(failure));
+                    }
+                });
+    }
+}

@@ -1,0 +1,55 @@
+package dev.pando.runtime.fleet;
+
+import dev.pando.HostOptions;
+import dev.pando.RaftOptions;
+import dev.pando.fleet.metadata.Metadata;
+import dev.pando.fleet.protocol.Request;
+import dev.pando.mux.Multiplexer;
+import dev.pando.runtime.env.Environment;
+import dev.pando.runtime.local.ReplicaView;
+import dev.pando.storage.Notices;
+import dev.pando.storage.host.HostDirectory;
+import dev.pando.transport.HostPacket;
+import dev.pando.transport.HostPacket.Operate;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** What a fleet's components need from their host. Thread-safe. The futures complete on any thread. */
+public interface FleetHost {
+
+    /** The host's fixed resources. */
+    record Resources(
+            String address,
+            RaftOptions options,
+            HostOptions hostOptions,
+            HostDirectory directory,
+            Environment environment,
+            Multiplexer mux,
+            Notices log) {
+        long electionNanos() {
+            return options.electionTimeoutMs() * 1_000_000L;
+        }
+    }
+
+    @Nullable ReplicaView view(String group);
+
+    /** Returns the replicas of the application's groups. */
+    List<ReplicaView> views();
+
+    HostPacket.Located locate(String group);
+
+    boolean isDiskStalled();
+
+    /** Runs an operation without consulting the fleet. A new replica gets the request's cluster id. */
+    CompletableFuture<?> run(Operate operation);
+
+    /** Stops a group's replica and deletes its files, provided that it is still the one in the view. */
+    CompletableFuture<?> purge(ReplicaView replica);
+
+    /** Deletes the kept uploads whose operations have ended, or were never recorded. */
+    CompletableFuture<?> releaseUploads(Metadata state);
+
+    /** Serves a request of the host itself. */
+    <T> CompletableFuture<T> serve(Request<T> request);
+}

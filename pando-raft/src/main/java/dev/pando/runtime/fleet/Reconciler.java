@@ -1,0 +1,185 @@
+package dev.pando.runtime.fleet;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.pando.NotDoneException;
+import dev.pando.Peer;
+import dev.pando.Readiness;
+import dev.pando.Roster;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.MemberId;
+import dev.pando.fleet.metadata.Command;
+import dev.pando.fleet.metadata.GroupRecord;
+import dev.pando.fleet.metadata.HostRecord;
+import dev.pando.fleet.metadata.Metadata;
+import dev.pando.fleet.metadata.MetadataGroup;
+import dev.pando.internal.Async;
+import dev.pando.runtime.local.LocalMember;
+import dev.pando.runtime.local.ReplicaView;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/**
+ * Compares a host's replicas with the metadata. It reports those that the fleet does not know or whose members have
+ * changed, enrols the host, and deletes replicas on evidence. Runs on the fleet's loop.
+ */
+final class Reconciler {
+    private static final int REPORTS_PER_COMMAND = 1_024;
+
+    /** Leaves the disk pool to the running replicas. */
+    private static final int PURGES_AT_ONCE = 16;
+
+    private final FleetHost host;
+    private final FleetHost.Resources resources;
+    private final MetadataGroup group;
+    private final Async async;
+
+    /** The {@link Metadata#removals} up to which all replicas have been checked; -1 if they must be checked again. */
+    private long checkedRemovals = -1;
+
+    private boolean hasReportedAll;
+
+    Reconciler(FleetHost host, FleetHost.Resources resources, MetadataGroup group, Async async) {
+        this.host = host;
+        this.resources = resources;
+        this.group = group;
+        this.async = async;
+    }
+
+    /** Returns whether the fleet has recorded this host as it is, and the replicas with which it started. */
+    boolean isEnrolled() {
+        return hasReportedAll && isRecorded();
+    }
+
+    private boolean isRecorded() {
+        HostRecord own = group.state().hosts().get(resources.address());
+        return own != null
+                && own.isEnrolled()
+                && resources.directory().id().equals(own.id())
+                && own.zone().equals(resources.hostOptions().zone());
+    }
+
+    /** @param changed the groups whose replicas may have changed since the last call */
+    CompletableFuture<?> run(Collection<String> changed) {
+        long removals = group.state().removals();
+        List<ReplicaView> replicas = !isEnrolled() || removals != checkedRemovals
+                ? host.views()
+                : changed.stream().map(host::view).filter(Objects::nonNull).toList();
+        checkedRemovals = -1;
+        CompletableFuture<?> reported = isEnrolled()
+                ? report(replicas)
+                : group.read().thenCompose(state -> report(replicas)).thenCompose(done -> register());
+        return reported.thenCompose(done -> collect(replicas.stream()
+                        .filter(replica -> isObsolete(replica, group.state()))
+                        .toList()))
+                .thenRun(() -> checkedRemovals = removals);
+    }
+
+    private CompletableFuture<Boolean> report(List<ReplicaView> replicas) {
+        List<Command.Sighting> news =
+                replicas.stream().map(this::news).flatMap(Optional::stream).toList();
+        return Async.inOrder(
+                batches(news, REPORTS_PER_COMMAND),
+                batch -> group.submit(new Command.Report(resources.address(), batch)));
+    }
+
+    private Optional<Command.Sighting> news(ReplicaView replica) {
+        GroupRecord known =
+                group.state().find(replica.group(), replica.cluster()).orElse(null);
+        LocalMember member = replica.member();
+        boolean isNews = known == null
+                ? !replica.cluster().equals(ClusterId.UNKNOWN) && !group.state().hasRegistered(replica.cluster())
+                : member != null
+                        && member.roster().index() > known.rosterIndex()
+                        && !GroupRecord.membersOf(member.roster()).equals(known.members());
+        if (!isNews) {
+            return Optional.empty();
+        }
+        GroupRecord seen = member == null
+                ? GroupRecord.withoutMembers(replica.group(), replica.cluster())
+                : describe(replica.group(), member);
+        return known != null && seen.rosterIndex() == 0
+                ? Optional.empty()
+                : Optional.of(new Command.Sighting(seen, replica.id()));
+    }
+
+    /** Gives the index 0 to a roster that is not known to be committed, so that it is no evidence of a removal. */
+    static GroupRecord describe(String name, LocalMember member) {
+        Roster roster = member.roster();
+        boolean isCommitted = roster.index() <= member.status().commitIndex() && roster.equals(member.roster());
+        return new GroupRecord(
+                name,
+                member.cluster(),
+                false,
+                isCommitted ? roster.index() : 0,
+                GroupRecord.membersOf(roster),
+                member.term().leader().map(Peer::address).orElse(""));
+    }
+
+    /** A host that has moved takes its member of the metadata group along. A copy of its directory does not. */
+    private CompletableFuture<Boolean> register() {
+        MemberId id = resources.directory().id();
+        List<String> members = GroupRecord.membersOf(group.member().roster()).stream()
+                .map(member -> member.server().address())
+                .toList();
+        for (HostRecord other : group.state().hosts().values()) {
+            if (id.equals(other.id())
+                    && !other.address().equals(resources.address())
+                    && members.contains(other.address())) {
+                throw new NotDoneException(
+                        "The data directory belongs to host " + other.address()
+                                + ". If it is a copy, restart this host with an empty one. Otherwise remove that host from the fleet.");
+            }
+        }
+        return (isRecorded()
+                        ? completedFuture(true)
+                        : group.submit(new Command.Register(
+                                resources.address(), id, resources.hostOptions().zone())))
+                .thenCompose(done -> group.refresh())
+                .thenApply(state -> hasReportedAll = true);
+    }
+
+    /** Deletes those of the replicas that are obsolete according to a read that begins now. */
+    CompletableFuture<Boolean> collect(List<ReplicaView> replicas) {
+        return replicas.isEmpty()
+                ? completedFuture(true)
+                : group.read().thenCompose(state -> {
+                    List<ReplicaView> obsolete = replicas.stream()
+                            .filter(replica -> isObsolete(replica, state))
+                            .toList();
+                    return Async.inOrder(
+                            batches(obsolete, PURGES_AT_ONCE),
+                            batch -> Async.forAll(batch, replica -> Async.succeeds(async.onLoop(host.purge(replica)))));
+                });
+    }
+
+    private static <T> List<List<T>> batches(List<T> all, int size) {
+        return IntStream.iterate(0, from -> from < all.size(), from -> from + size)
+                .mapToObj(from -> all.subList(from, Math.min(all.size(), from + size)))
+                .toList();
+    }
+
+    private static boolean isObsolete(ReplicaView replica, Metadata state) {
+        LocalMember member = replica.member();
+        return state.isDeleted(replica.group(), replica.cluster())
+                || (member != null
+                        && state.find(replica.group(), replica.cluster())
+                                .filter(known -> wasRemoved(member, known))
+                                .isPresent());
+    }
+
+    /** Finds a replica that missed its removal, and none of whose former peers is left to tell it. */
+    private static boolean wasRemoved(LocalMember member, GroupRecord known) {
+        Roster own = member.roster();
+        MemberId id = member.self().id();
+        return known.rosterIndex() > own.index()
+                && !known.has(id)
+                && member.readiness().state() == Readiness.State.NO_QUORUM
+                && GroupRecord.membersOf(own).stream()
+                        .anyMatch(each -> each.server().id().equals(id));
+    }
+}

@@ -1,0 +1,55 @@
+package dev.pando.runtime.host;
+
+import dev.pando.fleet.metadata.Metadata;
+import dev.pando.fleet.protocol.Request;
+import dev.pando.runtime.fleet.FleetHost;
+import dev.pando.runtime.local.ReplicaView;
+import dev.pando.transport.HostPacket;
+import dev.pando.transport.HostPacket.Operate;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Gives the fleet's components access to a host. Thread-safe. */
+record FleetAccess(HostRuntime host) implements FleetHost {
+    @Override
+    public @Nullable ReplicaView view(String group) {
+        return host.replicas.view(group);
+    }
+
+    @Override
+    public List<ReplicaView> views() {
+        return host.replicas.viewsAfter("").toList();
+    }
+
+    @Override
+    public HostPacket.Located locate(String group) {
+        return host.admin.reports.locate(group);
+    }
+
+    @Override
+    public boolean isDiskStalled() {
+        return host.resources.watchdog.isDiskStalled();
+    }
+
+    @Override
+    public CompletableFuture<?> run(Operate operation) {
+        return host.admin.steps.runForFleet(operation);
+    }
+
+    @Override
+    public CompletableFuture<?> purge(ReplicaView replica) {
+        return host.replicas.<Void>submit(
+                replica.group(), (current, result) -> current.purge(replica.launch(), result));
+    }
+
+    @Override
+    public CompletableFuture<?> releaseUploads(Metadata state) {
+        return host.admin.uploads.release(state.operations().values());
+    }
+
+    @Override
+    public <T> CompletableFuture<T> serve(Request<T> request) {
+        return host.admin.serve(request);
+    }
+}
