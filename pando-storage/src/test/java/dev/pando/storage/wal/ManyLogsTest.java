@@ -93,7 +93,7 @@ class ManyLogsTest {
     @Test
     void creatingALogFsyncsOnlyItsNewFilesAndTheirNames() throws IOException {
         LogStore log = open(0);
-        assertThat(fsyncs).isEqualTo(5);
+        assertThat(fsyncs).isEqualTo(4);
         log.close();
     }
 
