@@ -431,3 +431,130 @@ tests:
           - exp_labels: {job: x, severity: critical}
             exp_annotations:
               summary: Command results differ between replicas of job x. The hosts' logs name the groups.
+
+  - name: a fleet without a controller is reported, but not an election or standalone hosts
+    interval: 1m
+    input_series:
+      - series: 'pando_host_fleet_voters{job="x", address="a"}'
+        values: 3x10
+      - series: 'pando_host_fleet_controller{job="x", address="a"}'
+        values: 1 0x9
+      - series: 'pando_host_fleet_controller{job="x", address="b"}'
+        values: 0 0 1 1 1 0x5
+      - series: 'pando_host_fleet_voters{job="standalone", address="c"}'
+        values: 0x10
+      - series: 'pando_host_fleet_controller{job="standalone", address="c"}'
+        values: 0x10
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: FleetWithoutController
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: FleetWithoutController
+        exp_alerts:
+          - exp_labels: {job: x, severity: warning}
+            exp_annotations:
+              summary: Job x has no controller. Groups cannot be created, moved or deleted.
+
+  - name: hosts that wait for their fleet are reported after the time of an upgrade
+    interval: 1m
+    input_series:
+      - series: 'pando_host_fleet_blocked{job="x", address="a"}'
+        values: 1x40
+      - series: 'pando_host_fleet_blocked{job="x", address="b"}'
+        values: 1x40
+      - series: 'pando_host_fleet_blocked{job="upgraded", address="c"}'
+        values: 1x20 0x20
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: FleetBlocked
+        exp_alerts: []
+      - eval_time: 35m
+        alertname: FleetBlocked
+        exp_alerts:
+          - exp_labels: {job: x, severity: warning}
+            exp_annotations:
+              summary: 2 hosts of job x cannot create groups. Their consoles give the cause.
+
+  - name: the metadata group has no spare voter with two of three, but has one with four of five
+    interval: 1m
+    input_series:
+      - series: 'pando_host_fleet_voters{job="x", address="a"}'
+        values: 3x10
+      - series: 'pando_host_fleet_voters_unreachable{job="x", address="a"}'
+        values: 1x10
+      - series: 'pando_host_fleet_voters{job="five", address="b"}'
+        values: 5x10
+      - series: 'pando_host_fleet_voters_unreachable{job="five", address="b"}'
+        values: 1x10
+      - series: 'pando_host_fleet_voters{job="one", address="c"}'
+        values: 1x10
+      - series: 'pando_host_fleet_voters_unreachable{job="one", address="c"}'
+        values: 0x10
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: FleetWithoutSpareVoter
+        exp_alerts:
+          - exp_labels: {job: x, severity: warning}
+            exp_annotations:
+              summary: One more failure of a metadata voter stops the controller of job x.
+
+  - name: impaired hosts are reported across a change of controller
+    interval: 1m
+    input_series:
+      - series: 'pando_host_fleet_hosts_impaired{job="x", address="a"}'
+        values: 2x9 0x10
+      - series: 'pando_host_fleet_hosts_impaired{job="x", address="b"}'
+        values: 0x9 2x10
+    alert_rule_test:
+      - eval_time: 14m
+        alertname: FleetHostsImpaired
+        exp_alerts: []
+      - eval_time: 16m
+        alertname: FleetHostsImpaired
+        exp_alerts:
+          - exp_labels: {job: x, severity: warning}
+            exp_annotations:
+              summary: 2 hosts of job x cannot receive replicas. Repair or drain them.
+
+  - name: a stalled operation is reported, but not a slow one or an idle fleet
+    interval: 1m
+    input_series:
+      - series: 'pando_host_fleet_operations{job="x", address="a"}'
+        values: 1x40
+      - series: 'pando_host_fleet_steps_completed{job="x", address="a"}'
+        values: 4x40
+      - series: 'pando_host_fleet_operations{job="slow", address="b"}'
+        values: 1x40
+      - series: 'pando_host_fleet_steps_completed{job="slow", address="b"}'
+        values: 4x20 5x20
+      - series: 'pando_host_fleet_operations{job="idle", address="c"}'
+        values: 0x40
+      - series: 'pando_host_fleet_steps_completed{job="idle", address="c"}'
+        values: 0x40
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: FleetOperationsStalled
+        exp_alerts:
+          - exp_labels: {job: x, severity: warning}
+            exp_annotations:
+              summary: 1 operations of job x have completed no step for 30 minutes.
+
+  - name: a failed operation is reported once, and not again after a restart
+    interval: 1m
+    input_series:
+      - series: 'pando_host_fleet_last_failed_operation{job="x", address="a"}'
+        values: 0x19 7x19 0x2 7x30
+    alert_rule_test:
+      - eval_time: 21m
+        alertname: FleetOperationFailed
+        exp_alerts:
+          - exp_labels: {job: x, severity: warning}
+            exp_annotations:
+              summary: Operation 7 of job x has failed.
+      - eval_time: 36m
+        alertname: FleetOperationFailed
+        exp_alerts: []
+      - eval_time: 56m
+        alertname: FleetOperationFailed
+        exp_alerts: []

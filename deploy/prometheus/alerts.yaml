@@ -167,3 +167,53 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Command results differ between replicas of job {{ $labels.job }}. The hosts' logs name the groups."
+
+  # Reads and writes do not need the controller, so none of these is critical. Standalone hosts report 0.
+  - name: pando-fleet
+    rules:
+      - alert: FleetWithoutController
+        expr: max by (job) (pando_host_fleet_voters) > 0 unless max by (job) (pando_host_fleet_controller) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Job {{ $labels.job }} has no controller. Groups cannot be created, moved or deleted."
+
+      # Also covers a host that cannot form or join its fleet.
+      - alert: FleetBlocked
+        expr: sum by (job) (pando_host_fleet_blocked) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} hosts of job {{ $labels.job }} cannot create groups. Their consoles give the cause."
+
+      - alert: FleetWithoutSpareVoter
+        expr: max by (job) (pando_host_fleet_voters_unreachable > 0 >= floor((pando_host_fleet_voters - 1) / 2))
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "One more failure of a metadata voter stops the controller of job {{ $labels.job }}."
+
+      - alert: FleetHostsImpaired
+        expr: max by (job) (pando_host_fleet_hosts_impaired) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} hosts of job {{ $labels.job }} cannot receive replicas. Repair or drain them."
+
+      - alert: FleetOperationsStalled
+        expr: >-
+          max by (job) (pando_host_fleet_operations) > 0
+          unless max by (job) (changes(pando_host_fleet_steps_completed[5m])) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} operations of job {{ $labels.job }} have completed no step for 30 minutes."
+
+      # Resolves after 15 minutes. The range hides the 0 that hosts report while they restart.
+      - alert: FleetOperationFailed
+        expr: >-
+          max by (job) (pando_host_fleet_last_failed_operation)
+          > max by (job) (max_over_time(pando_host_fleet_last_failed_operation[1h] offset 15m))
+        labels: {severity: warning}
+        annotations:
+          summary: "Operation {{ $value }} of job {{ $labels.job }} has failed."

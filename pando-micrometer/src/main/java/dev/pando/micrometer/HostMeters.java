@@ -46,6 +46,7 @@ final class HostMeters {
         entries();
         storage();
         network();
+        FleetGauge.all(host.address()).forEach(this::fleet);
     }
 
     void remove() {
@@ -161,6 +162,15 @@ final class HostMeters {
                 .sentBytes());
         counter("received", BYTES, "Bytes received over all connections.", s -> s.network()
                 .receivedBytes());
+    }
+
+    private void fleet(FleetGauge gauge) {
+        meters.add(Gauge.builder(name("fleet." + gauge.name()), this, m -> m.host.fleet()
+                        .map(gauge.value()::applyAsLong)
+                        .orElse(0L))
+                .description(gauge.description())
+                .tags(tags)
+                .register(registry));
     }
 
     private void state(String state, ToLongFunction<Replicas> value) {

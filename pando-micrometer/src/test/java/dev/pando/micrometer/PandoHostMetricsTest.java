@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
+import dev.pando.Fleet;
+import dev.pando.Fleet.HostState;
+import dev.pando.Fleet.Operation;
 import dev.pando.Host;
 import dev.pando.HostStatus;
 import dev.pando.Member;
@@ -28,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.MatchResult;
@@ -116,7 +120,7 @@ final class PandoHostMetricsTest {
         });
         new PandoHostMetrics(fixed).bindTo(registry);
 
-        assertThat(values()).containsExactlyInAnyOrder("""
+        assertThat(values()).filteredOn(value -> !value.startsWith("fleet.")).containsExactlyInAnyOrder("""
                         replicas:starting=1 replicas:running=2 replicas:stopped=3 replicas:failed=4 replicas.limit=5
                         leaders=6 replicas.quiescent=7 replicas.leaderless=8 replicas.unavailable=9 replicas.unready=10
                         replicas.halted=11 replicas.diverged=12 leaders.degraded=13 leaders.without.spare=14
@@ -124,12 +128,48 @@ final class PandoHostMetricsTest {
                         appends=19 appended=20 written=21 commit=22,23 sync=24,25 elections=26 leader.changes=27
                         snapshots.taken=28 snapshots.received=29 scrubbed=30 repairs=31
                         log.size=32 snapshot.size=33 disk.stalled=1 journal.commits=34 journal.written=35
-                        journal.checkpoints=36 connections=37 sent=38 received=39 peers=2""".split("\\s", -1));
+                        journal.checkpoints=36 connections=37 sent=38 received=39 peers=2""".split(
+                        "\\s", -1));
         assertThat(reads).hasValue(1);
 
         clock.addSeconds(1);
         assertThat(values()).isNotEmpty();
         assertThat(reads).hasValue(2);
+    }
+
+    @Test
+    void fleetMetersAreZeroOnAStandaloneHostAndThenFollowItsFleet() {
+        AtomicReference<Fleet> fleet = new AtomicReference<>();
+        new PandoHostMetrics(answering(Host.class, host, "fleet", () -> Optional.ofNullable(fleet.get())))
+                .bindTo(registry);
+        assertThat(fleetValues()).isNotEmpty().allMatch(value -> value.endsWith("=0"));
+        List<HostState> hosts = List.of(
+                new HostState(host.address(), "", false, true, "ok"),
+                new HostState("b:1", "", false, true, "unreachable"),
+                new HostState("c:1", "", false, true, "full"),
+                new HostState("d:1", "", true, false, "unreachable"),
+                new HostState("e:1", "", false, false, "unknown"));
+        List<Operation> operations = List.of(
+                new Operation(6, "drain", "", Operation.State.FAILED, 100, 100, "no leader"),
+                new Operation(7, "drain", "", Operation.State.FAILED, 100, 100, "no leader"),
+                new Operation(8, "drain", "", Operation.State.RUNNING, 1, 20, ""),
+                new Operation(9, "create", "", Operation.State.RUNNING, 3, 40, ""),
+                new Operation(10, "create", "", Operation.State.CANCELLED, 100, 100, ""));
+
+        fleet.set(new Fleet(Optional.empty(), Optional.of(host.address()), "", hosts, operations));
+        assertThat(fleetValues()).containsExactlyInAnyOrder("""
+                        controller=1 blocked=0 hosts=5 hosts.drained=1 hosts.impaired=2 voters=3 voters.unreachable=1
+                        operations=2 steps.completed=4 steps.remaining=60 last.failed.operation=7""".split("\\s", -1));
+
+        fleet.set(new Fleet(Optional.empty(), Optional.of("b:1"), "A host is not enrolled.", hosts, operations));
+        assertThat(fleetValues()).contains("controller=0", "blocked=1");
+    }
+
+    private List<String> fleetValues() {
+        return values().stream()
+                .filter(value -> value.startsWith("fleet."))
+                .map(value -> value.replace("fleet.", ""))
+                .toList();
     }
 
     private List<String> values() {
