@@ -1,5 +1,5 @@
 /** A Raft replicated log and state machines. A cluster starts with one member and grows as others join. */
-@SuppressWarnings("module") // the testkit is built later
+@SuppressWarnings("module") // the testkit and the HTTP server are built later
 module dev.pando {
     requires static com.fasterxml.jackson.databind;
     requires static jdk.jfr;
@@ -29,6 +29,7 @@ module dev.pando {
     exports dev.pando.fleet.survey to
             dev.pando.testkit;
     exports dev.pando.internal to
+            dev.pando.http,
             dev.pando.testkit;
     exports dev.pando.mux to
             dev.pando.testkit;

@@ -16,23 +16,25 @@ final class HostApi implements Api {
             + "|leadership|skip|retirement|compaction|(sessions|members)(/.*)?)");
 
     private final GroupApis groups;
-    private final ShardEndpoints shards;
+    private final Optional<HostsClient> hosts;
     private final List<Route> routes;
 
     /** @throws IllegalArgumentException if the options do not suit a host */
     HostApi(Host host, ServerResources resources, HttpOptions options) {
         options.map().ifPresent(ServedMap::checkServesGroups);
-        Optional<ShardClients> clients = options.shards().map(wanted -> {
-            ServedMap map = options.map()
-                    .orElseThrow(() -> new IllegalArgumentException(
-                            "HttpOptions.shards needs the name of the sharded map. Set HttpOptions.map too."));
-            return new ShardClients(map.name(), wanted, resources.limits());
-        });
+        this.hosts = options.client().map(HostsClient::new);
+        Optional<ShardClients> clients = hosts.filter(client -> options.shards() > 0)
+                .map(client -> {
+                    ServedMap map = options.map()
+                            .orElseThrow(() -> new IllegalArgumentException(
+                                    "HttpOptions.shards needs the name of the sharded map. Set HttpOptions.map too."));
+                    return new ShardClients(map.name(), options.shards(), client, resources.limits());
+                });
         this.groups = new GroupApis(host, resources, options.map());
-        this.shards = new ShardEndpoints(resources, clients);
         List<Route> all = new ArrayList<>();
         all.addAll(new HostEndpoints(host, groups).routes());
-        all.addAll(shards.routes());
+        all.add(new FleetEndpoint(host, hosts, resources.nanoTime()).route());
+        all.addAll(new ShardEndpoints(resources, clients).routes());
         all.add(PlainEndpoints.metrics(options.metrics()).onExecutor());
         all.addAll(PlainEndpoints.documents("host.html", HostOpenApi::document));
         this.routes = List.copyOf(all);
@@ -75,6 +77,6 @@ final class HostApi implements Api {
     @Override
     public void close() {
         groups.close();
-        shards.close();
+        hosts.ifPresent(HostsClient::close);
     }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Host;
 import dev.pando.HostedGroup;
 import dev.pando.Status.MemberStatus;
+import dev.pando.internal.GroupNames;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -115,7 +116,7 @@ final class HostEndpoints {
         Optional<Boolean> trouble = exchange.query("trouble").map(given -> exchange.queryFlag("trouble"));
         long limit = exchange.queryNumber("limit", 1, MAX_PAGE_GROUPS).orElse(DEFAULT_PAGE_GROUPS);
         List<GroupSummary> found = host.groups().stream()
-                .filter(group -> group.name().compareTo(after) > 0)
+                .dropWhile(group -> GroupNames.ORDER.compare(group.name(), after) <= 0)
                 .filter(group -> group.name().toLowerCase(Locale.ROOT).contains(part))
                 .map(group -> GroupSummary.of(host, group))
                 .filter(group -> trouble.isEmpty() || trouble.get() == group.isInTrouble())

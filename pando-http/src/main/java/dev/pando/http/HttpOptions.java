@@ -24,13 +24,17 @@ public final class HttpOptions {
     /** A century. Stands for no timeout, and keeps deadlines in nanoseconds from overflowing. */
     private static final long MAX_TIMEOUT_MS = TimeUnit.DAYS.toMillis(100 * 365);
 
-    static final HttpOptions DEFAULT =
-            new HttpOptions(BearerTokens.NONE, null, null, null, null, 20_000, Duration.ofSeconds(30), Tuning.DEFAULTS);
+    static final HttpOptions DEFAULT = new HttpOptions(
+            BearerTokens.NONE, null, null, 0, null, null, 20_000, Duration.ofSeconds(30), Tuning.DEFAULTS);
 
     private final BearerTokens tokens;
     private final @Nullable TlsOptions tls;
     private final @Nullable ServedMap map;
-    private final ShardClients.@Nullable Settings shards;
+
+    /** 0 unless a sharded map is served. */
+    private final int shards;
+
+    private final @Nullable Supplier<PandoClient> client;
     private final @Nullable Supplier<String> metrics;
     private final int maxFollowers;
     private final Duration timeout;
@@ -53,7 +57,8 @@ public final class HttpOptions {
             BearerTokens tokens,
             @Nullable TlsOptions tls,
             @Nullable ServedMap map,
-            ShardClients.@Nullable Settings shards,
+            int shards,
+            @Nullable Supplier<PandoClient> client,
             @Nullable Supplier<String> metrics,
             int maxFollowers,
             Duration timeout,
@@ -62,6 +67,7 @@ public final class HttpOptions {
         this.tls = tls;
         this.map = map;
         this.shards = shards;
+        this.client = client;
         this.metrics = metrics;
         this.maxFollowers = maxFollowers;
         this.timeout = timeout;
@@ -77,7 +83,7 @@ public final class HttpOptions {
      */
     public HttpServer start(Member member, String listen) {
         Objects.requireNonNull(member, "member");
-        if (shards != null) {
+        if (shards > 0) {
             throw new IllegalArgumentException(
                     "Only a host can serve a sharded map. Start the server for a Host, or leave out shards().");
         }
@@ -107,7 +113,7 @@ public final class HttpOptions {
      */
     public HttpOptions token(String token) {
         return new HttpOptions(
-                tokens.with(Access.FULL, token), tls, map, shards, metrics, maxFollowers, timeout, tuning);
+                tokens.with(Access.FULL, token), tls, map, shards, client, metrics, maxFollowers, timeout, tuning);
     }
 
     /**
@@ -119,7 +125,7 @@ public final class HttpOptions {
      */
     public HttpOptions readToken(String token) {
         return new HttpOptions(
-                tokens.with(Access.READ, token), tls, map, shards, metrics, maxFollowers, timeout, tuning);
+                tokens.with(Access.READ, token), tls, map, shards, client, metrics, maxFollowers, timeout, tuning);
     }
 
     /**
@@ -131,7 +137,7 @@ public final class HttpOptions {
      */
     public HttpOptions tls(TlsOptions files) {
         Objects.requireNonNull(files, "files");
-        return new HttpOptions(tokens, files, map, shards, metrics, maxFollowers, timeout, tuning);
+        return new HttpOptions(tokens, files, map, shards, client, metrics, maxFollowers, timeout, tuning);
     }
 
     /**
@@ -140,7 +146,7 @@ public final class HttpOptions {
      */
     public HttpOptions map(ServedMap served) {
         Objects.requireNonNull(served, "served");
-        return new HttpOptions(tokens, tls, served, shards, metrics, maxFollowers, timeout, tuning);
+        return new HttpOptions(tokens, tls, served, shards, client, metrics, maxFollowers, timeout, tuning);
     }
 
     /**
@@ -148,20 +154,31 @@ public final class HttpOptions {
      * hosts. The sharded map has the name of the {@link #map}.
      *
      * @param count the number of shards, 1 to 10,000
-     * @param connect returns a new client of the hosts, which the server closes. It may block. It is called at the first
-     *     request for a key, and again if it throws
+     * @param connect sets the {@link #client}
      */
     public HttpOptions shards(int count, Supplier<PandoClient> connect) {
         Objects.requireNonNull(connect, "connect");
         String unused = ShardedMap.groupOf("map", count, ""); // checks the count
-        ShardClients.Settings settings = new ShardClients.Settings(count, connect);
-        return new HttpOptions(tokens, tls, map, settings, metrics, maxFollowers, timeout, tuning);
+        return new HttpOptions(tokens, tls, map, count, connect, metrics, maxFollowers, timeout, tuning);
+    }
+
+    /**
+     * Lets a host's server reach the other hosts, so that {@code /fleet} and the console cover their groups too. A
+     * member's server does not use it.
+     *
+     * @param connect returns a new client of the hosts, which the server closes. It may block. It is called at the first
+     *     request that needs it, and again if it throws
+     * @since 0.3
+     */
+    public HttpOptions client(Supplier<PandoClient> connect) {
+        Objects.requireNonNull(connect, "connect");
+        return new HttpOptions(tokens, tls, map, shards, connect, metrics, maxFollowers, timeout, tuning);
     }
 
     /** Serves metrics at {@code /metrics}. The supplier is called per request and returns Prometheus text format. */
     public HttpOptions metrics(Supplier<String> scrape) {
         Objects.requireNonNull(scrape, "scrape");
-        return new HttpOptions(tokens, tls, map, shards, scrape, maxFollowers, timeout, tuning);
+        return new HttpOptions(tokens, tls, map, shards, client, scrape, maxFollowers, timeout, tuning);
     }
 
     /** Sets the maximum number of clients that stream the log, the map or the status at once. Default: 20,000. */
@@ -169,7 +186,7 @@ public final class HttpOptions {
         if (count < 1) {
             throw new IllegalArgumentException("maxFollowers must be at least 1, not " + count + ".");
         }
-        return new HttpOptions(tokens, tls, map, shards, metrics, count, timeout, tuning);
+        return new HttpOptions(tokens, tls, map, shards, client, metrics, count, timeout, tuning);
     }
 
     /**
@@ -182,11 +199,11 @@ public final class HttpOptions {
             throw new IllegalArgumentException("The HTTP request timeout must be at least 1 ms, not " + ms + " ms.");
         }
         Duration bounded = Duration.ofMillis(Math.min(ms, MAX_TIMEOUT_MS));
-        return new HttpOptions(tokens, tls, map, shards, metrics, maxFollowers, bounded, tuning);
+        return new HttpOptions(tokens, tls, map, shards, client, metrics, maxFollowers, bounded, tuning);
     }
 
     HttpOptions tuning(Tuning changed) {
-        return new HttpOptions(tokens, tls, map, shards, metrics, maxFollowers, timeout, changed);
+        return new HttpOptions(tokens, tls, map, shards, client, metrics, maxFollowers, timeout, changed);
     }
 
     HttpOptions keepAlive(Duration longest) {
@@ -217,8 +234,12 @@ public final class HttpOptions {
         return Optional.ofNullable(map);
     }
 
-    Optional<ShardClients.Settings> shards() {
-        return Optional.ofNullable(shards);
+    int shards() {
+        return shards;
+    }
+
+    Optional<Supplier<PandoClient>> client() {
+        return Optional.ofNullable(client);
     }
 
     Optional<Supplier<String>> metrics() {

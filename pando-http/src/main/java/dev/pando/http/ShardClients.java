@@ -12,46 +12,31 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The clients through which a host's server reaches the shards of a sharded map, on whichever hosts they are. Each is
- * opened by the first request that needs it. Thread-safe; no method but {@link #close} blocks.
+ * opened by the first request that needs it. Thread-safe; no method blocks.
  */
 final class ShardClients {
     private final String map;
-    private final Settings settings;
+    private final int count;
+    private final HostsClient hosts;
     private final RequestTimeouts limits;
 
-    /** Connects and closes clients, which blocks. Its thread ends when it is idle. */
-    private final Executor blocking =
-            new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), ShardClients::newThread);
+    private final Executor closing = HostsClient.blockingExecutor("shards");
 
     // Guarded by this.
     private final Map<String, Shard> shards = new HashMap<>();
-    private @Nullable CompletableFuture<PandoClient> hosts;
-    private boolean isClosed;
-
-    /** The arguments of {@link HttpOptions#shards}. */
-    record Settings(int count, Supplier<PandoClient> connect) {}
 
     /** @throws IllegalArgumentException if the name is not valid for a sharded map */
-    ShardClients(String map, Settings settings, RequestTimeouts limits) {
+    ShardClients(String map, int count, HostsClient hosts, RequestTimeouts limits) {
         this.map = map;
-        this.settings = settings;
+        this.count = count;
+        this.hosts = hosts;
         this.limits = limits;
         String unused = groupOf("");
-    }
-
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "pando-http-shards");
-        thread.setDaemon(true);
-        return thread;
     }
 
     private static @Nullable Throwable causeOf(Throwable failure) {
@@ -63,22 +48,13 @@ final class ShardClients {
     }
 
     String groupOf(String key) {
-        return ShardedMap.groupOf(map, settings.count(), key);
+        return ShardedMap.groupOf(map, count, key);
     }
 
     /** Returns a future of a shard whose client has connected, and therefore knows the size limit of entries. */
     CompletableFuture<Shard> connect(String group) {
-        return hosts().thenCompose(connected -> shard(connected, group).connected());
-    }
-
-    private synchronized CompletableFuture<PandoClient> hosts() {
-        if (isClosed) {
-            throw new ProblemException(Problem.CLOSED, "The server is shutting down; try another host.");
-        }
-        if (hosts == null || hosts.isCompletedExceptionally()) {
-            hosts = CompletableFuture.supplyAsync(settings.connect(), blocking);
-        }
-        return hosts;
+        return hosts.connected()
+                .thenCompose(connected -> shard(connected, group).connected());
     }
 
     private synchronized Shard shard(PandoClient connected, String group) {
@@ -88,19 +64,7 @@ final class ShardClients {
     /** A client never continues with a new group of the same name, so the next request gets a new client. */
     private synchronized void forget(Shard shard) {
         if (shards.remove(shard.group, shard)) {
-            blocking.execute(shard.client::close);
-        }
-    }
-
-    /** Closes all clients. One that is still connecting is closed afterwards. */
-    void close() {
-        CompletableFuture<PandoClient> last;
-        synchronized (this) {
-            isClosed = true;
-            last = hosts;
-        }
-        if (last != null) {
-            CompletableFuture<?> unused = last.thenAccept(PandoClient::close);
+            closing.execute(shard.client::close);
         }
     }
 
@@ -167,9 +131,7 @@ final class ShardClients {
             }
             forget(this);
             return CompletableFuture.failedFuture(new ProblemException(
-                    Problem.SHARD_NOT_FOUND,
-                    "The key belongs to group '" + group + "', which is neither on this host nor on one that shares a"
-                            + " group with it."));
+                    Problem.SHARD_NOT_FOUND, "The key belongs to group '" + group + "', which this host cannot find."));
         }
     }
 }

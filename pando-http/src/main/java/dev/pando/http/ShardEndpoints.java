@@ -73,8 +73,4 @@ final class ShardEndpoints {
         }
         exchange.thenBegin(served().connect(group), next);
     }
-
-    void close() {
-        shards.ifPresent(ShardClients::close);
-    }
 }

@@ -3,6 +3,7 @@ package dev.pando.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.PandoClient;
 import dev.pando.recipes.ShardedMap;
 import dev.pando.transport.testing.TestAuthority;
 import java.io.IOException;
@@ -63,8 +64,10 @@ class DocumentationTest {
                 HttpServer secure = withTls.start(ofLog.member(0), ":0")) {
             OpenApi api = OpenApi.of(ofLog.client(0));
             OpenApi apiOfHost = OpenApi.of(hosts.client(0));
-            hosts.create("orders", 0);
             ShardedMap.groups("data", 4).forEach(shard -> hosts.create(shard, 0));
+            try (PandoClient client = PandoClient.connect(hosts.host(0).address())) {
+                client.groups().create("orders", 1);
+            }
             for (Path page : pages()) {
                 for (Matcher example = EXAMPLE.matcher(Files.readString(page)); example.find(); count++) {
                     Matcher address = ADDRESS.matcher(example.group(1));

@@ -153,7 +153,9 @@ public final class HostProcessOptions {
     }
 
     private HttpServer serve(Host host, HttpOptions given, @Nullable TlsOptions tls) {
-        HttpOptions options = shards == null ? given : given.shards(shards, () -> connect(host, tls));
+        HttpOptions options = shards == null
+                ? given.client(() -> connect(host, tls))
+                : given.shards(shards, () -> connect(host, tls));
         return options.metrics(ProcessMetrics.of(host, groupMetrics)::scrape)
                 .start(host, String.valueOf(http.listen()));
     }

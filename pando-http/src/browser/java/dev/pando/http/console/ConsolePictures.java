@@ -5,16 +5,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.ColorScheme;
-import dev.pando.Host;
+import dev.pando.HostedGroup;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.http.HttpServer;
 import dev.pando.http.ServedMap;
 import dev.pando.recipes.ReplicatedMap;
+import dev.pando.recipes.ShardedMap;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 
@@ -57,27 +59,20 @@ final class ConsolePictures {
     }
 
     static void takeHost(Chromium chromium, Path data, Path file) {
-        try (Host a = host(data.resolve("a"));
-                Host b = host(data.resolve("b"));
-                Host c = host(data.resolve("c"));
-                HttpServer server = HttpServer.start(a, ":0")) {
-            List<Host> hosts = List.of(a, b, c);
-            for (int i = 0; i < 60; i++) {
-                String group = "tenant-%02d".formatted(i);
-                Host first = hosts.get(i % hosts.size());
-                first.start(group);
-                hosts.stream().filter(host -> !host.equals(first)).forEach(host -> host.join(group, first.address()));
-            }
-            a.member("tenant-41").orElseThrow().close();
-            c.member("tenant-18").orElseThrow().close();
-            Page page = chromium.open(server.uri().toString(), WIDTH, 720, ColorScheme.LIGHT);
-            page.getByText("2 of 60 groups are in trouble").waitFor();
+        try (ServedFleet fleet =
+                new ServedFleet(data, "eu-west-1a", "eu-west-1b", "eu-west-1b", "eu-west-1c", "eu-west-1c")) {
+            fleet.host(1).start("scratch").close();
+            fleet.groups().create(ShardedMap.groups("orders", 24), 3);
+            List<HostedGroup> moved = fleet.host(4).groups();
+            fleet.hold(moved.get(moved.size() - 1).name());
+            fleet.host(4).close();
+            CompletableFuture<?> unused = CompletableFuture.runAsync(
+                    () -> fleet.groups().drain(fleet.host(4).address()));
+            Page page = chromium.open(fleet.url(), WIDTH, 1000, ColorScheme.LIGHT);
+            page.getByText("1 group cannot serve").waitFor();
+            page.locator("#operations progress:not([value='0']):visible").waitFor();
             take(page, file);
         }
-    }
-
-    private static Host host(Path data) {
-        return Raft.options().dataDir(data).host(":0", group -> Raft.options());
     }
 
     private static void takeKeys(Chromium chromium, Path data, Path file) {

@@ -41,7 +41,9 @@ export const keys = (prefix, after, limit) => json("GET", `keys?${new URLSearchP
 
 export const hostStatus = () => json("GET", "status");
 
-/** Fetches some of a host's groups, sorted by name. */
+export const fleetStatus = () => json("GET", "fleet");
+
+/** Fetches some of a host's groups, sorted by name, and shards by number. */
 export const groupsAfter = async (query) => (await json("GET", `groups?${new URLSearchParams(query)}`)).groups;
 
 export const remove = (id) => json("DELETE", `members/${id}`);

@@ -1,4 +1,4 @@
-// The list of a host's groups, a page at a time: first those in trouble, then the others, each sorted by name.
+// The list of a host's groups, a page at a time: first those in trouble, then the others, each in the server's order.
 
 import { groupsAfter } from "./api.js";
 import { inWords } from "./dialogs.js";

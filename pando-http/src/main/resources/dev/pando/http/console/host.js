@@ -1,8 +1,9 @@
 // The entry point of a host's overview: polls the host every two seconds and updates the page.
 
-import { UNAUTHORIZED, access, hostStatus } from "./api.js";
+import { UNAUTHORIZED, access, fleetStatus, hostStatus } from "./api.js";
 import { inWords } from "./dialogs.js";
-import { el, keep, say, set } from "./dom.js";
+import { say, set } from "./dom.js";
+import { hostsOf, showFleet } from "./fleet.js";
 import { count, counted, span } from "./format.js";
 import { GroupList } from "./groups.js";
 import { every } from "./pulse.js";
@@ -20,11 +21,13 @@ let answeredAt = null;
 const refresh = every(PERIOD_MS, async () => {
   let found;
   try {
+    const fleet = await fleetStatus();
     const status = await hostStatus();
     await groups.refresh();
     answeredAt = Date.now();
-    found = troubles(status);
+    found = troubles(status, fleet);
     show(status, found);
+    showFleet(status, fleet);
     set(document.body, "data-silent", false);
   } catch (problem) {
     found = [unanswered(problem)];
@@ -48,39 +51,44 @@ function show(status, found) {
   }
   say($("seen-by"), `host ${status.address}`);
   set($("read-only"), "hidden", !access.readOnly);
-  keep(
-    $("hosts").querySelector("tbody"),
-    status.hosts,
-    (host) => host.address,
-    (host) => el("tr", {}, el("th", { scope: "row" }, el("span", {}, host.address), el("span")), el("td", { class: "number" }), el("td", { class: "number" })),
-    (row, host) => {
-      const [name, replicas, leaders] = row.children;
-      const own = host.address === status.address;
-      const trouble = host.connected ? ` ${counted(host.unreachable, "replica is", "replicas are")} unreachable` : " unreachable";
-      say(name.lastChild, host.unreachable ? trouble : own ? " serves this page" : "");
-      set(name.lastChild, "class", host.unreachable ? "trouble" : "quiet");
-      say(replicas, count(host.replicas));
-      say(leaders, count(host.leaders));
-    },
-  );
 }
 
-/** Describes the host's problems, most severe first. */
-function troubles({ groups: { total, failed, inTrouble }, hosts }) {
-  const lost = hosts.filter((host) => host.unreachable > 0 && !host.connected).map((host) => host.address);
+/** Describes the problems of the host and its fleet, most severe first. */
+function troubles(status, fleet) {
+  const { total, failed, inTrouble } = status.groups;
+  const unavailable = fleet.listing?.unavailable ?? 0;
+  const lost = hostsOf(status, fleet)
+    .filter((host) => host.condition === "unreachable" && !(host.drained && !host.replicas))
+    .map((host) => host.address);
+  const cause = {
+    detail: lost.length ? `Unreachable: ${lost.join(", ")}.` : "The list below gives each cause.",
+    remedy: lost.length ? "Restart each such host, or check its network. If it is permanently lost, run pando groups drain." : "",
+  };
   return [
+    unavailable > 0 && {
+      level: "bad",
+      title: `${counted(unavailable, "group", "groups")} cannot serve`,
+      detail: cause.detail,
+      remedy: "Bring back a majority of each group's replicas. If they are permanently lost, run pando recover or restore a backup.",
+    },
     failed > 0 && {
       level: "bad",
       title: `${counted(failed, "replica has", "replicas have")} failed`,
       detail: "The list below gives each cause. The other groups keep running.",
       remedy: "Fix the cause, then run pando groups resume. If the data is lost, run pando groups replace.",
     },
+    fleet.problem !== "" && {
+      level: "warning",
+      title: fleet.id === null ? "This host is waiting for its fleet" : fleet.controller === null ? "The fleet has no controller" : "The fleet cannot create groups",
+      detail: fleet.problem,
+      remedy: "Reads and writes of existing groups do not depend on this.",
+    },
     inTrouble > failed && {
       level: "warning",
       title: `${count(inTrouble)} of ${counted(total, "group", "groups")} ${inTrouble === 1 ? "is" : "are"} in trouble`,
-      detail: lost.length ? `Unreachable: ${lost.join(", ")}.` : "The list below gives each cause.",
-      remedy: lost.length ? "Restart each such host, or check its network. If it is permanently lost, run pando groups drain." : "",
+      ...cause,
     },
+    lost.length > 0 && { level: "warning", title: `${counted(lost.length, "host is", "hosts are")} unreachable`, ...cause },
   ].filter(Boolean);
 }
 

@@ -1,0 +1,100 @@
+package dev.pando.http.console;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
+import dev.pando.Host;
+import dev.pando.HostedGroup;
+import dev.pando.recipes.ShardedMap;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The overview of a live fleet. */
+@Timeout(180)
+@Tag("browser")
+final class ConsoleOfFleetTest {
+    private static final List<String> SHARDS = ShardedMap.groups("data", 27);
+
+    @Test
+    void theOverviewFollowsAFleetFromItsFormationToTheLossOfItsQuorum(@TempDir Path dir) {
+        try (ServedFleet fleet = new ServedFleet(dir, "north", "south", "east", "east");
+                Chromium chromium = new Chromium()) {
+            Page page = chromium.open(fleet.url(), 1280, 900, ColorScheme.LIGHT);
+            assertThat(page.locator("#controller")).hasText("None (standalone)");
+            assertThat(page.locator("#operations")).isHidden();
+
+            form(fleet, page);
+            drain(fleet, page);
+            loseHosts(fleet, page);
+
+            page.setViewportSize(390, 800);
+            assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(390);
+            assertThat(chromium.complaints()).isEmpty();
+        }
+    }
+
+    private static void form(ServedFleet fleet, Page page) {
+        fleet.host(1).start("elsewhere");
+        fleet.groups().create(SHARDS, 3);
+
+        assertThat(page.locator("#all-groups")).hasText("28");
+        assertThat(row(page, fleet.host(1))).containsText("south");
+        assertThat(page.locator("#hosts td:text-is('Controller')")).hasCount(1);
+        assertThat(page.locator("#hosts td:text-is('Voter')")).hasCount(2);
+        assertThat(page.locator("#controller"))
+                .hasText(fleet.host(0).fleet().orElseThrow().controller().orElseThrow());
+        assertThat(page.locator("#unavailable")).isHidden();
+
+        Locator names = page.locator("#groups tbody th");
+        assertThat(names).hasText(SHARDS.subList(0, 25).toArray(String[]::new));
+        page.getByText("Next").click();
+        assertThat(names).hasText(SHARDS.subList(25, 27).toArray(String[]::new));
+    }
+
+    private static void drain(ServedFleet fleet, Page page) {
+        Host drained = fleet.host(3);
+        List<HostedGroup> moved = drained.groups();
+        fleet.hold(moved.get(moved.size() - 1).name());
+        CompletableFuture<?> drain =
+                CompletableFuture.runAsync(() -> fleet.groups().drain(drained.address()));
+
+        Locator operation = page.locator("#operations tbody tr").first();
+        assertThat(operation).containsText("drain " + drained.address());
+        assertThat(operation).containsText(Pattern.compile("Running.*[1-9]\\d* of " + moved.size()));
+        assertThat(operation.locator("progress")).isVisible();
+        assertThat(row(page, drained)).containsText("drained");
+
+        fleet.release();
+        drain.join();
+        assertThat(operation).containsText("Done");
+    }
+
+    private static void loseHosts(ServedFleet fleet, Page page) {
+        fleet.host(1).close();
+        assertThat(page.locator("#unavailable tbody th")).hasText(new String[] {"elsewhere"});
+        assertThat(page.locator("#verdict h1")).hasText("1 group cannot serve");
+        assertThat(page.locator("#verdict .detail"))
+                .hasText("Unreachable: " + fleet.host(1).address() + ".");
+
+        fleet.host(2).close();
+        assertThat(page.locator("#verdict h1")).hasText("28 groups cannot serve");
+        assertThat(page.locator("#verdict .also")).containsText("The fleet has no controller");
+        assertThat(page.locator("#unavailable tbody th"))
+                .hasText(SHARDS.subList(0, 10).toArray(String[]::new));
+        assertThat(page.locator("#hosts tbody tr")).hasCount(4);
+        assertThat(page.locator("#hosts .trouble")).hasText(new String[] {"unreachable", "unreachable"});
+    }
+
+    private static Locator row(Page page, Host host) {
+        return page.locator("#hosts tr:has(span:text-is('" + host.address() + "'))");
+    }
+}

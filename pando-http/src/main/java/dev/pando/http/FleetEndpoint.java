@@ -1,0 +1,45 @@
+package dev.pando.http;
+
+import dev.pando.Host;
+import dev.pando.http.ListingCache.Result;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+/** The endpoint for a host's fleet. It responds even if the other hosts do not, and needs no quorum. Thread-safe. */
+final class FleetEndpoint {
+    /** Well below the console's timeout, which an unresponsive host could otherwise exceed. */
+    private static final long MAX_WAIT_MS = 3_000;
+
+    private static final Result WITHOUT_CLIENT =
+            Result.absent("This server has no client of the other hosts. Set HttpOptions.client.");
+
+    private final Host host;
+    private final Optional<ListingCache> listings;
+    private final LongSupplier nanoTime;
+
+    FleetEndpoint(Host host, Optional<HostsClient> hosts, LongSupplier nanoTime) {
+        this.host = host;
+        this.listings = hosts.map(client -> listingsOf(client, nanoTime));
+        this.nanoTime = nanoTime;
+    }
+
+    private static ListingCache listingsOf(HostsClient hosts, LongSupplier nanoTime) {
+        Executor blocking = HostsClient.blockingExecutor("listing");
+        return new ListingCache(
+                () -> hosts.connected().thenApplyAsync(client -> client.groups().list(), blocking),
+                MAX_WAIT_MS,
+                nanoTime);
+    }
+
+    Route route() {
+        return Route.guarded("GET", "/fleet", this::fleet);
+    }
+
+    private void fleet(Exchange exchange) {
+        exchange.thenBegin(
+                listings.map(ListingCache::get).orElseGet(() -> CompletableFuture.completedFuture(WITHOUT_CLIENT)),
+                listed -> exchange.respond(FleetJson.of(host.fleet(), listed, nanoTime.getAsLong())));
+    }
+}

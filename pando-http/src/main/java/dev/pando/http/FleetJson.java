@@ -1,0 +1,103 @@
+package dev.pando.http;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.Fleet;
+import dev.pando.Fleet.HostState;
+import dev.pando.GroupListing;
+import dev.pando.GroupListing.Group;
+import dev.pando.GroupListing.HostLoad;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Combines a host's view of its fleet with a listing of all hosts' groups, as JSON. Stateless. */
+final class FleetJson {
+    private static final int MAX_GROUPS = 100;
+    private static final String UNKNOWN = "unknown";
+
+    private FleetJson() {}
+
+    static ObjectNode of(Optional<Fleet> fleet, ListingCache.Result listed, long nowNanos) {
+        Optional<GroupListing> listing = Optional.ofNullable(listed.listing());
+        ObjectNode node = Json.object()
+                .put("standalone", fleet.isEmpty())
+                .put("id", fleet.flatMap(Fleet::id).map(Object::toString).orElse(null))
+                .put("controller", fleet.flatMap(Fleet::controller).orElse(null))
+                .put("problem", fleet.map(Fleet::problem).orElse(""));
+        node.putArray("hosts").addAll(hosts(fleet, listing));
+        ArrayNode operations = node.putArray("operations");
+        fleet.ifPresent(known -> known.operations().forEach(each -> operations.add(operation(each))));
+        node.set(
+                "listing",
+                listing.map(known -> groups(known, listed.ageMs(nowNanos))).orElse(null));
+        return node.put("listingProblem", listed.problem());
+    }
+
+    /** Lists each address once. A later source overrides an earlier one, except that unreachable hosts stay so. */
+    private static Collection<ObjectNode> hosts(Optional<Fleet> fleet, Optional<GroupListing> listing) {
+        Map<String, ObjectNode> hosts = new TreeMap<>();
+        for (HostLoad load : listing.map(GroupListing::hosts).orElse(List.of())) {
+            hosts.computeIfAbsent(load.address(), FleetJson::host)
+                    .put("condition", load.isReachable() ? "ok" : "unreachable")
+                    .put("replicas", load.replicas())
+                    .put("leaders", load.leaders());
+        }
+        listing.flatMap(GroupListing::fleet).ifPresent(listed -> addStates(hosts, listed));
+        fleet.ifPresent(local -> addStates(hosts, local));
+        return hosts.values();
+    }
+
+    private static void addStates(Map<String, ObjectNode> hosts, Fleet fleet) {
+        for (HostState state : fleet.hosts()) {
+            ObjectNode host = hosts.computeIfAbsent(state.address(), FleetJson::host)
+                    .put("zone", state.zone())
+                    .put("drained", state.isDrained())
+                    .put("voter", state.isVoter());
+            if (!state.condition().equals(UNKNOWN)
+                    && !host.path("condition").asText().equals("unreachable")) {
+                host.put("condition", state.condition());
+            }
+        }
+    }
+
+    private static ObjectNode host(String address) {
+        return Json.object()
+                .put("address", address)
+                .put("zone", "")
+                .put("drained", false)
+                .put("voter", false)
+                .put("condition", UNKNOWN)
+                .putNull("replicas")
+                .putNull("leaders");
+    }
+
+    private static ObjectNode operation(Fleet.Operation operation) {
+        return Json.object()
+                .put("id", operation.id())
+                .put("kind", operation.kind())
+                .put("subject", operation.subject())
+                .put("state", operation.state().name().toLowerCase(Locale.ROOT))
+                .put("completed", operation.completed())
+                .put("remaining", operation.remaining())
+                .put("message", operation.message());
+    }
+
+    private static ObjectNode groups(GroupListing listing, long ageMs) {
+        List<Group> groups =
+                listing.groups().stream().filter(group -> !group.isOrphan()).toList();
+        List<Group> unavailable =
+                groups.stream().filter(group -> !group.canServe()).toList();
+        ObjectNode node =
+                Json.object().put("ageMs", ageMs).put("groups", groups.size()).put("unavailable", unavailable.size());
+        ArrayNode first = node.putArray("unavailableGroups");
+        unavailable.stream().limit(MAX_GROUPS).forEach(group -> first.addObject()
+                .put("name", group.name())
+                .put("leader", group.leader().orElse(null))
+                .put("trouble", group.trouble()));
+        return node;
+    }
+}

@@ -1,0 +1,118 @@
+package dev.pando.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.Host;
+import dev.pando.PandoClient;
+import dev.pando.Raft;
+import dev.pando.recipes.ShardedMap;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(60)
+@Tag("slow")
+final class FleetRouteTest {
+    @TempDir
+    private Path dir;
+
+    @Test
+    void withoutAMetadataQuorumAHostStaysReadyAndListsEachDeadHostOnce() {
+        try (ServedHosts hosts = new ServedHosts(dir, 3, 1)) {
+            List<String> addresses = List.of(
+                    hosts.host(0).address(),
+                    hosts.host(1).address(),
+                    hosts.host(2).address());
+            hosts.create("here", 0);
+            hosts.create("elsewhere", 1, 2);
+            try (PandoClient admin = PandoClient.connect(addresses)) {
+                admin.groups().create("everywhere", 3);
+            }
+            hosts.host(1).close();
+            hosts.host(2).close();
+            Client client = hosts.client(0);
+
+            JsonNode fleet = fleet(client);
+
+            assertThat(fleet.path("standalone").asBoolean()).isFalse();
+            assertThat(fleet.path("hosts"))
+                    .map(host -> host.path("address").asText() + " "
+                            + host.path("condition").asText())
+                    .containsExactlyInAnyOrder(
+                            addresses.get(0) + " ok",
+                            addresses.get(1) + " unreachable",
+                            addresses.get(2) + " unreachable");
+            assertThat(fleet.at("/listing/groups").asInt()).as("%s", fleet).isEqualTo(3);
+            assertThat(fleet.at("/listing/unavailableGroups").findValuesAsText("name"))
+                    .containsExactly("elsewhere", "everywhere");
+            assertThat(client.get("/health/ready").status()).isEqualTo(200);
+            assertThat(client.get("/groups").json().findValuesAsText("name")).containsExactly("everywhere", "here");
+            assertThat(client.get("/groups/_fleet/status").status()).isEqualTo(400);
+        }
+    }
+
+    @Test
+    void aStandaloneHostListsTheHostsThatItsGroupsLeadToAndStaysStandalone() {
+        try (ServedHosts hosts = new ServedHosts(dir, 2, 1)) {
+            hosts.create("shared", 0, 1);
+            hosts.create("stopped", 1).close();
+
+            JsonNode fleet = fleet(hosts.client(0));
+
+            assertThat(fleet.path("standalone").asBoolean()).isTrue();
+            assertThat(fleet.findValuesAsText("condition")).containsExactly("ok", "ok");
+            assertThat(fleet.at("/listing/unavailableGroups").findValuesAsText("name"))
+                    .containsExactly("stopped");
+        }
+    }
+
+    @Test
+    void aMissingOrFailingClientIsNamedInPlaceOfTheListing() {
+        HttpOptions failing = HttpServer.options().client(() -> {
+            throw new IllegalStateException("No certificate.");
+        });
+        try (Host host = Raft.options().ephemeral().host(":0", group -> Raft.options());
+                HttpServer without = HttpServer.start(host, ":0");
+                HttpServer broken = failing.start(host, ":0")) {
+            assertThat(fleet(new Client(without)).path("listingProblem").asText())
+                    .endsWith("Set HttpOptions.client.");
+            assertThat(fleet(new Client(broken))).isEqualTo(Client.json("""
+                    {"standalone": true, "id": null, "controller": null, "problem": "", "hosts": [], "operations": [],
+                     "listing": null, "listingProblem": "No certificate."}"""));
+        }
+    }
+
+    @Test
+    void pagesListShardsByNumberEvenAfterADeletedOne() {
+        List<String> names = new ArrayList<>(List.of("a", "data-5"));
+        names.addAll(ShardedMap.groups("data", 12));
+        names.add("z");
+        try (Host host = Raft.options().ephemeral().host(":0", group -> Raft.options());
+                HttpServer server = HttpServer.start(host, ":0")) {
+            names.forEach(host::start);
+            Client client = new Client(server);
+
+            for (int i = 0; i < names.size(); i++) {
+                assertThat(namesAfter(client, i == 0 ? "" : names.get(i - 1)))
+                        .isEqualTo(names.subList(i, names.size()));
+            }
+            host.delete("data-9-of-12");
+            assertThat(namesAfter(client, "data-9-of-12")).startsWith("data-10-of-12");
+        }
+    }
+
+    private static List<String> namesAfter(Client client, String after) {
+        return client.get("/groups?after=" + after).json().findValuesAsText("name");
+    }
+
+    private static JsonNode fleet(Client client) {
+        JsonNode fleet = client.get("/fleet").json();
+        assertThat(OpenApi.of(client).violations("Fleet", fleet)).isEmpty();
+        return fleet;
+    }
+}

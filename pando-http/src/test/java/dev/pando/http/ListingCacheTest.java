@@ -1,0 +1,83 @@
+package dev.pando.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.GroupListing;
+import dev.pando.http.ListingCache.Result;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class ListingCacheTest {
+    private final List<CompletableFuture<GroupListing>> requests = new ArrayList<>();
+    private long nowMs;
+
+    @Test
+    void callersShareOneListingForLongerTheMoreGroupsItHas() {
+        ListingCache cache = cache(60_000);
+        List<CompletableFuture<Result>> callers =
+                Stream.generate(cache::get).limit(100).toList();
+        nowMs = 5_000;
+        requests.get(0).complete(listing(1));
+
+        assertThat(callers).map(caller -> caller.join().listing()).containsOnly(listing(1));
+        assertThat(requestsAt(cache, 6_999)).isEqualTo(1);
+        assertThat(requestsAt(cache, 7_000)).isEqualTo(2);
+        requests.get(1).complete(listing(10_000));
+        assertThat(requestsAt(cache, 36_999)).isEqualTo(2);
+        assertThat(requestsAt(cache, 37_000)).isEqualTo(3);
+    }
+
+    @Test
+    void callersOfASlowListingGetThePreviousResultAndStartNoOther() {
+        ListingCache cache = cache(0);
+        assertThat(cache.get().join().problem()).isEqualTo("Some hosts have yet to respond.");
+        requests.get(0).complete(listing(1));
+        nowMs = 2_000;
+
+        assertThat(cache.get().join()).isEqualTo(new Result(listing(1), "", 0));
+        assertThat(requestsAt(cache, 60_000)).isEqualTo(2);
+        requests.get(1).complete(listing(2));
+        assertThat(cache.get().join().listing()).isEqualTo(listing(2));
+    }
+
+    @Test
+    void aFailureIsReportedAndRetriedAtTheSameRate() {
+        ListingCache cache = cache(60_000);
+        CompletableFuture<Result> first = cache.get();
+        requests.get(0).completeExceptionally(new CompletionException(new IllegalStateException("Rejected.")));
+
+        assertThat(first.join()).isEqualTo(Result.absent("Rejected."));
+        assertThat(requestsAt(cache, 1_999)).isEqualTo(1);
+        assertThat(requestsAt(cache, 2_000)).isEqualTo(2);
+    }
+
+    private ListingCache cache(long maxWaitMs) {
+        return new ListingCache(this::request, maxWaitMs, () -> TimeUnit.MILLISECONDS.toNanos(nowMs));
+    }
+
+    private CompletableFuture<GroupListing> request() {
+        CompletableFuture<GroupListing> request = new CompletableFuture<>();
+        requests.add(request);
+        return request;
+    }
+
+    private int requestsAt(ListingCache cache, long timeMs) {
+        nowMs = timeMs;
+        CompletableFuture<Result> unused = cache.get();
+        return requests.size();
+    }
+
+    private static GroupListing listing(int groups) {
+        GroupListing.Group group = new GroupListing.Group("g", Optional.empty(), Optional.empty(), 0, 0, List.of(), "");
+        return new GroupListing(Collections.nCopies(groups, group), List.of());
+    }
+}
