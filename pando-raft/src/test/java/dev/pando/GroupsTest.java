@@ -171,7 +171,7 @@ final class GroupsTest {
     }
 
     @Test
-    void aHostThatIsDownIsReportedAndBlocksCreation() {
+    void hostThatIsDownIsReportedAndKeepsAFleetFromForming() {
         List<Host> two = hosts.add(2);
         Groups groups = hosts.groups(two);
         two.get(1).close();

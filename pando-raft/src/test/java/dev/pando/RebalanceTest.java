@@ -224,4 +224,18 @@ final class RebalanceTest {
                         new Step(Action.REPLACE, "g1", address, address));
         assertHealthy(groups.list(), 3);
     }
+
+    @Test
+    void listenerThatThrowsFailsOnlyItsOwnCall() {
+        Groups groups = growToFour(NAMES);
+        RuntimeException mistake = new IllegalStateException("a bug in the listener");
+
+        assertThatThrownBy(() -> groups.rebalance(RebalanceOptions.defaults().onProgress((step, left) -> {
+                    throw mistake;
+                })))
+                .isSameAs(mistake);
+
+        assertThat(groups.rebalance().warnings()).isEmpty();
+        assertEven(groups.list());
+    }
 }

@@ -26,6 +26,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -115,10 +116,15 @@ public final class FleetClient {
     /** Brings the given hosts, and any more, into one fleet. See {@link Formation#advance}. */
     public CompletableFuture<List<HostInfo>> enrol(List<String> more, boolean excusesDead) {
         long startNanos = async.loop().nanoTime();
+        AtomicBoolean mayProgress = new AtomicBoolean();
         return hosts.run(() -> async.retry(
-                () -> find(more, false).thenCompose(census -> new Formation(census)
-                        .advance(excusesDead, elapsed(startNanos) > retryNanos() / 2)),
-                failure -> Hosts.isTransient(failure) && elapsed(startNanos) < retryNanos()));
+                () -> find(more, false).thenCompose(census -> {
+                    CompletableFuture<List<HostInfo>> step =
+                            new Formation(census).advance(excusesDead, elapsed(startNanos) > retryNanos() / 2);
+                    mayProgress.set(true);
+                    return step;
+                }),
+                failure -> mayProgress.get() && Hosts.isTransient(failure) && elapsed(startNanos) < retryNanos()));
     }
 
     /** Commits a command, after {@link #enrol}. Returns false if what it was to remove or cancel was gone. */

@@ -26,7 +26,7 @@ record Formation(Census census) {
 
     /**
      * Returns the fleet's hosts that responded, once all are enrolled. Until then, it takes the next step and fails with
-     * {@link NoLeaderException}.
+     * {@link NoLeaderException}. It throws if no step is possible.
      *
      * @param excusesDead whether a fleet may form although hosts do not respond
      * @param isOverdue whether to go on without hosts that have entered the fleet, but are not enrolled
@@ -86,7 +86,7 @@ record Formation(Census census) {
             }
         }
         if (!excusesDead && !census.failures().isEmpty()) {
-            return pending(
+            throw new NoLeaderException(
                     String.join(" ", census.failures().values())
                             + " A fleet forms only with all its hosts. Start each, or correct the addresses. If one is permanently lost, drain or remove it.");
         }

@@ -279,4 +279,25 @@ final class HostsLocatorTest {
         assertThat(asked).hasSize(2 + KnownHosts.MAX_LEARNED);
         assertThat(hosts.all()).hasSize(2 + KnownHosts.MAX_LEARNED);
     }
+
+    @Test
+    void inAFleetOnlyAConfirmedAbsenceMakesAGroupUnknown() {
+        host("a:1", new Located(null, false, List.of("b:1"), true, List.of()));
+        assertThat(locate(ClusterId.UNKNOWN).failure()).isInstanceOf(UnknownGroupException.class);
+        assertThat(tookMs).as("the wait for the host that is down").isLessThanOrEqualTo(2_000);
+
+        host("b:1", new Located(null, false, List.of(), true, null));
+        host("a:1", new Located(null, false, List.of(), true, null));
+        assertThat(locate(ClusterId.UNKNOWN).failure()).isNull();
+        host("a:1", new Located(null, false, List.of(), true, List.of(ONE)));
+        assertThat(locate(ClusterId.UNKNOWN).failure()).isNull();
+    }
+
+    @Test
+    void deletedClusterOnAHostThatIsCutOffFromItsFleetIsIgnored() {
+        host("a:1", new Located(TWO, true, List.of("b:1"), true, null));
+        host("b:1", new Located(ONE, true, List.of("a:1"), true, List.of(ONE)));
+
+        assertThat(locate(ClusterId.UNKNOWN)).isEqualTo(found("b:1"));
+    }
 }

@@ -14,6 +14,7 @@ import dev.pando.StaleRosterException;
 import dev.pando.client.hosts.HostRequests;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import dev.pando.fleet.protocol.Request;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.ThreadEventLoop;
 import dev.pando.mux.Multiplexer;
@@ -108,8 +109,10 @@ final class AdminServerTest {
     }
 
     private Operate discardAsListed() {
-        HostPacket.Replica listed =
-                requests.list(host.address(), "").join().replicas().get(0);
+        HostPacket.Replica listed = requests.call(host.address(), new Request.Inspect(List.of(), ""))
+                .join()
+                .replicas()
+                .get(0);
         return new Operate(
                 ++lastId, Operation.DISCARD, "g", listed.cluster(), listed.member(), List.of(), listed.launch());
     }

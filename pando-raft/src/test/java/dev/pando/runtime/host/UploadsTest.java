@@ -3,7 +3,11 @@ package dev.pando.runtime.host;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.Fleet;
 import dev.pando.client.VirtualLoop;
+import dev.pando.fleet.metadata.Goal;
+import dev.pando.fleet.metadata.OperationRecord;
+import dev.pando.fleet.metadata.Progress;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.transport.HostPacket.Upload;
 import dev.pando.transport.testing.ManualScheduler;
@@ -12,6 +16,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -81,6 +86,31 @@ final class UploadsTest {
 
         Uploads unused = open();
 
+        assertThat(files()).isEmpty();
+    }
+
+    @Test
+    void keptUploadOutlastsARestartUntilItsOperationEndsOrNoneClaimsIt() throws IOException {
+        for (long id = 1; id <= 2; id++) {
+            write(id, 0, "a");
+            uploads.keep(id);
+        }
+        assertThat(read(1)).isCompletedWithValue("a");
+        Goal goal = Goal.restore(Map.of("g", new Goal.Upload(1, List.of(), 0)), 1);
+        List<OperationRecord> running =
+                List.of(new OperationRecord(-1, 1, goal, Progress.running(List.of(), List.of(), 1, "")));
+        Uploads restarted = open();
+        scheduler.runFor(TimeUnit.SECONDS.toNanos(1));
+
+        restarted.release(running);
+        scheduler.runFor(TimeUnit.HOURS.toNanos(1));
+        assertThat(files()).containsExactly("1.kept", "2.kept");
+        restarted.release(running);
+        scheduler.runFor(TimeUnit.SECONDS.toNanos(1));
+        assertThat(files()).containsExactly("1.kept");
+        restarted.release(
+                List.of(new OperationRecord(-1, 1, goal, Progress.ended(Fleet.Operation.State.DONE, null, List.of()))));
+        scheduler.runFor(TimeUnit.SECONDS.toNanos(1));
         assertThat(files()).isEmpty();
     }
 }

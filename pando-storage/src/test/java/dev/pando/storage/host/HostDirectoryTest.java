@@ -10,6 +10,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Disk;
@@ -143,8 +144,8 @@ class HostDirectoryTest {
         twoReplicas();
         disk.flip(IDENTITY, 20, 1);
         assertRejected(StorageException.class, "host-identity is corrupt");
-        put(disk, IDENTITY, ChecksummedText.encode("pando-host 2\n"));
-        assertRejected(UnknownFormatException.class, "host-identity has format version 2");
+        put(disk, IDENTITY, ChecksummedText.encode("pando-host 3\n"));
+        assertRejected(UnknownFormatException.class, "host-identity has format version 3");
         disk.delete(IDENTITY);
         assertRejected(StorageException.class, "host-identity is missing");
     }
@@ -317,5 +318,21 @@ class HostDirectoryTest {
         assertThat(recordsAfterRestart()).hasSize(2_000);
         assertThat(disk.operations() - operations).isEqualTo(withoutRecords);
         assertThat(disk.reads() - reads).isEqualTo(2_002);
+    }
+
+    @Test
+    void fleetIsRecordedInFormat2WithoutDisturbingTheDirectoryCheck(@TempDir Path real) throws IOException {
+        FleetMembership fleet = new FleetMembership(new ClusterId(1, 2), "a:1", List.of("a:1", "[::1]:2"));
+        try (HostDirectory host = HostDirectory.open(new FileDisk(), real, () -> new MemberId(3, 4))) {
+            assertThat(Files.readString(real.resolve("host-identity"))).startsWith("pando-host 1\n");
+            host.saveFleet(fleet);
+            host.checkInPlace();
+        }
+
+        assertThat(Files.readString(real.resolve("host-identity"))).startsWith("pando-host 2\n");
+        try (HostDirectory host = HostDirectory.open(new FileDisk(), real, () -> new MemberId(5, 6))) {
+            assertThat(host.fleet()).isEqualTo(fleet);
+            assertThat(host.id()).isEqualTo(new MemberId(3, 4));
+        }
     }
 }

@@ -1,0 +1,211 @@
+package dev.pando;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.core.membership.ClusterId;
+import dev.pando.storage.FileDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Fleets of real hosts: racing callers, operations that outlive their caller or controller, and lost hosts. */
+@Timeout(120)
+@Tag("slow")
+final class FleetTest {
+    private static final List<String> NAMES =
+            IntStream.range(0, 12).mapToObj(i -> "data-" + i + "-of-12").toList();
+
+    @TempDir
+    private Path folder;
+
+    private LoopbackHosts hosts;
+
+    @BeforeEach
+    void open() {
+        hosts = new LoopbackHosts(folder);
+    }
+
+    @AfterEach
+    void close() {
+        hosts.close();
+    }
+
+    private static void assertHealthy(Groups groups, List<String> names) {
+        assertThat(groups.list().groups())
+                .allSatisfy(group -> {
+                    assertThat(group.trouble()).isEmpty();
+                    assertThat(group.replicas()).hasSize(3);
+                })
+                .extracting(GroupListing.Group::name)
+                .isEqualTo(names);
+    }
+
+    private static Fleet fleetOf(Groups groups) {
+        return groups.list().fleet().orElseThrow();
+    }
+
+    @Test
+    void racingFirstCallersGetOneClusterPerNameAndOneAddressShowsEverything() {
+        List<Host> six = hosts.add(6);
+        Stream.of(NAMES, NAMES.subList(6, 12))
+                .map(names -> {
+                    Groups groups = hosts.groups(six);
+                    return CompletableFuture.runAsync(() -> groups.ensure(names, 3), task -> new Thread(task).start());
+                })
+                .toList()
+                .forEach(CompletableFuture::join);
+
+        PandoClient client = hosts.connect(six.subList(5, 6));
+
+        assertHealthy(client.groups(), NAMES);
+        assertThat(client.groups().ensure(NAMES, 3)).isEmpty();
+        assertThat(fleetOf(client.groups()).hosts())
+                .hasSize(6)
+                .filteredOn(Fleet.HostState::isVoter)
+                .hasSize(5);
+        assertThat(NAMES)
+                .allMatch(name -> client.group(name).append(new byte[1]).index() > 0);
+        assertThat(six.stream()
+                        .map(host -> host.startAsync("direct").handle((member, failure) -> failure))
+                        .toList())
+                .map(CompletableFuture::join)
+                .filteredOn(Objects::nonNull)
+                .hasSize(5)
+                .hasOnlyElementsOfType(GroupExistsException.class);
+    }
+
+    @Test
+    void creationFinishesAfterItsCallerAndTheControllerAreGone() {
+        List<Host> four = hosts.add(4);
+        Groups groups = hosts.groups(four);
+        groups.rebalance();
+        String controller = fleetOf(groups).controller().orElseThrow();
+        PandoClient caller = hosts.connect(four);
+
+        assertThatThrownBy(() -> caller.groups()
+                        .withProgress(operation -> caller.close())
+                        .create(NAMES, 3))
+                .isInstanceOf(OutcomeUnknownException.class)
+                .hasMessageContaining("Operation 2 continues");
+        four.stream().filter(host -> host.address().equals(controller)).forEach(Host::close);
+
+        assertThat(groups.follow(2))
+                .isEqualTo(new Fleet.Operation(
+                        2, "create", "data-0-of-12 and 11 more", Fleet.Operation.State.DONE, 12, 0, ""));
+        groups.drain(controller);
+        assertHealthy(groups, NAMES);
+    }
+
+    @Test
+    void cancelledCreationLeavesNoGroupAndFreesItsName() {
+        CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
+        Host host = hosts.add("127.0.0.1:0", group -> {
+            cancelled.join();
+            return Raft.options();
+        });
+        Groups groups = hosts.groups(List.of(host));
+
+        assertThatThrownBy(() -> groups.withProgress(operation -> cancelled.complete(groups.cancel(operation.id())))
+                        .create("g", 1))
+                .hasMessageStartingWith("Operation 1 was cancelled.");
+
+        assertThat(groups.cancel(1)).isFalse();
+        assertThat(host.member("g")).isEmpty();
+        groups.create("g", 1);
+        assertThat(groups.operations())
+                .extracting(Fleet.Operation::state)
+                .containsExactly(Fleet.Operation.State.CANCELLED, Fleet.Operation.State.DONE);
+    }
+
+    @Test
+    void drainedHostGetsNothingUntilItIsUndrainedAndKeepsNoTombstones() throws IOException {
+        List<Host> four = hosts.add(4);
+        Groups groups = hosts.groups(four);
+        Host drained = four.get(0);
+        groups.create(NAMES.subList(0, 4), 3);
+
+        groups.drain(drained.address());
+        groups.create(NAMES.subList(4, 8), 3);
+        groups.rebalance();
+
+        assertThat(drained.groups()).isEmpty();
+        assertThat(fleetOf(groups).hosts()).contains(new Fleet.HostState(drained.address(), "", true, false, "ok"));
+        assertThatThrownBy(() -> groups.removeHost(drained.address())).hasMessageContaining("is running");
+        groups.undrain(drained.address());
+        groups.rebalance();
+        assertThat(drained.groups()).hasSize(6);
+        groups.delete(NAMES);
+        drained.close();
+        assertThat(new FileDisk().list(folder.resolve("host0/catalog")))
+                .filteredOn(name -> name.endsWith(".replica"))
+                .containsExactly("1-_fleet.replica");
+    }
+
+    @Test
+    void groupServesWithoutTheMetadataQuorumAndARebuildKeepsIt() {
+        List<Host> three = hosts.add(3);
+        Host survivor = three.get(0);
+        ClusterId cluster = survivor.start("g").status().cluster();
+        hosts.groups(three).rebalance();
+        assertThatThrownBy(hosts.groups(three)::rebuildFleet).hasMessageContaining("has a quorum");
+        three.subList(1, 3).forEach(Host::close);
+
+        try (PandoClient client = PandoClient.connect(List.of(survivor.address()), Duration.ofSeconds(3))) {
+            assertThat(client.group("g").append(new byte[1]).index()).isPositive();
+            assertThat(client.groups().ensure(List.of("g"), 1)).isEmpty();
+            assertThatThrownBy(() -> client.groups().create("new", 1))
+                    .isInstanceOf(NoLeaderException.class)
+                    .hasMessageContaining("rebuild-fleet");
+        }
+        Groups groups = hosts.groups(List.of(survivor));
+        groups.rebuildFleet();
+        assertThat(fleetOf(groups).problem()).contains(three.get(1).address(), "remove-host");
+        three.subList(1, 3).forEach(lost -> groups.removeHost(lost.address()));
+
+        assertThat(groups.ensure(List.of("g", "new"), 1)).containsExactly("new");
+        assertThat(survivor.member("g").orElseThrow().status().cluster()).isEqualTo(cluster);
+    }
+
+    @Test
+    void fleetsMergeUnlessTheyShareAName() {
+        List<Host> three = hosts.add(3);
+        for (int i = 0; i < 3; i++) {
+            hosts.groups(List.of(three.get(i))).create(i == 0 ? "a" : "b", 1);
+        }
+
+        hosts.groups(three.subList(0, 2)).create("c", 2);
+
+        assertThat(hosts.groups(three.subList(0, 1)).list().groups())
+                .extracting(GroupListing.Group::name)
+                .containsExactly("a", "b", "c");
+        assertThatThrownBy(() -> hosts.groups(three).create("d", 1))
+                .isInstanceOf(NotDoneException.class)
+                .hasMessageContaining("both have a group 'b'");
+    }
+
+    @Test
+    void deletingOrDiscardingTheLastReplicaOnAHostFreesTheName() {
+        List<Host> two = hosts.add(2);
+        hosts.groups(two).rebalance();
+
+        two.get(0).start("g");
+        two.get(0).delete("g");
+        two.get(1).start("g").close();
+        assertThatThrownBy(() -> two.get(0).start("g")).isInstanceOf(GroupExistsException.class);
+        two.get(1).discard("g");
+
+        assertThat(two.get(0).start("g").isLeader()).isTrue();
+    }
+}
