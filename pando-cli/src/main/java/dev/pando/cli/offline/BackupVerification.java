@@ -11,6 +11,7 @@ import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.Failures;
 import dev.pando.cli.support.TerminalText;
+import dev.pando.internal.GroupNames;
 import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
 import dev.pando.storage.directory.DataDirectory;
@@ -47,7 +48,7 @@ final class BackupVerification {
         return disk.list(directory).stream()
                 .filter(name -> name.endsWith(BackupFile.EXTENSION) && Files.isRegularFile(directory.resolve(name)))
                 .map(name -> name.substring(0, name.length() - BackupFile.EXTENSION.length()))
-                .sorted()
+                .sorted(GroupNames.ORDER)
                 .toList();
     }
 

@@ -6,11 +6,13 @@ import dev.pando.cli.options.OfflineOptions;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.TextTable;
 import dev.pando.cli.support.ExitCode;
+import dev.pando.internal.GroupNames;
 import dev.pando.storage.Finding;
 import dev.pando.storage.offline.HostVerification;
 import dev.pando.storage.offline.Verification;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -42,27 +44,48 @@ final class HostVerificationReport {
 
     private static void printText(HostVerification host, Path directory, PrintStream out) {
         VerifyCommand.printFiles(host.files(), directory, out);
-        if (host.replicas().isEmpty()) {
-            return;
-        }
+        List<HostVerification.Replica> groups = groups(host);
         TextTable table = new TextTable(List.of("GROUP", "DIRECTORY", "LAST INDEX", "STATE"));
-        for (HostVerification.Replica replica : host.replicas()) {
+        for (HostVerification.Replica replica : groups) {
             Verification verification = replica.verification();
             boolean starts = verification.start().succeeds();
             table.row(List.of(
                     replica.group(),
                     directory.relativize(replica.directory()).toString(),
                     starts ? TextTable.number(verification.start().lastIndex()) : "-",
-                    !starts ? "would not start" : verification.isDamaged() ? "damage" : "ok"));
+                    state(verification)));
         }
-        out.print(table);
+        if (!groups.isEmpty()) {
+            out.print(table);
+        }
+        metadata(host).forEach(replica -> out.println("the fleet's metadata: " + state(replica.verification())));
         for (HostVerification.Replica replica : host.replicas()) {
             VerifyCommand.printFindings(replica.verification().findings(), out);
             String problem = replica.verification().problem();
             if (problem != null) {
-                out.println("group " + replica.group() + ": " + problem);
+                out.println(
+                        (isMetadata(replica) ? "the fleet's metadata" : "group " + replica.group()) + ": " + problem);
             }
         }
+    }
+
+    private static String state(Verification verification) {
+        return !verification.start().succeeds() ? "would not start" : verification.isDamaged() ? "damage" : "ok";
+    }
+
+    private static List<HostVerification.Replica> groups(HostVerification host) {
+        return host.replicas().stream()
+                .filter(replica -> !isMetadata(replica))
+                .sorted(Comparator.comparing(HostVerification.Replica::group, GroupNames.ORDER))
+                .toList();
+    }
+
+    private static Stream<HostVerification.Replica> metadata(HostVerification host) {
+        return host.replicas().stream().filter(HostVerificationReport::isMetadata);
+    }
+
+    private static boolean isMetadata(HostVerification.Replica replica) {
+        return replica.group().equals(GroupNames.METADATA);
     }
 
     private static ObjectNode json(HostVerification host) {
@@ -70,12 +93,13 @@ final class HostVerificationReport {
         node.put("ok", exitCode(host) == ExitCode.OK);
         VerifyCommand.putFiles(node, host.files());
         ArrayNode replicas = node.putArray("replicas");
-        for (HostVerification.Replica replica : host.replicas()) {
+        for (HostVerification.Replica replica : groups(host)) {
             ObjectNode each = replicas.addObject();
             each.put("group", replica.group());
             each.put("directory", replica.directory().toString());
             each.setAll(VerifyCommand.json(replica.verification()));
         }
+        metadata(host).forEach(replica -> node.set("metadata", VerifyCommand.json(replica.verification())));
         node.put("problem", problem(host));
         return node;
     }

@@ -4,10 +4,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Recovery;
 import dev.pando.Recovery.Recovered;
 import dev.pando.cli.options.ReplicaSelector;
+import dev.pando.cli.options.ViaConverter;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.Failures;
+import dev.pando.storage.offline.OfflineHost;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -24,16 +30,39 @@ import picocli.CommandLine.Option;
                     + " data: they must join as new members with empty directories.",
             "With --json: one object with member, cluster, lastIndex, lastTerm, commitIndex, recovered"
                     + " (true or false), newCluster and aside (the old data's path). The last two are null"
-                    + " without --yes."
+                    + " without --yes.",
+            "Given a stopped host's directory and --lost, recovers every group that has no majority without those"
+                    + " hosts, and prints the commands that follow. Running it again is harmless. With --json: one"
+                    + " object with next (the commands), failed (each with group and problem) and groups, each with"
+                    + " group, action (keep, recover, done, shared or elsewhere), survivors, and the fields above"
+                    + " except member."
         })
 public final class RecoverCommand implements Callable<Integer> {
     private final CliContext environment;
 
-    @Option(names = "--data", required = true, paramLabel = "DIR", description = "The member's data directory.")
+    @Option(
+            names = "--data",
+            required = true,
+            paramLabel = "DIR",
+            description = "The data directory of a stopped member or host.")
     private Path data = Path.of("");
 
     @Mixin
     private ReplicaSelector replica = new ReplicaSelector();
+
+    @Option(
+            names = "--lost",
+            split = ",",
+            paramLabel = ViaConverter.LABEL,
+            converter = ViaConverter.class,
+            description = "All hosts that are permanently lost, spelled as `pando groups list` does.")
+    private List<String> lost = List.of();
+
+    @Option(
+            names = "--include-shared",
+            description = "With --lost, also recover a group that has several surviving voters, if this host's address"
+                    + " sorts first among them. Entries that only the others have are lost.")
+    private boolean includesShared;
 
     @Option(names = "--yes", description = "Perform the recovery.")
     private boolean isConfirmed;
@@ -47,6 +76,53 @@ public final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        boolean isWholeHost = OfflineHost.isHost(data) && replica.group() == null;
+        if (isWholeHost && lost.isEmpty()) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    data + " is the data directory of a host; name the permanently lost hosts with --lost to recover"
+                            + " all groups that need it, or give --group NAME");
+        }
+        if (!isWholeHost && (includesShared || !lost.isEmpty())) {
+            throw new CommandException(
+                    ExitCode.USAGE, "--lost and --include-shared need the data directory of a host, and no --group");
+        }
+        if (isWholeHost) {
+            recoverHost();
+        } else {
+            recoverMember();
+        }
+        return ExitCode.OK.code();
+    }
+
+    private void recoverHost() {
+        HostRecovery host = new HostRecovery(new LostHosts(lost), includesShared, isConfirmed);
+        try {
+            OfflineHost.forEachReplica(data, !isConfirmed, host::visit);
+        } catch (IOException e) {
+            throw new CommandException(ExitCode.FAILED, Failures.messageOf(e), e);
+        }
+        if (json) {
+            environment.out().println(Json.line(HostRecoveryReport.json(host)));
+        } else {
+            HostRecoveryReport.print(host, environment.out());
+        }
+        environment.out().flush();
+        List<String> unknown =
+                lost.stream().filter(each -> !host.knownHosts.contains(each)).toList();
+        if (!unknown.isEmpty()) {
+            environment
+                    .err()
+                    .println("no group here has a member on " + String.join(", ", unknown)
+                            + "; check the spelling of --lost against " + host.knownHosts);
+        }
+        long left = host.failures.size() + (isConfirmed ? host.count(HostRecovery.Action.SHARED) : 0);
+        if (left > 0) {
+            throw new CommandException(left + " group(s) are shared or have failed; see the report");
+        }
+    }
+
+    private void recoverMember() {
         try (Recovery recovery = environment.library().recovery(replica.resolve(data))) {
             Recovered done = isConfirmed ? recovery.run() : null;
             if (json) {
@@ -56,7 +132,6 @@ public final class RecoverCommand implements Callable<Integer> {
             }
         }
         environment.out().flush();
-        return ExitCode.OK.code();
     }
 
     private static ObjectNode json(Recovery recovery, @Nullable Recovered done) {

@@ -37,7 +37,7 @@ import picocli.CommandLine.Mixin;
                     + " file, offset, index and what.",
             "Given a stopped host's directory, checks its catalog, its journal and every replica. With --json: one"
                     + " object with ok, files, problem (or null) and replicas, each with group, directory and the"
-                    + " fields above.",
+                    + " fields above. In a fleet, metadata has those fields for the replica of the metadata group.",
             "Given a backup file instead of a directory, checks the whole backup. With --json: one object with ok,"
                     + " file, problem (or null) and, if it is intact, cluster, snapshotIndex, lastIndex, lastTerm and"
                     + " bytes.",

@@ -18,6 +18,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.Failures;
+import dev.pando.internal.GroupNames;
 import dev.pando.internal.Interrupts;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.storage.CustomLogStore;
@@ -46,12 +47,16 @@ import org.jspecify.annotations.Nullable;
 public final class LocalRecovery implements Recovery {
     private static final int READ_BYTES = 1 << 20;
 
+    /** Keeps the recovery of a host from preallocating a full segment for each of its groups. */
+    private static final int REPLICA_SEGMENT_BYTES = 64 << 10;
+
     private final RandomGenerator random;
     private final Opener onDisk;
     private final Identity identity;
     private final long lastIndex;
     private final long lastTerm;
     private final long commitIndex;
+    private final List<Configuration> configurations;
 
     /** For a host's replica, changes stay in memory until {@link #run} replays the host's journal on disk. */
     private Opened opened;
@@ -100,6 +105,9 @@ public final class LocalRecovery implements Recovery {
         this.lastTerm =
                 runs.isEmpty() ? log.baseTerm() : runs.get(runs.size() - 1).term();
         this.commitIndex = log.commitIndex();
+        this.configurations = log.configurations().stream()
+                .map(StoredLog.ConfigurationAt::configuration)
+                .toList();
     }
 
     /** Opens a member's data directory, with the disk and log store of its options, and reads its whole log. */
@@ -125,6 +133,7 @@ public final class LocalRecovery implements Recovery {
             LogOptions options = LogOptions.defaults().withHighestLevel(highestLevel);
             Opened opened = Opened.of(ReplayedDirectory.inMemory(disk, path), options, logStore);
             try {
+                rejectMetadata(opened.replayed().path());
                 Opener onDisk = () -> Opened.of(ReplayedDirectory.onDisk(disk, path), options, logStore);
                 return open(opened, onDisk, logStore, random, options);
             } catch (IOException | RuntimeException e) {
@@ -136,7 +145,7 @@ public final class LocalRecovery implements Recovery {
         }
     }
 
-    private static Recovery open(
+    private static LocalRecovery open(
             Opened opened,
             Opener onDisk,
             CustomLogStore.@Nullable Factory logStore,
@@ -164,12 +173,41 @@ public final class LocalRecovery implements Recovery {
         }
     }
 
+    /** Opens a replica of a host that the caller keeps locked. {@link #run} requires that it was replayed on disk. */
+    public static LocalRecovery ofReplica(ReplayedDirectory replica) throws IOException {
+        LogOptions options = LogOptions.defaults().withFirstSegmentBytes(REPLICA_SEGMENT_BYTES);
+        Opened opened = Opened.of(replica, options, null);
+        try {
+            Opener never = () -> {
+                throw new IllegalStateException(replica.path() + " was replayed in memory.");
+            };
+            return open(opened, never, null, new SecureRandom(), options);
+        } catch (IOException | RuntimeException e) {
+            opened.close();
+            throw e;
+        }
+    }
+
+    /** A survivor's record of the groups may be outdated, and the hosts would delete the groups that it lacks. */
+    private static void rejectMetadata(Path path) {
+        if (String.valueOf(path.getFileName()).matches("[0-9]+-" + GroupNames.METADATA)) {
+            throw new InvalidDataException(
+                    path + " is a replica of the fleet's metadata group, which cannot be recovered."
+                            + " Start the surviving hosts, and run `pando groups rebuild-fleet`.");
+        }
+    }
+
     /** Reads the whole log, so that corruption is found now and not after the other copies are gone. */
     private static void readAll(LogStore store) throws IOException {
         long next = store.baseIndex() + 1;
         while (next <= store.lastIndex()) {
             next += store.read(next, Long.MAX_VALUE, READ_BYTES).size();
         }
+    }
+
+    /** Returns the configurations in the log before the recovery, oldest first. */
+    public List<Configuration> configurations() {
+        return configurations;
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.pando.storage.offline;
 
 import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Disk;
+import dev.pando.storage.FileDisk;
 import dev.pando.storage.FileDiskForReading;
 import dev.pando.storage.Finding;
 import dev.pando.storage.Notices;
@@ -17,13 +18,16 @@ import dev.pando.storage.internal.HostLayout;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.helpers.MessageFormatter;
 
 /**
- * Verifies the data directory of a stopped host. Changes nothing. Runs on the calling thread.
+ * Opens and verifies the data directory of a stopped host. Runs on the calling thread.
  *
  * @hidden Internal.
  * @since 0.2
@@ -43,7 +47,29 @@ public final class OfflineHost {
     }
 
     /**
-     * Verifies the catalog, the journal and every replica. This also works on a read-only disk.
+     * Locks a host, replays its journal once, and passes each group's name and current replica to the visitor.
+     *
+     * @param isInMemory whether the replay and the visitor's changes stay off the disk
+     * @throws DataDirectoryInUseException if the host is running
+     * @since 0.3
+     */
+    public static void forEachReplica(Path path, boolean isInMemory, BiConsumer<String, ReplayedDirectory> visitor)
+            throws IOException {
+        Disk disk = new FileDisk();
+        try (StoppedHost host =
+                isInMemory ? StoppedHost.inMemory(disk, path, Notices.LOGGED) : StoppedHost.onDisk(disk, path)) {
+            Map<String, ReplicaRecord> current = new LinkedHashMap<>();
+            for (ReplicaRecord record : host.directory().records()) {
+                if (wouldResume(disk, record, host.directory().pathOf(record))) {
+                    current.put(record.group(), record);
+                }
+            }
+            current.forEach((group, record) -> visitor.accept(group, ReplayedDirectory.of(host, record, isInMemory)));
+        }
+    }
+
+    /**
+     * Verifies the catalog, the journal and every replica. This changes nothing, and also works on a read-only disk.
      *
      * @throws DataDirectoryInUseException if the host is running
      * @throws UnknownFormatException if the catalog or the journal has a newer format
@@ -109,7 +135,7 @@ public final class OfflineHost {
                     List.of(new SurveyedFile(directory, 0, "replica", List.of(skipped))),
                     new TrialStart(null, 0, 0, List.of(), List.of()));
         }
-        try (OfflineDirectory replica = OfflineDirectory.open(ReplayedDirectory.of(host, record))) {
+        try (OfflineDirectory replica = OfflineDirectory.open(ReplayedDirectory.of(host, record, true))) {
             return replica.verify();
         } catch (IOException e) {
             return new Verification(List.of(), new TrialStart(Failures.messageOf(e), 0, 0, List.of(), List.of()));

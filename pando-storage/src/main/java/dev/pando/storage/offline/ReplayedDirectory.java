@@ -71,11 +71,11 @@ public final class ReplayedDirectory implements AutoCloseable {
         return new ReplayedDirectory(host.directory().replicaDisk(), replica, refusal, isInMemory, host::close);
     }
 
-    /** Returns a replica of a host that was replayed in memory, and that the caller keeps open. */
-    static ReplayedDirectory of(StoppedHost host, ReplicaRecord record) {
+    /** Returns a replica of a host that the caller keeps open. */
+    static ReplayedDirectory of(StoppedHost host, ReplicaRecord record, boolean isInMemory) {
         String refusal = host.replayed().refusals().get(record.number());
         return new ReplayedDirectory(
-                host.directory().replicaDisk(), host.directory().pathOf(record), refusal, true, () -> {});
+                host.directory().replicaDisk(), host.directory().pathOf(record), refusal, isInMemory, () -> {});
     }
 
     /** Returns the disk through which the directory must be used. */

@@ -1,0 +1,43 @@
+package dev.pando.cli.offline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.cli.offline.HostRecovery.Action;
+import dev.pando.core.membership.Configuration;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.Server;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which groups host b recovers after the loss of x, y and z. Each letter is a host. */
+final class HostRecoveryTest {
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+        # voters, outgoing, read replicas, by default, with --include-shared
+        b,     '',  '', KEEP,      KEEP
+        abx,   '',  '', KEEP,      KEEP
+        abcxy, '',  '', KEEP,      KEEP
+        bx,    '',  '', RECOVER,   RECOVER
+        bxy,   '',  a,  RECOVER,   RECOVER
+        xyz,   '',  b,  RECOVER,   RECOVER
+        cxy,   '',  b,  ELSEWHERE, ELSEWHERE
+        bcxyz, '',  '', SHARED,    RECOVER
+        abxyz, '',  '', SHARED,    ELSEWHERE
+        bcx,   bxy, '', SHARED,    RECOVER
+        """)
+    void onlyOneSurvivorRecoversAGroupAndOnlyWithoutAMajority(
+            String voters, String outgoing, String replicas, Action byDefault, Action withShared) {
+        LostHosts lost = new LostHosts(List.of("X", "y", "z"));
+        Configuration group = new Configuration(servers(voters), servers(outgoing), List.of(), servers(replicas));
+
+        assertThat(new HostRecovery(lost, false, false).decide(group, "b")).isEqualTo(byDefault);
+        assertThat(new HostRecovery(lost, true, false).decide(group, "b")).isEqualTo(withShared);
+    }
+
+    private static List<Server> servers(String hosts) {
+        return hosts.chars()
+                .mapToObj(host -> new Server(new MemberId(1, host), Character.toString(host)))
+                .toList();
+    }
+}
