@@ -76,7 +76,7 @@ final class GroupsCommandsTest {
                         "GROUP STATE LEADER REPLICAS",
                         "data-0-of-2 ok " + second + " " + second,
                         "data-1-of-2 ok " + first + " " + first)
-                .contains("HOST STATE REPLICAS LEADERS", first + " ok 1 1");
+                .contains("HOST STATE REPLICAS LEADERS ZONE METADATA", first + " ok 1 1 - controller");
         assertThat(Json.parse(succeeds("groups drain " + first + " --json")))
                 .isEqualTo(Json.parse("""
                     {"dryRun": false, "warnings": [],
@@ -109,9 +109,7 @@ final class GroupsCommandsTest {
                 .hasSize(2)
                 .allMatch(line -> line.contains("-of-2.backup is an intact backup"));
         succeeds("put a new");
-        assertThat(fails(1, restore).strip())
-                .contains("already exists", "Delete a group before restoring it")
-                .endsWith("To complete an unfinished restore, run the command again with --if-not-exists.");
+        assertThat(fails(1, restore).strip()).contains("already exists", "Delete a group before restoring it");
         assertThat(fails(2, restore.replace("--shards 2", "--shards 3"))).contains("data-0-of-3.backup does not exist");
         succeeds("groups delete data --shards 2");
         succeeds("groups restore data-0-of-2 --replicas 1 --from " + backups);
@@ -204,7 +202,7 @@ final class GroupsCommandsTest {
                 .contains("spelled as it advertises itself: " + first);
         assertThat(fails(1, "groups create orders --replicas 2").strip())
                 .isEqualTo("pando groups create: Group 'orders' already exists on " + first + ". Nothing has changed."
-                        + " To complete an unfinished creation, run the command again with --if-not-exists.");
+                        + " To accept existing groups, add --if-not-exists.");
         succeeds("groups create orders --replicas 2 --if-not-exists");
         succeeds("put k v --group orders");
         assertThat(Json.parse(succeeds("members --json --group orders")).path("members"))
@@ -246,7 +244,7 @@ final class GroupsCommandsTest {
         assertThat(fails(1, "groups delete orders --shards 2")).contains("for the group orders, leave out --shards");
         assertThat(fails(1, "groups delete Data --shards 2")).contains("did you mean 'data'?");
         assertThat(fails(1, "groups delete users Orders").strip())
-                .isEqualTo("pando groups delete: deleted group users; 1 did not exist; names are case-sensitive: did"
+                .endsWith("pando groups delete: deleted group users; 1 did not exist; names are case-sensitive: did"
                         + " you mean 'orders'?");
 
         assertThat(succeeds("groups delete users")).startsWith("deleted 0 groups; 1 did not exist");
@@ -309,7 +307,8 @@ final class GroupsCommandsTest {
         try (Member plain = Raft.options().ephemeral().start("127.0.0.1:0")) {
             assertThat(fails(
                             4,
-                            "groups create g --via " + host + "," + plain.self().address()))
+                            "groups create g --timeout 1s --via " + addHost() + ","
+                                    + plain.self().address()))
                     .contains("create: " + plain.self().address() + " is a single-group member, not a host. Remove it");
             cli.variable("PANDO_VIA", plain.self().address());
             assertThat(fails(2, "status --group g")).contains("leave out --group");

@@ -49,6 +49,16 @@ final class SettingsTest {
     }
 
     @Test
+    void aHostReadsItsFleetSettingsAndClientsReachTheHostsThatItJoins() throws IOException {
+        configure("listen = :1\ndata = /d\njoin = a, b:2\nreplace-after = 30m");
+
+        assertThat(values("status", "via")).containsExactly(List.of("a:10240", "b:2"));
+        cli.variable("PANDO_ZONE", "rack-1").variable("PANDO_PEERS", "a c");
+        assertThat(values("host", "peers join zone replace-after"))
+                .containsExactly(List.of("a", "c"), List.of("a:10240", "b:2"), "rack-1", Duration.ofMinutes(30));
+    }
+
+    @Test
     void theConfigFlagOverridesItsVariable() throws IOException {
         Path other = Files.writeString(folder.resolve("other.conf"), "via = b:2");
         configure("via = a:1\ntimeout = 1s");

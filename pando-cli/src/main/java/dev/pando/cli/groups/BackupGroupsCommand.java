@@ -3,19 +3,31 @@ package dev.pando.cli.groups;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Backup;
+import dev.pando.GroupListing;
+import dev.pando.GroupListing.Group;
 import dev.pando.Groups;
+import dev.pando.InterruptedOperationException;
+import dev.pando.InvalidDataException;
+import dev.pando.NoLeaderException;
 import dev.pando.PandoClient;
+import dev.pando.RaftException;
 import dev.pando.cli.output.BackupFile;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
-import dev.pando.storage.FileDisk;
+import dev.pando.cli.support.Failures;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,7 +37,10 @@ import picocli.CommandLine.Option;
         description = {
             "Backs up running groups, one after another, each to the file GROUP.backup. The shards of a map are"
                     + " therefore backed up at different moments.",
-            "With --json: one object with backups, each with group, file, cluster, lastIndex and bytes."
+            "If some groups fail, saves the others and exits with an error. The same command then completes the backup:"
+                    + " it keeps the files that it has saved, and reports their age.",
+            "With --json: one object with backups, each with group, file, cluster, lastIndex, bytes, savedAt and kept"
+                    + " (true if an earlier run saved it), and failed, each with group and problem."
         })
 final class BackupGroupsCommand extends GroupsSubcommand {
     @Mixin
@@ -35,8 +50,10 @@ final class BackupGroupsCommand extends GroupsSubcommand {
             names = "--to",
             required = true,
             paramLabel = "DIR",
-            description = "The directory for the files, none of which may exist yet. It is created if necessary.")
+            description = "The directory for the files, created if necessary. No file is ever overwritten.")
     private Path directory = Path.of("");
+
+    private record Saved(String group, Backup backup, Instant time, boolean isKept) {}
 
     BackupGroupsCommand(CliContext environment) {
         super(environment);
@@ -49,33 +66,117 @@ final class BackupGroupsCommand extends GroupsSubcommand {
 
     @Override
     void run(PandoClient hosts, Groups groups) {
-        List<String> names = selection.groups();
-        selection.requireAllIn(groups.list());
-        Map<String, BackupFile> files = new LinkedHashMap<>();
-        names.forEach(name -> files.put(name, new BackupFile(environment, BackupFile.of(directory, name))));
-        createDirectory();
-        ObjectNode result = Json.object();
-        ArrayNode backups = result.putArray("backups");
-        files.forEach((name, file) -> {
-            try (PandoClient group = hosts.group(name)) {
-                Backup backup = file.save(group);
-                backups.addObject()
-                        .put("group", name)
-                        .put("file", file.path().toString())
-                        .put("cluster", backup.cluster().toString())
-                        .put("lastIndex", backup.lastIndex())
-                        .put("bytes", backup.bytes());
-            }
-        });
-        print(result, "backed up " + GroupSelection.describe(names) + " to " + directory);
-    }
-
-    private void createDirectory() {
+        GroupListing listing = groups.list();
+        selection.requireAnyIn(listing);
+        BackupDirectory target = new BackupDirectory(directory, selection.groups());
+        List<Saved> saved = new ArrayList<>();
+        Map<String, ErrorReport> failed = new LinkedHashMap<>();
         try {
-            new FileDisk().createDirectories(directory);
+            target.begin();
+            Map<String, Group> listed = GroupSelection.byName(listing);
+            for (String name : target.groups()) {
+                try {
+                    saved.add(save(hosts, name, listed.get(name)));
+                } catch (InterruptedOperationException e) {
+                    throw e;
+                } catch (RaftException | CommandException | IOException e) {
+                    failed.put(name, ErrorReport.of(e));
+                    if (e instanceof NoLeaderException) { // otherwise each group of a dead host would cost a timeout
+                        listed = listAgain(groups);
+                    }
+                }
+            }
+            if (failed.isEmpty() || saved.isEmpty()) {
+                target.finish();
+            }
         } catch (IOException e) {
             throw new CommandException(
                     ExitCode.FAILED, "--to must be a directory, and " + directory + " cannot be used as one: " + e, e);
         }
+        print(toJson(saved, failed), summary(saved));
+        if (!failed.isEmpty()) {
+            throw incomplete(failed);
+        }
+    }
+
+    private static Map<String, Group> listAgain(Groups groups) {
+        try {
+            return GroupSelection.byName(groups.list());
+        } catch (NoLeaderException e) {
+            return Map.of();
+        }
+    }
+
+    private Saved save(PandoClient hosts, String name, @Nullable Group listed) throws IOException {
+        Path file = BackupFile.of(directory, name);
+        if (Files.exists(file)) {
+            return new Saved(name, verifyKept(file, listed), timeOf(file), true);
+        }
+        if (listed == null) {
+            throw new CommandException("no host that responded has this group; " + GroupSelection.HOW_TO_LIST);
+        }
+        if (!StopBlockers.hasQuorum(listed)) {
+            throw new CommandException(ExitCode.UNREACHABLE, "no majority of its voters is running");
+        }
+        try (PandoClient group = hosts.group(name)) {
+            return new Saved(name, new BackupFile(environment, file).save(group), timeOf(file), false);
+        }
+    }
+
+    private static Backup verifyKept(Path file, @Nullable Group listed) {
+        String problem;
+        try {
+            Backup backup = Backup.verify(file);
+            if (listed == null || listed.cluster().orElse(backup.cluster()).equals(backup.cluster())) {
+                return backup;
+            }
+            problem = file + " is from an earlier group of this name.";
+        } catch (IOException | InvalidDataException e) {
+            problem = Failures.messageOf(e);
+        }
+        throw new CommandException(problem + " Move that file away.");
+    }
+
+    private static Instant timeOf(Path file) throws IOException {
+        return Files.getLastModifiedTime(file).toInstant().truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    private String summary(List<Saved> saved) {
+        List<String> fresh =
+                saved.stream().filter(each -> !each.isKept()).map(Saved::group).toList();
+        List<Instant> kept =
+                saved.stream().filter(Saved::isKept).map(Saved::time).sorted().toList();
+        return "backed up " + GroupSelection.describe(fresh) + " to " + directory
+                + (kept.isEmpty()
+                        ? ""
+                        : "; kept " + kept.size() + " file(s) of an earlier run, which may lack the writes since "
+                                + kept.get(0));
+    }
+
+    private CommandException incomplete(Map<String, ErrorReport> failed) {
+        failed.forEach((name, error) -> environment.err().println("not backed up: " + name + ": " + error.message()));
+        boolean isUnreachable = failed.values().stream().allMatch(error -> error.exitCode() == ExitCode.UNREACHABLE);
+        return new CommandException(
+                isUnreachable ? ExitCode.UNREACHABLE : ExitCode.FAILED,
+                "the backup lacks " + GroupSelection.describe(List.copyOf(failed.keySet()))
+                        + "; fix the cause, and run the same command again to complete it");
+    }
+
+    private ObjectNode toJson(List<Saved> saved, Map<String, ErrorReport> failed) {
+        ObjectNode result = Json.object();
+        ArrayNode backups = result.putArray("backups");
+        for (Saved each : saved) {
+            backups.addObject()
+                    .put("group", each.group())
+                    .put("file", BackupFile.of(directory, each.group()).toString())
+                    .put("cluster", each.backup().cluster().toString())
+                    .put("lastIndex", each.backup().lastIndex())
+                    .put("bytes", each.backup().bytes())
+                    .put("savedAt", each.time().toString())
+                    .put("kept", each.isKept());
+        }
+        ArrayNode failures = result.putArray("failed");
+        failed.forEach((name, error) -> failures.addObject().put("group", name).put("problem", error.message()));
+        return result;
     }
 }

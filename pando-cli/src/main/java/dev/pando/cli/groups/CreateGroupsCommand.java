@@ -14,9 +14,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "create",
         description = {
-            "Creates groups on the hosts that have the fewest replicas. Changes nothing if a name exists on any host,"
-                    + " or a host does not respond.",
-            "If it is interrupted, run it again with --if-not-exists.",
+            "Creates groups on the healthy hosts that have the fewest replicas, spread over zones. Changes nothing if"
+                    + " a name exists.",
             "With --json: one object with created (the names of the groups that were created or completed)."
         })
 final class CreateGroupsCommand extends GroupsSubcommand {

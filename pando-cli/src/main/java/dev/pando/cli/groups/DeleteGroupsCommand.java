@@ -21,6 +21,7 @@ import picocli.CommandLine.Option;
         description = {
             "Permanently deletes groups and their data. Also succeeds if a group does not exist, unless its NAME"
                     + " exists with other --shards or in another letter case.",
+            "A group needs no quorum for this. A host that is down deletes its replicas when it returns.",
             "With --json: one object with deleted (the names of the groups that existed)."
         })
 final class DeleteGroupsCommand extends GroupsSubcommand {
@@ -30,7 +31,7 @@ final class DeleteGroupsCommand extends GroupsSubcommand {
     @Option(
             names = "--cluster",
             paramLabel = "ID",
-            description = "Delete only this cluster of a name that was started more than once.")
+            description = "Delete only this cluster: an orphan, or one of a name that was started more than once.")
     private @Nullable String cluster;
 
     DeleteGroupsCommand(CliContext environment) {

@@ -4,12 +4,12 @@ import dev.pando.GroupListing;
 import dev.pando.cli.options.Shards;
 import dev.pando.cli.support.CommandException;
 import dev.pando.recipes.ShardedMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -48,14 +48,15 @@ final class GroupSelection {
         return shards == null ? List.of(name) : ShardedMap.groups(name, shards);
     }
 
-    /** @throws CommandException if a selected group is not in the listing */
-    void requireAllIn(GroupListing listing) {
-        Set<String> existing = namesIn(listing);
-        for (String name : groups()) {
-            if (!existing.contains(name)) {
-                throw new CommandException("no host that responded has a group '" + name + "'; "
-                        + correction(existing, listing).orElse(HOW_TO_LIST));
-            }
+    /** @throws CommandException if no selected group is in the listing, or a name was probably mistyped */
+    void requireAnyIn(GroupListing listing) {
+        Set<String> existing = byName(listing).keySet();
+        List<String> absent =
+                groups().stream().filter(name -> !existing.contains(name)).toList();
+        Optional<String> correction = correction(existing, listing);
+        if (correction.isPresent() || absent.size() == groups().size()) {
+            throw new CommandException(
+                    "no host that responded has a group '" + absent.get(0) + "'; " + correction.orElse(HOW_TO_LIST));
         }
     }
 
@@ -65,7 +66,7 @@ final class GroupSelection {
      * @param matched the groups that were found
      */
     Optional<String> correction(Set<String> matched, GroupListing listing) {
-        Set<String> existing = namesIn(listing);
+        Set<String> existing = byName(listing).keySet();
         return names.stream()
                 .filter(name -> groupsOf(name).stream().noneMatch(matched::contains))
                 .flatMap(name -> existing.stream().flatMap(group -> correction(name, group).stream()))
@@ -86,8 +87,11 @@ final class GroupSelection {
                 .map(meant -> "names are case-sensitive: did you mean '" + meant + "'?");
     }
 
-    private static Set<String> namesIn(GroupListing listing) {
-        return listing.groups().stream().map(GroupListing.Group::name).collect(Collectors.toCollection(TreeSet::new));
+    /** Returns the groups that are no orphans, in the listing's order. */
+    static Map<String, GroupListing.Group> byName(GroupListing listing) {
+        Map<String, GroupListing.Group> groups = new LinkedHashMap<>();
+        listing.groups().stream().filter(group -> !group.isOrphan()).forEach(group -> groups.put(group.name(), group));
+        return groups;
     }
 
     /** Counts groups for a message, and names a single one. */

@@ -12,8 +12,8 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND",
         description = {
             "Lists, creates, deletes, backs up and moves the groups of hosts.",
-            "These commands find all hosts that share a group with those in --via. An empty host receives replicas"
-                    + " only if it is in --via. They keep no state: run an interrupted one again."
+            "One host of a fleet is enough for --via. The first change makes a fleet of standalone hosts in --via."
+                    + " The fleet records a change as an operation, which continues if the command is interrupted."
         })
 public final class GroupsCommand implements Runnable {
     @Spec
@@ -32,6 +32,12 @@ public final class GroupsCommand implements Runnable {
                 .addSubcommand(new ReplicaCommand.Replace(environment))
                 .addSubcommand(new MoveCommand.Rebalance(environment))
                 .addSubcommand(new MoveCommand.Drain(environment))
+                .addSubcommand(new FleetCommands.Undrain(environment))
+                .addSubcommand(new FleetCommands.RemoveHost(environment))
+                .addSubcommand(new FleetCommands.Rebuild(environment))
+                .addSubcommand(new Operations.ListAll(environment))
+                .addSubcommand(new Operations.Follow(environment))
+                .addSubcommand(new Operations.Cancel(environment))
                 .addSubcommand(new WaitToStopCommand(environment));
     }
 

@@ -13,17 +13,11 @@ import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.Failures;
 import dev.pando.cli.support.TerminalText;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** A command that works on the groups of the hosts at {@code --via}. */
 abstract class GroupsSubcommand implements Callable<Integer> {
-    /** How the library's messages end if a creation or a restore can be completed. */
-    private static final Pattern JAVA_ADVICE =
-            Pattern.compile("(To complete an unfinished \\w+), [a-z ]*ensure\\(\\)\\.$");
-
     final CliContext environment;
 
     @Mixin
@@ -45,23 +39,28 @@ abstract class GroupsSubcommand implements Callable<Integer> {
     @Override
     public final Integer call() {
         checkArguments();
-        try (PandoClient hosts = connection.connect(environment.library())) {
-            run(hosts, ConnectionOptions.groupsOf(hosts).orElseThrow(this::notAHost));
+        OperationProgress progress = new OperationProgress(environment.err(), connection.asFlags());
+        try (progress;
+                PandoClient hosts = connection.connect(environment.library())) {
+            run(
+                    hosts,
+                    ConnectionOptions.groupsOf(hosts)
+                            .orElseThrow(this::notAHost)
+                            .withProgress(progress::report));
         } catch (RaftException e) {
-            throw withCliAdvice(e);
+            String message = withCliAdvice(Failures.messageOf(e)).replace("Follow or cancel it.", progress.advice());
+            throw message.equals(e.getMessage())
+                    ? e
+                    : new CommandException(ErrorReport.of(e).exitCode(), message, e);
         }
         return ExitCode.OK.code();
     }
 
-    private static RuntimeException withCliAdvice(RaftException error) {
-        Matcher advice = JAVA_ADVICE.matcher(Failures.messageOf(error));
-        if (!advice.find()) {
-            return error;
-        }
-        return new CommandException(
-                ErrorReport.of(error).exitCode(),
-                advice.replaceFirst("$1, run the command again with --if-not-exists."),
-                error);
+    /** Replaces the Java methods that a message of the library recommends by commands and flags. */
+    static String withCliAdvice(String message) {
+        return message.replace("call ensure()", "add --if-not-exists")
+                .replaceAll("\\w+\\(\\) \\((pando [a-z -]+)\\)", "`$1`")
+                .replace("call `", "run `");
     }
 
     private CommandException notAHost() {

@@ -2,14 +2,17 @@ package dev.pando.cli.groups;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.Fleet;
 import dev.pando.GroupListing;
 import dev.pando.Groups;
 import dev.pando.PandoClient;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.TextTable;
 import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.TerminalText;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -17,10 +20,14 @@ import picocli.CommandLine.Command;
 @Command(
         name = "list",
         description = {
-            "Lists the groups with their leaders and replicas, the hosts with their loads, and any trouble.",
-            "With --json: one object with groups and hosts. Each group has name, clusterId, leader (an address), term,"
-                    + " commitIndex, trouble, and replicas with host, member, role, state and problem. Each host has"
-                    + " address, replicas, leaders, reachable and problem. Unknown values are null."
+            "Lists the groups with their leaders and replicas, the hosts with their zones and loads, the running"
+                    + " operations, and any trouble. Exits with 1 if a group is down: it lacks a healthy leader or a"
+                    + " healthy majority. Orphans do not count.",
+            "With --json: one object with groups, hosts and fleet. Each group has name, clusterId, leader (an address),"
+                    + " term, commitIndex, trouble, canServe, orphan, and replicas with host, member, role, state and"
+                    + " problem. Each host has address, replicas, leaders, reachable, problem, condition, zone, drained"
+                    + " and voter (in the metadata group). The fleet has id, controller, problem and the running"
+                    + " operations, and is null for standalone hosts. Unknown values are null."
         })
 final class ListGroupsCommand extends GroupsSubcommand {
     ListGroupsCommand(CliContext environment) {
@@ -31,12 +38,25 @@ final class ListGroupsCommand extends GroupsSubcommand {
     void run(PandoClient hosts, Groups groups) {
         GroupListing listing = groups.list();
         println(json ? Json.line(toJson(listing)) : toText(listing));
+        List<String> down = listing.groups().stream()
+                .filter(group -> !group.isOrphan() && !group.canServe())
+                .map(GroupListing.Group::name)
+                .toList();
+        if (!down.isEmpty()) {
+            throw new CommandException(GroupSelection.describe(down) + " cannot serve; start or fix the hosts that the"
+                    + " listing names. If a majority is permanently lost, use `pando recover --lost` on a survivor");
+        }
     }
 
     private static String toText(GroupListing listing) {
-        String troubles = Stream.concat(
+        String troubles = Stream.of(
+                        listing.fleet().stream().map(fleet -> withCliAdvice(fleet.problem())),
+                        listing.fleet().stream()
+                                .flatMap(ListGroupsCommand::running)
+                                .map(Operations::describe),
                         listing.groups().stream().map(ListGroupsCommand::trouble),
                         listing.hosts().stream().map(GroupListing.HostLoad::problem))
+                .flatMap(lines -> lines)
                 .filter(line -> !line.isEmpty())
                 .map(TerminalText::escape)
                 .collect(Collectors.joining(System.lineSeparator()));
@@ -59,11 +79,18 @@ final class ListGroupsCommand extends GroupsSubcommand {
                     group.replicas().stream().map(ListGroupsCommand::describe).collect(Collectors.joining(", "));
             table.row(List.of(
                     group.name(),
-                    group.trouble().isEmpty() ? "ok" : "trouble",
+                    state(group),
                     TerminalText.escape(group.leader().orElse("-")),
                     TerminalText.escape(replicas)));
         }
         return table.toString();
+    }
+
+    private static String state(GroupListing.Group group) {
+        if (group.isOrphan()) {
+            return "orphan";
+        }
+        return !group.canServe() ? "down" : group.trouble().isEmpty() ? "ok" : "trouble";
     }
 
     private static String describe(GroupListing.Replica replica) {
@@ -78,15 +105,33 @@ final class ListGroupsCommand extends GroupsSubcommand {
     }
 
     private static String hostTable(GroupListing listing) {
-        TextTable table = new TextTable(List.of("HOST", "STATE", "REPLICAS", "LEADERS"));
+        TextTable table = new TextTable(List.of("HOST", "STATE", "REPLICAS", "LEADERS", "ZONE", "METADATA"));
         for (GroupListing.HostLoad host : listing.hosts()) {
+            Fleet.HostState state = stateOf(host, listing);
+            boolean isController = listing.fleet().flatMap(Fleet::controller).equals(Optional.of(host.address()));
             table.row(List.of(
                     TerminalText.escape(host.address()),
-                    host.isReachable() ? "ok" : "unreachable",
+                    TerminalText.escape(state.condition()) + (state.isDrained() ? ",drained" : ""),
                     TextTable.number(host.replicas()),
-                    TextTable.number(host.leaders())));
+                    TextTable.number(host.leaders()),
+                    state.zone().isEmpty() ? "-" : TerminalText.escape(state.zone()),
+                    isController ? "controller" : state.isVoter() ? "voter" : "-"));
         }
         return table.toString();
+    }
+
+    /** Also describes a host that is in no fleet. */
+    private static Fleet.HostState stateOf(GroupListing.HostLoad host, GroupListing listing) {
+        return listing.fleet().stream()
+                .flatMap(fleet -> fleet.hosts().stream())
+                .filter(state -> state.address().equals(host.address()))
+                .findFirst()
+                .orElse(new Fleet.HostState(
+                        host.address(), "", false, false, host.isReachable() ? "ok" : "unreachable"));
+    }
+
+    private static Stream<Fleet.Operation> running(Fleet fleet) {
+        return fleet.operations().stream().filter(operation -> operation.state() == Fleet.Operation.State.RUNNING);
     }
 
     private static ObjectNode toJson(GroupListing listing) {
@@ -100,6 +145,8 @@ final class ListGroupsCommand extends GroupsSubcommand {
                     .put("term", group.term())
                     .put("commitIndex", group.commitIndex())
                     .put("trouble", group.trouble())
+                    .put("canServe", !group.isOrphan() && group.canServe())
+                    .put("orphan", group.isOrphan())
                     .putArray("replicas");
             for (GroupListing.Replica replica : group.replicas()) {
                 replicas.addObject()
@@ -112,13 +159,28 @@ final class ListGroupsCommand extends GroupsSubcommand {
         }
         ArrayNode hosts = result.putArray("hosts");
         for (GroupListing.HostLoad host : listing.hosts()) {
+            Fleet.HostState state = stateOf(host, listing);
             hosts.addObject()
                     .put("address", host.address())
                     .put("replicas", host.replicas())
                     .put("leaders", host.leaders())
                     .put("reachable", host.isReachable())
-                    .put("problem", host.problem());
+                    .put("problem", host.problem())
+                    .put("condition", state.condition())
+                    .put("zone", state.zone())
+                    .put("drained", state.isDrained())
+                    .put("voter", state.isVoter());
         }
+        result.set("fleet", listing.fleet().map(ListGroupsCommand::toJson).orElse(null));
+        return result;
+    }
+
+    private static ObjectNode toJson(Fleet fleet) {
+        ObjectNode result = Json.object()
+                .put("id", fleet.id().map(Object::toString).orElse(null))
+                .put("controller", fleet.controller().orElse(null))
+                .put("problem", fleet.problem());
+        running(fleet).map(Operations::toJson).forEach(result.putArray("operations")::add);
         return result;
     }
 }

@@ -10,6 +10,7 @@ import dev.pando.cli.options.ViaConverter;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.TerminalText;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -90,7 +91,7 @@ abstract class MoveCommand extends GroupsSubcommand {
     @Command(
             name = "rebalance",
             description = {
-                "Evens out the replicas and then the leaders over the hosts. Name a new host in --via. Also replaces"
+                "Evens out the replicas and then the leaders over the hosts that are not drained. Also replaces"
                         + " the replicas of a host that has lost its disk.",
                 "A new replica catches up before it takes the old one's vote. Groups in trouble stay where they are.",
                 JSON_HELP
@@ -101,7 +102,7 @@ abstract class MoveCommand extends GroupsSubcommand {
                 split = ",",
                 paramLabel = ViaConverter.LABEL,
                 converter = ViaConverter.class,
-                description = "Also empty these hosts, which may be dead.")
+                description = "Also drain these hosts, which may be dead.")
         private List<String> drained = List.of();
 
         Rebalance(CliContext environment) {
@@ -114,7 +115,14 @@ abstract class MoveCommand extends GroupsSubcommand {
             for (String host : drained) {
                 all = all.drain(host);
             }
-            return groups.rebalance(all);
+            RebalanceReport report = groups.rebalance(all);
+            List<String> warnings = new ArrayList<>(report.warnings());
+            groups.list().fleet().stream()
+                    .flatMap(fleet -> fleet.hosts().stream())
+                    .filter(host -> host.isDrained() && !host.condition().equals("unreachable"))
+                    .forEach(host -> warnings.add("Host " + host.address()
+                            + " stays drained until `pando groups undrain " + host.address() + "`."));
+            return new RebalanceReport(report.steps(), warnings);
         }
     }
 
@@ -122,7 +130,7 @@ abstract class MoveCommand extends GroupsSubcommand {
             name = "drain",
             description = {
                 "Moves all replicas off a host, which may be dead, and nothing else. Changes nothing if too few hosts"
-                        + " would remain.",
+                        + " would remain. The host receives no replicas until `pando groups undrain`.",
                 JSON_HELP
             })
     static final class Drain extends MoveCommand {

@@ -1,6 +1,7 @@
 package dev.pando.cli.groups;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.GroupListing;
 import dev.pando.Groups;
 import dev.pando.PandoClient;
 import dev.pando.cli.output.BackupFile;
@@ -20,9 +21,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "restore",
         description = {
-            "Creates groups from backups, which it sends to the hosts. Changes nothing if a backup is corrupt, a name"
-                    + " exists on any host, or a host does not respond.",
-            "If it is interrupted, run it again with --if-not-exists.",
+            "Creates groups from backups. Changes nothing if a backup is corrupt or a name exists. The operation is"
+                    + " recorded once all files have been sent to the hosts.",
             "With --json: one object with restored (the names of the groups that were created)."
         })
 final class RestoreGroupsCommand extends GroupsSubcommand {
@@ -79,19 +79,29 @@ final class RestoreGroupsCommand extends GroupsSubcommand {
         return Files.isDirectory(source) ? BackupFile.of(source, group) : source;
     }
 
+    private List<String> withTooFewVoters(Groups groups, List<String> names) {
+        return GroupSelection.byName(groups.list()).values().stream()
+                .filter(group ->
+                        group.replicas().stream().filter(StopBlockers::isVoter).count() < replicas)
+                .map(GroupListing.Group::name)
+                .filter(names::contains)
+                .toList();
+    }
+
     @Override
     void run(PandoClient hosts, Groups groups) {
         List<String> names = selection.groups();
         Map<String, Path> backups = new LinkedHashMap<>();
         names.forEach(name -> backups.put(name, fileOf(name)));
-        if (mayExist) {
-            groups.list().groups().forEach(group -> backups.remove(group.name()));
-        }
+        Map<String, GroupListing.Group> listed = mayExist ? GroupSelection.byName(groups.list()) : Map.of();
+        listed.keySet().forEach(backups::remove);
         groups.restore(backups, replicas, advanceIndexBy);
         List<String> existing =
                 names.stream().filter(name -> !backups.containsKey(name)).toList();
-        if (!existing.isEmpty()) {
-            List<String> unused = groups.ensure(existing, replicas);
+        // Only these, because ensure would create an empty group in place of one that was deleted during the restore.
+        List<String> incomplete = existing.isEmpty() ? List.of() : withTooFewVoters(groups, existing);
+        if (!incomplete.isEmpty()) {
+            List<String> unused = groups.ensure(incomplete, replicas);
         }
         List<String> restored = List.copyOf(backups.keySet());
         ObjectNode result = Json.object();

@@ -1,13 +1,16 @@
 package dev.pando.cli.groups;
 
+import dev.pando.Fleet;
 import dev.pando.GroupListing;
 import dev.pando.GroupListing.Group;
 import dev.pando.GroupListing.Replica;
 import dev.pando.core.membership.ClusterId;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -25,11 +28,14 @@ final class StopBlockers {
         Map<Optional<ClusterId>, Long> committed = new HashMap<>();
         earlier.groups().forEach(group -> committed.put(group.cluster(), group.commitIndex()));
         Map<String, Affected> byCause = new TreeMap<>();
-        for (Group group : now.groups()) {
-            if (!countsForQuorum(host, group)) {
+        List<Group> groups = new ArrayList<>(now.groups());
+        now.fleet().ifPresent(fleet -> groups.add(metadataGroup(fleet)));
+        for (Group group : groups) {
+            if (group.isOrphan() || !countsForQuorum(host, group)) {
                 continue;
             }
-            long required = committed.getOrDefault(group.cluster(), group.commitIndex());
+            long required =
+                    group.cluster().isEmpty() ? 0 : committed.getOrDefault(group.cluster(), group.commitIndex());
             // Unhealthy replicas do not wait for each other or for learners, or no fix could be deployed.
             boolean isHealthy = group.replicas().stream()
                     .noneMatch(replica ->
@@ -47,6 +53,25 @@ final class StopBlockers {
                 .collect(Collectors.joining(", "));
     }
 
+    /** A host that is full still votes. An unhealthy one has a stalled disk. */
+    private static Group metadataGroup(Fleet fleet) {
+        List<Replica> voters = new ArrayList<>();
+        for (Fleet.HostState host : fleet.hosts()) {
+            if (host.isVoter()) {
+                boolean isAbsent = Set.of("unreachable", "enrolling").contains(host.condition());
+                String problem = host.condition().equals("unhealthy") ? host.condition() : "";
+                voters.add(new Replica(
+                        host.address(),
+                        Optional.empty(),
+                        "voter",
+                        isAbsent ? host.condition() : "running",
+                        problem,
+                        0));
+            }
+        }
+        return new Group("the metadata group", Optional.empty(), fleet.controller(), 0, 0, voters, "");
+    }
+
     private record Affected(String firstGroup, int more) {
         Affected andAnother(Affected unused) {
             return new Affected(firstGroup, more + 1);
@@ -59,13 +84,16 @@ final class StopBlockers {
 
     /** A group that has lost its quorum already has nothing to protect, and the restart may be what fixes it. */
     private static boolean countsForQuorum(String host, Group group) {
+        return hasQuorum(group)
+                && group.replicas().stream()
+                        .anyMatch(replica -> replica.host().equals(host) && isVoter(replica) && isRunning(replica));
+    }
+
+    /** Returns whether a majority of the voters runs, so that the group has a leader or can elect one. */
+    static boolean hasQuorum(Group group) {
         List<Replica> voters =
                 group.replicas().stream().filter(StopBlockers::isVoter).toList();
-        List<String> running = voters.stream()
-                .filter(StopBlockers::isRunning)
-                .map(Replica::host)
-                .toList();
-        return running.contains(host) && 2 * running.size() > voters.size();
+        return 2 * voters.stream().filter(StopBlockers::isRunning).count() > voters.size();
     }
 
     /** A learner counts as missing, because it may be replacing a voter that is already removed. */
@@ -83,7 +111,7 @@ final class StopBlockers {
         return isLearner || replica.commitIndex() < requiredIndex ? "catching up" : "";
     }
 
-    private static boolean isVoter(Replica replica) {
+    static boolean isVoter(Replica replica) {
         return replica.role().equals("voter") || replica.role().equals("leader");
     }
 

@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
         name = "wait-to-stop",
         description = {
             "Waits until a host can be stopped: in each group where it votes, every other voter is healthy and has"
-                    + " caught up. Groups that have no quorum anyway are ignored. The wait has no time limit.",
+                    + " caught up. If it votes in the metadata group, the other voters must be up. Orphans, and groups"
+                    + " that have no quorum anyway, are ignored. The wait has no timeout.",
             "With --json: one object with host."
         })
 final class WaitToStopCommand extends GroupsSubcommand {

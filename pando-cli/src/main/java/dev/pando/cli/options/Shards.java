@@ -34,7 +34,9 @@ public record Shards(String map, int count) {
         if (map != null && count != null) {
             return new Shards(map, count);
         }
-        List<GroupListing.Group> listed = groups.list().groups();
+        List<GroupListing.Group> listed = groups.list().groups().stream()
+                .filter(group -> !group.isOrphan())
+                .toList();
         if (listed.isEmpty()) {
             throw new CommandException(
                     ExitCode.USAGE,

@@ -42,10 +42,6 @@ public final class BackupFile {
         return directory.resolve(group + EXTENSION);
     }
 
-    public Path path() {
-        return file;
-    }
-
     /** Backs up the client's cluster or group. */
     public Backup save(PandoClient connected) {
         try {

@@ -2,6 +2,7 @@ package dev.pando.cli.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.Fleet;
 import dev.pando.GroupListing;
 import dev.pando.GroupListing.Group;
 import dev.pando.GroupListing.Replica;
@@ -59,6 +60,35 @@ final class StopBlockersTest {
         GroupListing listing = listing(group("g", replicas));
 
         assertThat(StopBlockers.describe("a", listing, listing)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        a ok; b ok; c full                 | ''
+        a ok                               | ''
+        a full; b ok; c unreachable        | c (unreachable in the metadata group)
+        a ok; b unreachable; c unreachable | ''
+        a ok; b ok; c unhealthy            | c (unhealthy in the metadata group)
+        a unhealthy; b ok; c unhealthy     | ''
+        b ok; c ok; d unreachable          | ''
+        """)
+    void aVoterOfTheMetadataGroupWaitsForTheOtherVoters(String voters, String expected) {
+        List<Fleet.HostState> hosts = Stream.of((voters + "; spare unreachable").split("; ", -1))
+                .map(host -> host.split(" ", -1))
+                .map(word -> new Fleet.HostState(word[0], "", false, !word[0].equals("spare"), word[1]))
+                .toList();
+        Fleet fleet = new Fleet(Optional.empty(), Optional.empty(), "", hosts, List.of());
+        GroupListing listing = new GroupListing(List.of(), List.of(), Optional.of(fleet));
+
+        assertThat(StopBlockers.describe("a", listing, listing)).isEqualTo(expected);
+    }
+
+    @Test
+    void anOrphanBlocksNothing() {
+        Group g = group("g", "a leader running 9; b voter running 9; c voter unreachable 0");
+        GroupListing listing = listing(new Group("g", g.cluster(), g.leader(), 1, 9, g.replicas(), "", true));
+
+        assertThat(StopBlockers.describe("a", listing, listing)).isEmpty();
     }
 
     @Test

@@ -1,0 +1,99 @@
+package dev.pando.cli.groups;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.GroupListing;
+import dev.pando.Groups;
+import dev.pando.PandoClient;
+import dev.pando.cli.options.ViaConverter;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.support.CliContext;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** The commands that change which hosts a fleet has and uses. None of them moves a replica. */
+final class FleetCommands {
+    private FleetCommands() {}
+
+    @Command(
+            name = "undrain",
+            description = {
+                "Lets a drained host receive replicas again, and cancels its running drains.",
+                "With --json: one object with host."
+            })
+    static final class Undrain extends GroupsSubcommand {
+        @Parameters(paramLabel = ViaConverter.LABEL, converter = ViaConverter.class, description = "The drained host.")
+        private String host = "";
+
+        Undrain(CliContext environment) {
+            super(environment);
+        }
+
+        @Override
+        void run(PandoClient hosts, Groups groups) {
+            groups.undrain(host);
+            print(
+                    Json.object().put("host", host),
+                    host + " can receive replicas; `pando groups rebalance` moves some there");
+        }
+    }
+
+    @Command(
+            name = "remove-host",
+            description = {
+                "Makes the fleet forget a host that is permanently down. This moves no replica, so drain the host"
+                        + " first. If it ever starts again, it rejoins the fleet.",
+                "With --json: one object with host and removed (false if the fleet did not have it)."
+            })
+    static final class RemoveHost extends GroupsSubcommand {
+        @Parameters(
+                paramLabel = ViaConverter.LABEL,
+                converter = ViaConverter.class,
+                description = "The host, spelled as `pando groups list` does.")
+        private String host = "";
+
+        RemoveHost(CliContext environment) {
+            super(environment);
+        }
+
+        @Override
+        void run(PandoClient hosts, Groups groups) {
+            boolean isRemoved = groups.removeHost(host);
+            print(
+                    Json.object().put("host", host).put("removed", isRemoved),
+                    isRemoved
+                            ? "removed host " + host
+                            : "the fleet has no host " + host + "; `pando groups list` shows the addresses");
+        }
+    }
+
+    @Command(
+            name = "rebuild-fleet",
+            description = {
+                "Builds a new fleet from the hosts that respond, after the metadata group has permanently lost its"
+                        + " majority. Start all surviving hosts first. Deletes no group, and forgets all operations.",
+                "With --json: one object with unreachable (the hosts to drain and remove next)."
+            })
+    static final class Rebuild extends GroupsSubcommand {
+        Rebuild(CliContext environment) {
+            super(environment);
+        }
+
+        @Override
+        void run(PandoClient hosts, Groups groups) {
+            groups.rebuildFleet();
+            List<String> lost = groups.list().hosts().stream()
+                    .filter(host -> !host.isReachable())
+                    .map(GroupListing.HostLoad::address)
+                    .toList();
+            ObjectNode result = Json.object();
+            lost.forEach(result.putArray("unreachable")::add);
+            print(
+                    result,
+                    "rebuilt the fleet"
+                            + (lost.isEmpty()
+                                    ? ""
+                                    : "; next, drain and remove the lost hosts: " + String.join(", ", lost)));
+        }
+    }
+}
