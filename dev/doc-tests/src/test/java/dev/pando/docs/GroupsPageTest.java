@@ -1,0 +1,176 @@
+package dev.pando.docs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Fleet;
+import dev.pando.GroupListing;
+import dev.pando.PandoClient;
+import dev.pando.cli.Main;
+import dev.pando.cli.lab.process.Await;
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.PandoFacade;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs every shell line of the page on hosts and groups, in order, in this process. Only ports, directories and the
+ * election timeout differ. A line must exit with 0, and its comment may state another result or something to wait for.
+ */
+@Tag("slow")
+final class GroupsPageTest {
+    private static final Pattern ASSIGNMENT = Pattern.compile("(?:export )?(\\w+)=(\\S+)");
+    private static final Pattern START = Pattern.compile("(pando host .*) & (\\w+)=\\$!");
+    private static final Pattern STOP = Pattern.compile("kill (.*); wait \\1");
+    private static final Pattern PORT = Pattern.compile(":102\\d\\d");
+
+    @TempDir
+    private Path folder;
+
+    private final Map<String, String> variables = new HashMap<>(Map.of("PANDO_ELECTION_TIMEOUT", "500ms"));
+    private final Map<String, String> ports = new HashMap<>();
+    private final Map<String, RunningHost> hosts = new HashMap<>();
+    private final StringBuilder transcript = new StringBuilder();
+
+    private record RunningHost(Pipe input, CompletableFuture<Integer> exitCode) {}
+
+    @AfterEach
+    void stopHosts() throws IOException {
+        stop(List.copyOf(hosts.keySet()));
+    }
+
+    @Test
+    @Timeout(300)
+    void allCommandsWorkFromTopToBottom() {
+        List<String> lines = Documentation.PAGES.stream()
+                .filter(page -> page.name().equals("docs/operations/groups.md"))
+                .flatMap(page -> page.snippets().stream())
+                .filter(snippet -> !snippet.language().equals("java"))
+                .flatMap(snippet -> snippet.text().lines())
+                .map(line -> PORT.matcher(line)
+                        .replaceAll(port -> ports.computeIfAbsent(port.group(), unused -> unusedPort())))
+                .toList();
+        for (String line : lines) {
+            transcript.append("$ ").append(line).append('\n');
+            String[] parts = line.split(" +# ", 2);
+            try {
+                run(parts[0], parts.length > 1 ? parts[1] : "");
+            } catch (Exception | AssertionError e) {
+                throw new AssertionError("The last of these lines failed:\n" + transcript, e);
+            }
+        }
+
+        assertThat(transcript).doesNotContain("recovered 0 group", "nothing was changed\n", "_fleet");
+        GroupListing listing = list();
+        assertThat(listing.hosts()).hasSize(3);
+        assertThat(listing.groups())
+                .hasSize(5)
+                .allMatch(group -> group.canServe() && group.replicas().size() == 3);
+    }
+
+    private String unusedPort() {
+        String port = ":" + Scene.freePort();
+        return ports.containsValue(port) ? unusedPort() : port;
+    }
+
+    private void run(String command, String comment) throws Exception {
+        Matcher assignment = ASSIGNMENT.matcher(command);
+        Matcher start = START.matcher(command);
+        Matcher stop = STOP.matcher(command);
+        if (comment.startsWith("repeat until") || comment.equals("the loss")) {
+            Await.until(() -> "the fleet has settled: " + list(), Duration.ofSeconds(60), () -> isSettled(list()));
+        }
+        if (assignment.matches()) {
+            variables.put(assignment.group(1), assignment.group(2));
+        } else if (start.matches()) {
+            hosts.put("$" + start.group(2), start(start.group(1)));
+        } else if (stop.matches()) {
+            stop(List.of(stop.group(1).split(" ")));
+        } else {
+            ByteArrayOutputStream output = new ByteArrayOutputStream();
+            int exitCode = execute(command, InputStream.nullInputStream(), output);
+            transcript.append(output.toString(UTF_8));
+            assertThat(exitCode).isEqualTo(comment.equals("exits with 1") ? 1 : 0);
+            if (comment.matches("prints \\w+")) {
+                assertThat("prints " + output.toString(UTF_8).strip()).isEqualTo(comment);
+            }
+        }
+    }
+
+    private GroupListing list() {
+        try (PandoClient client = PandoClient.connect(variables.get("PANDO_VIA"))) {
+            return client.groups().list();
+        }
+    }
+
+    private boolean isSettled(GroupListing listing) {
+        List<Fleet.HostState> ok = listing
+                .fleet()
+                .filter(fleet -> fleet.controller().isPresent())
+                .stream()
+                .flatMap(fleet -> fleet.hosts().stream())
+                .filter(host -> host.condition().equals("ok"))
+                .toList();
+        return ok.size() == hosts.size()
+                && ok.stream().filter(Fleet.HostState::isVoter).count() == (ok.size() < 5 ? 3 : 5)
+                && listing.groups().stream().allMatch(group -> group.canServe() && !group.isOrphan());
+    }
+
+    private RunningHost start(String command) throws Exception {
+        Pipe input = Pipe.open();
+        CompletableFuture<Void> printed = new CompletableFuture<>();
+        ByteArrayOutputStream output = new ByteArrayOutputStream() {
+            @Override
+            public void flush() {
+                printed.complete(null);
+            }
+        };
+        CompletableFuture<Integer> exitCode = CompletableFuture.supplyAsync(
+                () -> execute(command + " --exit-with-stdin", Channels.newInputStream(input.source()), output),
+                task -> new Thread(task, "host").start());
+        CompletableFuture.anyOf(printed, exitCode).get();
+        assertThat(output.toString(UTF_8)).startsWith("host listens");
+        return new RunningHost(input, exitCode);
+    }
+
+    private void stop(List<String> names) throws IOException {
+        List<RunningHost> stopping = names.stream().map(hosts::remove).toList();
+        for (RunningHost host : stopping) {
+            host.input().sink().close();
+        }
+        for (RunningHost host : stopping) {
+            assertThat(host.exitCode().join()).isZero();
+            host.input().source().close();
+        }
+    }
+
+    private int execute(String command, InputStream input, ByteArrayOutputStream output) {
+        assertThat(command).startsWith("pando ");
+        String[] arguments = Stream.of(command.split(" "))
+                .skip(1)
+                .map(word -> word.startsWith("$") ? variables.get(word.substring(1)) : word)
+                .map(word -> word.matches("h\\d|backups") ? folder.resolve(word).toString() : word)
+                .toArray(String[]::new);
+        PrintStream stream = new PrintStream(output, false, UTF_8);
+        return Main.commandLine(new CliContext(PandoFacade.PANDO, input, stream, stream, false, Map.copyOf(variables)))
+                .execute(arguments);
+    }
+}
