@@ -23,10 +23,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -115,16 +115,39 @@ public final class FleetClient {
 
     /** Brings the given hosts, and any more, into one fleet. See {@link Formation#advance}. */
     public CompletableFuture<List<HostInfo>> enrol(List<String> more, boolean excusesDead) {
-        long startNanos = async.loop().nanoTime();
-        AtomicBoolean mayProgress = new AtomicBoolean();
+        Enrolling progress = new Enrolling();
         return hosts.run(() -> async.retry(
-                () -> find(more, false).thenCompose(census -> {
-                    CompletableFuture<List<HostInfo>> step =
-                            new Formation(census).advance(excusesDead, elapsed(startNanos) > retryNanos() / 2);
-                    mayProgress.set(true);
-                    return step;
-                }),
-                failure -> mayProgress.get() && Hosts.isTransient(failure) && elapsed(startNanos) < retryNanos()));
+                () -> find(more, false).thenCompose(census -> progress.advance(census, excusesDead)),
+                progress::mayRetry));
+    }
+
+    /** Times an enrolment from its last progress, because a busy or cold host takes long for each step. */
+    private final class Enrolling {
+        private final Set<String> statesSeen = new HashSet<>();
+        private long progressNanos;
+        private long limitNanos;
+
+        CompletableFuture<List<HostInfo>> advance(Census census, boolean excusesDead) {
+            if (statesSeen.addAll(census.found().stream()
+                    .map(host -> host.address() + host.fleet() + host.isEnrolled() + host.hasQuorum())
+                    .toList())) {
+                progressNanos = async.loop().nanoTime();
+            }
+            boolean isBusy = census.found().stream().anyMatch(HostInfo::hasQuorum)
+                    && census.found().stream()
+                            .anyMatch(host -> !host.isEnrolled()
+                                    && (host.problem().isEmpty()
+                                            || host.problem().equals(HostInfo.ENTERING)));
+            long limit = isBusy ? Math.max(timeoutNanos, 3 * MIN_RETRY_NANOS) : retryNanos();
+            CompletableFuture<List<HostInfo>> step =
+                    new Formation(census).advance(excusesDead, elapsed(progressNanos) > limit / 2);
+            limitNanos = limit;
+            return step;
+        }
+
+        boolean mayRetry(RuntimeException failure) {
+            return limitNanos > 0 && Hosts.isTransient(failure) && elapsed(progressNanos) < limitNanos;
+        }
     }
 
     /** Commits a command, after {@link #enrol}. Returns false if what it was to remove or cancel was gone. */

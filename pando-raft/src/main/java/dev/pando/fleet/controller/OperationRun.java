@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Runs one operation in rounds of surveying, planning and acting, until nothing is left or an obstacle persists. */
 final class OperationRun implements TaskRunner.Owner {
@@ -67,8 +68,8 @@ final class OperationRun implements TaskRunner.Owner {
     private int failuresInRound;
     private long activeNanos;
 
-    /** When the operation last waited for a host or a join. Its groups need time to recover after that. */
-    private long interruptedNanos;
+    /** Since when the operation has been blocked, not counting a wait for a host or a join; null if it is not blocked. */
+    private @Nullable Long blockedNanos;
 
     private long backOffNanos = MIN_BACK_OFF_NANOS;
 
@@ -90,7 +91,6 @@ final class OperationRun implements TaskRunner.Owner {
         this.isReplacement = operation.goal().kind() == Goal.Kind.REPLACE;
         this.progress = new ProgressWriter(mandate, operation);
         this.activeNanos = mandate.nowNanos();
-        this.interruptedNanos = activeNanos;
     }
 
     void round() {
@@ -161,6 +161,7 @@ final class OperationRun implements TaskRunner.Owner {
                 && !attempts.isHopeless(state.operation(token).summary().completed())) {
             hasBegun = true;
             failuresInRound = 0;
+            blockedNanos = null;
             plannedHosts = state.hosts();
             progress.planned(tasks.size());
             return Async.succeeds(runner.run(tasks, goal.parallelism(), this))
@@ -252,11 +253,10 @@ final class OperationRun implements TaskRunner.Owner {
         double elections = isInterrupted
                 ? OUTAGE_ELECTIONS
                 : hasLeftovers ? RESTART_ELECTIONS : hasBegun || !impaired.isEmpty() ? SETTLE_ELECTIONS : 0.5;
-        if (isInterrupted) {
-            interruptedNanos = mandate.nowNanos();
-        }
+        long sinceNanos = blockedNanos == null || isInterrupted ? mandate.nowNanos() : blockedNanos;
+        blockedNanos = sinceNanos;
         if (hasWaited(elections)
-                && (isInterrupted || mandate.nowNanos() - interruptedNanos >= elections * mandate.electionNanos())) {
+                && (isInterrupted || mandate.nowNanos() - sinceNanos >= elections * mandate.electionNanos())) {
             return progress.end(obstacle, List.of());
         }
         return hasWaited(1) ? progress.waitsFor(Failures.messageOf(obstacle)) : completedFuture(false);

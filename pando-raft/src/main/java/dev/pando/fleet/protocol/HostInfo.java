@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param lineage of the fleet that it has entered; the id is {@link ClusterId#UNKNOWN} if there is none
  * @param problem why it is not enrolled although it has a fleet, or was started to form or join one; otherwise empty
  * @param hasQuorum whether it is in contact with a quorum of the metadata group
- * @param neighbours its fleet's hosts; until it is enrolled, also those that its groups name or that are connected
+ * @param neighbours its fleet's hosts; without a fleet, those that its groups name or that are connected
  * @param condition see {@link dev.pando.Fleet.HostState#condition}
  * @param freeSlots how many more replicas it can take
  */
@@ -33,6 +33,9 @@ public record HostInfo(
         String condition,
         int replicas,
         int freeSlots) {
+
+    /** The problem of a host whose enrolment has met no obstacle. */
+    public static final String ENTERING = "The host is entering its fleet.";
 
     /** Describes a host that does not support fleets. */
     public static HostInfo of(HostPacket.ReplicaPage page) {

@@ -51,7 +51,7 @@ final class Enrolment {
     private long nextRepairNanos;
 
     /** Read by any thread. */
-    private volatile String problem = "The host is entering its fleet.";
+    private volatile String problem = HostInfo.ENTERING;
 
     Enrolment(FleetHost host, FleetHost.Resources resources, Hosts hosts, Async async) {
         this.host = host;
@@ -139,6 +139,7 @@ final class Enrolment {
         if (!hasFleet() || other.succeeds(fleet())) {
             stopDiscovery();
             save(other.fleet(), via);
+            problem = HostInfo.ENTERING;
             resources.log().info("This host enters fleet {} through {}.", other.fleet(), other.address());
         }
         if (other.fleet().equals(fleet()) && other.hasQuorum()) {

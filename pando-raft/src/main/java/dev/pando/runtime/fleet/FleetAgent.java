@@ -14,6 +14,7 @@ import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.metadata.Lineage;
 import dev.pando.fleet.metadata.Metadata;
 import dev.pando.fleet.metadata.MetadataGroup;
+import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Hosts;
 import dev.pando.fleet.protocol.Request;
 import dev.pando.internal.Async;
@@ -70,7 +71,7 @@ public final class FleetAgent implements Hosts {
     private volatile boolean hasResumed;
     private @Nullable Controller controller;
     private boolean isTicking;
-    private String reconcileProblem = "The host is reporting its replicas.";
+    private String reconcileProblem = HostInfo.ENTERING;
 
     private record Attachment(MetadataGroup group, Reconciler reconciler) {}
 
