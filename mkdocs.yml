@@ -43,6 +43,7 @@ nav:
       - internals/snapshots.md
       - internals/repair.md
       - internals/hosts.md
+      - internals/fleet.md
       - internals/testing.md
       - internals/decisions.md
       - releasing.md
