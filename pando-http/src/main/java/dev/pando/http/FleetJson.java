@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Combines a host's view of its fleet with a listing of all hosts' groups, as JSON. Stateless. */
 final class FleetJson {
     private static final int MAX_GROUPS = 100;
     private static final String UNKNOWN = "unknown";
+    private static final Set<String> UNIMPAIRED = Set.of("ok", UNKNOWN);
 
     private FleetJson() {}
 
@@ -37,7 +39,7 @@ final class FleetJson {
         return node.put("listingProblem", listed.problem());
     }
 
-    /** Lists each address once. A later source overrides an earlier one, except that unreachable hosts stay so. */
+    /** Lists each address once. A later source overrides an earlier one, except that the first trouble stays. */
     private static Collection<ObjectNode> hosts(Optional<Fleet> fleet, Optional<GroupListing> listing) {
         Map<String, ObjectNode> hosts = new TreeMap<>();
         for (HostLoad load : listing.map(GroupListing::hosts).orElse(List.of())) {
@@ -58,7 +60,7 @@ final class FleetJson {
                     .put("drained", state.isDrained())
                     .put("voter", state.isVoter());
             if (!state.condition().equals(UNKNOWN)
-                    && !host.path("condition").asText().equals("unreachable")) {
+                    && UNIMPAIRED.contains(host.path("condition").asText())) {
                 host.put("condition", state.condition());
             }
         }

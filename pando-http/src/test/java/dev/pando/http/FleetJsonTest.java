@@ -1,0 +1,52 @@
+package dev.pando.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.Fleet;
+import dev.pando.GroupListing;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class FleetJsonTest {
+    @ParameterizedTest
+    @CsvSource({
+        "unknown, ok, ok",
+        "ok, full, full",
+        "unreachable, ok, unreachable",
+        "enrolling, unreachable, unreachable"
+    })
+    void aHostIsListedOnceWithTheTroubleThatEitherSourceReports(String local, String listed, String expected) {
+        GroupListing listing =
+                new GroupListing(List.of(), List.of(new GroupListing.HostLoad("a:1", 0, 0, "")), fleet(listed));
+
+        assertThat(json(fleet(local), listing).findValuesAsText("condition")).containsExactly(expected);
+    }
+
+    @Test
+    void allUnavailableGroupsExceptOrphansAreCountedAndTheFirstHundredAreNamed() {
+        List<GroupListing.Group> groups = IntStream.range(0, 150)
+                .mapToObj(i -> new GroupListing.Group(
+                        "g" + i, Optional.empty(), Optional.empty(), 0, 0, List.of(), "", i == 0))
+                .toList();
+
+        JsonNode listing =
+                json(Optional.empty(), new GroupListing(groups, List.of())).path("listing");
+
+        assertThat(listing.path("unavailable").asInt()).isEqualTo(149);
+        assertThat(listing.findValuesAsText("name")).hasSize(100).startsWith("g1");
+    }
+
+    private static JsonNode json(Optional<Fleet> local, GroupListing listing) {
+        return FleetJson.of(local, new ListingCache.Result(listing, "", 0), 0);
+    }
+
+    private static Optional<Fleet> fleet(String condition) {
+        Fleet.HostState host = new Fleet.HostState("a:1", "", false, true, condition);
+        return Optional.of(new Fleet(Optional.empty(), Optional.empty(), "", List.of(host), List.of()));
+    }
+}
