@@ -6,10 +6,11 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
+import dev.pando.testkit.hosts.FleetOperator;
 import dev.pando.testkit.hosts.GroupHistory;
-import dev.pando.testkit.hosts.GroupOperator;
 import dev.pando.testkit.hosts.HostSupervisor;
 import dev.pando.testkit.hosts.Placement;
+import dev.pando.testkit.hosts.ReplicaOperator;
 import dev.pando.testkit.hosts.SimulatedHost;
 import dev.pando.testkit.hosts.SimulatedHosts;
 import dev.pando.testkit.invariant.Majorities;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What must hold in a run of hosts once its faults have ended. Each method lets time pass, and throws a violation. */
@@ -42,10 +44,17 @@ final class HostChecks {
 
     private final SimulatedHosts hosts;
     private final HostSupervisor supervisor;
-    private final List<GroupOperator> operators;
+    private final List<ReplicaOperator> operators;
+    private final @Nullable FleetOperator fleet;
     private final GroupLoads loads;
 
-    HostChecks(SimulatedHosts hosts, HostSupervisor supervisor, List<GroupOperator> operators, GroupLoads loads) {
+    HostChecks(
+            SimulatedHosts hosts,
+            HostSupervisor supervisor,
+            List<ReplicaOperator> operators,
+            @Nullable FleetOperator fleet,
+            GroupLoads loads) {
+        this.fleet = fleet;
         this.hosts = hosts;
         this.supervisor = supervisor;
         this.operators = operators;
@@ -59,7 +68,7 @@ final class HostChecks {
         hosts.poll(
                 () -> {
                     supervisor.startAll();
-                    return live().stream().allMatch(group -> hasLeaderIfPossible(group, null));
+                    return liveWithMetadata().stream().allMatch(group -> hasLeaderIfPossible(group, null));
                 },
                 SETTLE_NANOS,
                 "every group with a quorum to elect a leader after the faults were healed");
@@ -69,6 +78,11 @@ final class HostChecks {
         return loads.all().stream()
                 .map(load -> load.placement().live())
                 .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private List<GroupHistory> liveWithMetadata() {
+        return Stream.concat(live().stream(), Stream.ofNullable(hosts.fleets().metadata()))
                 .toList();
     }
 
@@ -86,6 +100,19 @@ final class HostChecks {
                                 member.core().configuration().configuration(), runs));
         MemberHistory leader = group.leader();
         return !hasQuorum || (leader != null && leader.machine() != lost);
+    }
+
+    void operationsEnd() {
+        FleetOperator callers = fleet;
+        if (callers != null) {
+            hosts.poll(
+                    () -> {
+                        supervisor.startAll();
+                        return callers.isIdle();
+                    },
+                    SETTLE_NANOS,
+                    () -> "every operation to end after the faults were healed (" + callers.describe() + ")");
+        }
     }
 
     void groupsServe() {
@@ -156,14 +183,14 @@ final class HostChecks {
 
     private void awaitSilence() {
         long endNanos = hosts.world().nowNanos() + SETTLE_NANOS;
-        List<GroupHistory> awake = live();
+        List<GroupHistory> awake = liveWithMetadata();
         while (!awake.isEmpty()) {
             if (hosts.world().nowNanos() > endNanos) {
                 throw new Violation(
                         "IdleGroupsFallSilent", awake + " kept running for " + SETTLE_NANOS / SECOND + " idle seconds");
             }
             hosts.pass(SECOND / 2);
-            awake = live().stream()
+            awake = liveWithMetadata().stream()
                     .filter(group ->
                             group.silentNanos() < (isCorrupted(group) ? SCRUBBED_SILENCE_NANOS : SILENCE_NANOS))
                     .toList();
@@ -178,7 +205,7 @@ final class HostChecks {
     /** Takes a leader's host from quiescent groups, which receive no request that would wake them. */
     void silentGroupsElectLeaders(SeededRandom random) {
         awaitSilence();
-        MemberHistory leader = random.oneOf(live()).leader();
+        MemberHistory leader = random.oneOf(liveWithMetadata()).leader();
         if (leader == null) {
             throw new Violation("Liveness", "a group has fallen silent without a leader");
         }
@@ -193,7 +220,7 @@ final class HostChecks {
                         .cutBoth(lost.host(), other.machine().host()));
         }
         hosts.poll(
-                () -> live().stream().allMatch(group -> hasLeaderIfPossible(group, lost)),
+                () -> liveWithMetadata().stream().allMatch(group -> hasLeaderIfPossible(group, lost)),
                 withinNanos,
                 "every quiescent group with a quorum to elect a leader unprompted after the loss of " + lost);
         hosts.world().network().healAll();
@@ -223,15 +250,31 @@ final class HostChecks {
         hosts.poll(
                 () -> {
                     supervisor.startAll();
-                    return operators.stream().allMatch(GroupOperator::isDone)
-                            && loads.all().stream().allMatch(HostChecks::isLevel);
+                    boolean isPlaced = operators.stream().allMatch(ReplicaOperator::isDone);
+                    if (fleet != null && !isPlaced && hosts.all().stream().allMatch(SimulatedHost::isResumed)) {
+                        fleet.repair();
+                    }
+                    return isPlaced
+                            && (fleet == null || fleet.isIdle())
+                            && loads.all().stream().allMatch(HostChecks::isLevel)
+                            && isFleetWhole();
                 },
                 SETTLE_NANOS,
                 () -> "all replicas to be in place with the same log " + when + " (" + describeUnsettled() + ")");
     }
 
+    /** Returns whether each host that has entered the fleet is in contact with its controller. */
+    private boolean isFleetWhole() {
+        return hosts.all().stream()
+                .flatMap(host -> host.runtime().fleet().stream())
+                .allMatch(view -> view.problem().isEmpty());
+    }
+
     private String describeUnsettled() {
         List<String> reasons = new ArrayList<>();
+        if (fleet != null) {
+            reasons.add(fleet.describe());
+        }
         operators.stream().filter(operator -> !operator.isDone()).forEach(operator -> reasons.add(operator.describe()));
         for (GroupLoad load : loads.all()) {
             if (!isLevel(load)) {

@@ -3,10 +3,15 @@ package dev.pando.testkit;
 import dev.pando.HostOptions;
 import dev.pando.RaftOptions;
 import dev.pando.testkit.fault.HostFaults;
+import dev.pando.testkit.hosts.FleetOperator;
+import dev.pando.testkit.hosts.FleetPlacement;
 import dev.pando.testkit.hosts.GroupHistory;
 import dev.pando.testkit.hosts.GroupOperator;
 import dev.pando.testkit.hosts.HostSupervisor;
+import dev.pando.testkit.hosts.ManualPlacement;
 import dev.pando.testkit.hosts.Placement;
+import dev.pando.testkit.hosts.ReplicaOperator;
+import dev.pando.testkit.hosts.SimulatedHost;
 import dev.pando.testkit.hosts.SimulatedHosts;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.plan.PlanGenerator;
@@ -21,7 +26,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One simulation run of hosts with many groups. It places the groups, starts their workloads and injects the planned
@@ -36,13 +43,20 @@ final class HostRun {
 
     private static final int LARGE_SEGMENT_BYTES = 1 << 20;
 
+    /** The share of fleets that form during the faults. */
+    private static final int EARLY_FAULTS_PER_MILLE = 200;
+
     private final SimulationOptions options;
     private final long seed;
     private final Plan plan;
     private final World world;
     private final SimulatedHosts hosts;
     private final HostSupervisor supervisor;
-    private final List<GroupOperator> operators;
+    private final List<ReplicaOperator> operators;
+
+    /** Null if the hosts are standalone. */
+    private final @Nullable FleetOperator fleet;
+
     private final GroupLoads loads;
     private final HostFaults faults;
     private final Trace trace;
@@ -67,10 +81,12 @@ final class HostRun {
         IntStream.range(0, plan.members()).forEach(number -> hosts.add());
         supervisor = new HostSupervisor(hosts);
         SeededRandom random = world.newRandom("placements");
-        List<Placement> placements = IntStream.range(0, options.groups())
-                .mapToObj(number -> new Placement(nameOf(number), hosts, random))
-                .toList();
-        operators = placements.stream().map(this::newOperator).toList();
+        List<String> names =
+                IntStream.range(0, options.groups()).mapToObj(HostRun::nameOf).toList();
+        fleet = options.standalone() ? null : new FleetOperator(hosts, names, reporter::happened);
+        operators = names.stream().map(name -> newOperator(name, random)).toList();
+        List<Placement> placements =
+                operators.stream().map(ReplicaOperator::placement).toList();
         loads = new GroupLoads(
                 hosts, placements, plan.workload(), options.plan().operations());
         faults = new HostFaults(
@@ -96,12 +112,12 @@ final class HostRun {
         return world.newRandom("segments of " + group).happens(LARGE_SEGMENTS_PER_MILLE);
     }
 
-    private GroupOperator newOperator(Placement placement) {
-        return new GroupOperator(
-                placement,
-                hosts,
-                supervisor,
-                (host, step) -> reporter.happened(host.machine(), "is asked to " + step + " " + placement.name()));
+    private ReplicaOperator newOperator(String name, SeededRandom random) {
+        BiConsumer<SimulatedHost, ReplicaOperator.Step> onStep =
+                (host, step) -> reporter.happened(host.machine(), "is asked to " + step + " " + name);
+        return fleet == null
+                ? new GroupOperator(new ManualPlacement(name, hosts, random), hosts, supervisor, onStep)
+                : new ReplicaOperator(new FleetPlacement(name, hosts, fleet), hosts, supervisor, onStep);
     }
 
     private void observe(GroupHistory group) {
@@ -143,15 +159,22 @@ final class HostRun {
     }
 
     private void runPhases() {
-        HostChecks checks = new HostChecks(hosts, supervisor, operators, loads);
+        HostChecks checks = new HostChecks(hosts, supervisor, operators, fleet, loads);
         supervisor.startAll();
         operate();
-        checks.awaitSettled("at the start");
+        if (fleet != null && world.newRandom("formation").happens(EARLY_FAULTS_PER_MILLE)) {
+            fleet.repair();
+        } else {
+            checks.awaitSettled("at the start");
+        }
 
         plan.faults().stream()
                 .filter(fault -> options.plan().allows(fault.number()))
                 .forEach(faults::plan);
         loads.begin();
+        if (fleet != null) {
+            fleet.callFor(plan.faultNanos());
+        }
         hosts.pass(plan.faultNanos());
 
         reporter.happened(null, "all faults end");
@@ -160,6 +183,7 @@ final class HostRun {
         isOperated = false;
         checks.groupsElectLeadersAfterHealing();
         isOperated = true;
+        checks.operationsEnd();
         checks.groupsServe();
         checks.idleGroupsFallSilentAndKeepTime();
         reporter.happened(null, "a host is lost");
@@ -170,7 +194,7 @@ final class HostRun {
 
     private void operate() {
         if (isOperated) {
-            operators.forEach(GroupOperator::step);
+            operators.forEach(ReplicaOperator::step);
             loads.tend();
         }
         world.time().schedule(OPERATOR_INTERVAL_NANOS, this::operate);

@@ -33,7 +33,7 @@ public final class Simulation {
         return options.groups() == 0
                 ? situations(options.logUse())
                 : Arrays.stream(Situation.values())
-                        .filter(Situation::isGoalWithGroups)
+                        .filter(situation -> situation.isGoalWithGroups(options.standalone()))
                         .map(Situation::name)
                         .toList();
     }

@@ -21,6 +21,8 @@ import java.util.Set;
  * @param groups 0, the default, for a single cluster; otherwise the number of groups, at most 100. The members are then
  *     {@linkplain dev.pando.Host hosts}, state machines consume the logs, and only the faults that
  *     {@linkplain FaultKind#canOccur can occur} with groups are injected
+ * @param standalone whether hosts form no fleet, so that a simulated operator places the groups instead of the
+ *     controller; false by default
  * @apiNote Application API.
  * @since 0.1
  */
@@ -33,7 +35,8 @@ public record SimulationOptions(
         Set<FaultKind> often,
         LogUse logUse,
         PlanLimits plan,
-        int groups) {
+        int groups,
+        boolean standalone) {
 
     private static final int MAX_GROUPS = 100;
 
@@ -62,6 +65,20 @@ public record SimulationOptions(
         often = copyOf(often);
     }
 
+    /** Creates options whose hosts, if there are groups, form a fleet. */
+    public SimulationOptions(
+            int minMembers,
+            int maxMembers,
+            Duration faultTime,
+            int maxOperationsPerSecond,
+            Set<FaultKind> faults,
+            Set<FaultKind> often,
+            LogUse logUse,
+            PlanLimits plan,
+            int groups) {
+        this(minMembers, maxMembers, faultTime, maxOperationsPerSecond, faults, often, logUse, plan, groups, false);
+    }
+
     /** Creates options for a single cluster. */
     public SimulationOptions(
             int minMembers,
@@ -80,40 +97,102 @@ public record SimulationOptions(
     }
 
     public SimulationOptions members(int min, int max) {
-        return new SimulationOptions(min, max, faultTime, maxOperationsPerSecond, faults, often, logUse, plan, groups);
+        return new SimulationOptions(
+                min, max, faultTime, maxOperationsPerSecond, faults, often, logUse, plan, groups, standalone);
     }
 
     public SimulationOptions faultTime(Duration time) {
         return new SimulationOptions(
-                minMembers, maxMembers, time, maxOperationsPerSecond, faults, often, logUse, plan, groups);
+                minMembers, maxMembers, time, maxOperationsPerSecond, faults, often, logUse, plan, groups, standalone);
     }
 
     public SimulationOptions operationsPerSecond(int max) {
-        return new SimulationOptions(minMembers, maxMembers, faultTime, max, faults, often, logUse, plan, groups);
+        return new SimulationOptions(
+                minMembers, maxMembers, faultTime, max, faults, often, logUse, plan, groups, standalone);
     }
 
     public SimulationOptions faults(Set<FaultKind> kinds) {
         return new SimulationOptions(
-                minMembers, maxMembers, faultTime, maxOperationsPerSecond, kinds, often, logUse, plan, groups);
+                minMembers,
+                maxMembers,
+                faultTime,
+                maxOperationsPerSecond,
+                kinds,
+                often,
+                logUse,
+                plan,
+                groups,
+                standalone);
     }
 
     public SimulationOptions often(Set<FaultKind> kinds) {
         return new SimulationOptions(
-                minMembers, maxMembers, faultTime, maxOperationsPerSecond, faults, kinds, logUse, plan, groups);
+                minMembers,
+                maxMembers,
+                faultTime,
+                maxOperationsPerSecond,
+                faults,
+                kinds,
+                logUse,
+                plan,
+                groups,
+                standalone);
     }
 
     public SimulationOptions logUse(LogUse use) {
         return new SimulationOptions(
-                minMembers, maxMembers, faultTime, maxOperationsPerSecond, faults, often, use, plan, groups);
+                minMembers,
+                maxMembers,
+                faultTime,
+                maxOperationsPerSecond,
+                faults,
+                often,
+                use,
+                plan,
+                groups,
+                standalone);
     }
 
     public SimulationOptions plan(PlanLimits limits) {
         return new SimulationOptions(
-                minMembers, maxMembers, faultTime, maxOperationsPerSecond, faults, often, logUse, limits, groups);
+                minMembers,
+                maxMembers,
+                faultTime,
+                maxOperationsPerSecond,
+                faults,
+                often,
+                logUse,
+                limits,
+                groups,
+                standalone);
     }
 
     public SimulationOptions groups(int count) {
         return new SimulationOptions(
-                minMembers, maxMembers, faultTime, maxOperationsPerSecond, faults, often, logUse, plan, count);
+                minMembers,
+                maxMembers,
+                faultTime,
+                maxOperationsPerSecond,
+                faults,
+                often,
+                logUse,
+                plan,
+                count,
+                standalone);
+    }
+
+    /** @since 0.3 */
+    public SimulationOptions standalone(boolean withoutFleet) {
+        return new SimulationOptions(
+                minMembers,
+                maxMembers,
+                faultTime,
+                maxOperationsPerSecond,
+                faults,
+                often,
+                logUse,
+                plan,
+                groups,
+                withoutFleet);
     }
 }

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs fixed seeds of hosts with many groups. For more, run {@code ./pando sim --groups 4 --seeds N}. */
+/** Runs fixed seeds of standalone hosts. For more, run {@code ./pando sim --groups 4 --standalone --seeds N}. */
 @Tag("slow")
 final class HostSeedsTest {
     private static final SimulationOptions FULL =
-            SimulationOptions.DEFAULT.members(3, 5).groups(3).operationsPerSecond(60);
+            SimulationOptions.DEFAULT.members(3, 5).groups(3).standalone(true).operationsPerSecond(60);
     private static final SimulationOptions SHORT = FULL.groups(2).faultTime(Duration.ofSeconds(8));
 
     @Test
@@ -48,6 +48,7 @@ final class HostSeedsTest {
         SimulationOptions options = SimulationOptions.DEFAULT
                 .members(3, 5)
                 .groups(3)
+                .standalone(true)
                 .often(Set.of(
                         FaultKind.CRASH_IN_REPLAY,
                         FaultKind.CORRUPT_JOURNAL,

@@ -8,6 +8,7 @@ import dev.pando.storage.directory.DataDirectory;
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.fault.CorruptionFaults.Place;
 import dev.pando.testkit.history.MemberHistory;
+import dev.pando.testkit.hosts.FleetHistory;
 import dev.pando.testkit.hosts.GroupHistory;
 import dev.pando.testkit.hosts.Placement;
 import dev.pando.testkit.hosts.SimulatedHost;
@@ -34,11 +35,13 @@ final class GroupFaults {
     private static final int SALT_BYTES = 8;
 
     private final GroupLoads loads;
+    private final FleetHistory fleets;
     private final ProcessFaults processes;
     private final FaultListener listener;
 
-    GroupFaults(GroupLoads loads, ProcessFaults processes, FaultListener listener) {
+    GroupFaults(GroupLoads loads, FleetHistory fleets, ProcessFaults processes, FaultListener listener) {
         this.loads = loads;
+        this.fleets = fleets;
         this.processes = processes;
         this.listener = listener;
     }
@@ -139,7 +142,7 @@ final class GroupFaults {
     /** Flips a bit of a recent entry, which later batches follow. In the last batch, that would look like a torn write. */
     private boolean corruptJournal(Injection injection, Placement group, SimulatedHost host) throws IOException {
         List<Placement> all = loads.all().stream().map(GroupLoad::placement).toList();
-        if (!isIntact(group, host) || !all.stream().allMatch(other -> other.mayHarm(host))) {
+        if (!isIntact(group, host) || !fleets.mayHarm(host) || !all.stream().allMatch(other -> other.mayHarm(host))) {
             return false;
         }
         LogEntry entry = markedEntry(group, host, injection.random(), RECENT_ENTRIES);
@@ -150,6 +153,7 @@ final class GroupFaults {
                 .orElse(null));
         if (place != null) {
             all.forEach(other -> other.harm(host));
+            fleets.harm(host);
             host.disk()
                     .flip(
                             place.file(),

@@ -31,7 +31,7 @@ public final class HostFaults extends Faults {
         this.hosts = hosts;
         this.supervisor = supervisor;
         this.listener = listener;
-        groups = new GroupFaults(loads, processes, listener);
+        groups = new GroupFaults(loads, hosts.fleets(), processes, listener);
         restartPeriodically(RESTART_INTERVAL_NANOS, this::machines);
     }
 

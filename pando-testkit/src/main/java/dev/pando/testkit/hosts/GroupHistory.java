@@ -28,6 +28,16 @@ public final class GroupHistory {
     private long messages;
     private long lastStepNanos;
     private long lastCommitNanos;
+    private Standing standing = Standing.ACTIVE;
+
+    /** Whether a cluster's data must be kept. */
+    enum Standing {
+        /** Started in a fleet that has not activated it, and may abandon it. */
+        PROVISIONAL,
+        ACTIVE,
+        /** Deleted by its fleet, whose hosts then delete voters without removing them. */
+        DELETED
+    }
 
     GroupHistory(String name, World world, Consumer<Violation> onViolation) {
         this.name = name;
@@ -35,7 +45,7 @@ public final class GroupHistory {
         this.onViolation = found -> onViolation.accept(
                 new Violation(found.what(), "in group " + name + ", " + found.detail(), found.getCause()));
         this.history = new ClusterHistory(this.onViolation);
-        this.files = new ReplicaFileChecks(history);
+        this.files = new ReplicaFileChecks(history, () -> standing == Standing.ACTIVE);
         history.add(files);
         history.add(new Progress());
     }
@@ -47,6 +57,15 @@ public final class GroupHistory {
             history.repaired(known); // a host repairs a log without being asked
         }
         return history.witness(host.machine());
+    }
+
+    Standing standing() {
+        return standing;
+    }
+
+    void setStanding(Standing changed) {
+        files.scan(); // the last moment at which a deleted cluster needs its files
+        standing = changed;
     }
 
     public String name() {

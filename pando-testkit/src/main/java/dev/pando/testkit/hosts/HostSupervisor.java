@@ -38,12 +38,15 @@ public final class HostSupervisor implements FaultTargets {
         return hosts.world().machines().stream().filter(Machine::isUp).toList();
     }
 
-    /** Returns the machine of a random group's leader, or null. */
+    /** Returns the machine of the controller or of a random group's leader, or null. */
     @Override
     public @Nullable Machine leader() {
-        MemberHistory leader = hosts.histories().isEmpty()
-                ? null
-                : random.oneOf(hosts.histories()).leader();
+        GroupHistory metadata = hosts.fleets().metadata();
+        MemberHistory leader = metadata != null && random.nextBoolean()
+                ? metadata.leader()
+                : hosts.histories().isEmpty()
+                        ? null
+                        : random.oneOf(hosts.histories()).leader();
         return leader == null ? null : leader.machine();
     }
 

@@ -3,8 +3,6 @@ package dev.pando.testkit.hosts;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.testkit.world.SeededRandom;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,18 +11,12 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Where the replicas of one group name should be. Faults change the placement, and a {@link GroupOperator} applies it.
- * A change is refused while another is in progress, or if it could take the group's quorum away permanently.
- */
-public final class Placement {
-    private static final int REPLICAS = 3;
+/** Where the replicas of one group name should be, and what faults have done to them. */
+public abstract sealed class Placement permits ManualPlacement, FleetPlacement {
+    static final int REPLICAS = 3;
 
-    private final String name;
-    private final SimulatedHosts hosts;
-
-    /** The hosts that should have a voter. The first one bootstraps the group, and is the last to be deleted. */
-    private final List<SimulatedHost> wanted = new ArrayList<>();
+    final String name;
+    final SimulatedHosts hosts;
 
     /** The last member on each host whose start or join has completed. */
     private final Map<SimulatedHost, MemberId> established = new HashMap<>();
@@ -35,41 +27,23 @@ public final class Placement {
     /** The time until which the replica on each host stays closed. */
     private final Map<SimulatedHost, Long> closedUntilNanos = new HashMap<>();
 
-    private @Nullable GroupHistory deleted;
-    private boolean isDeleting;
-    private boolean isMoving;
-    private boolean removesByForce;
-
-    public Placement(String name, SimulatedHosts hosts, SeededRandom random) {
+    Placement(String name, SimulatedHosts hosts) {
         this.name = name;
         this.hosts = hosts;
-        chooseHosts(random);
-    }
-
-    private void chooseHosts(SeededRandom random) {
-        wanted.clear();
-        while (wanted.size() < Math.min(REPLICAS, hosts.all().size())) {
-            wanted.add(random.oneOf(unwanted()));
-        }
-    }
-
-    private List<SimulatedHost> unwanted() {
-        return hosts.all().stream().filter(host -> !wanted.contains(host)).toList();
     }
 
     public String name() {
         return name;
     }
 
-    public List<SimulatedHost> wanted() {
-        return Collections.unmodifiableList(wanted);
-    }
+    /** Returns the hosts that should have a voter; at least one. */
+    public abstract List<SimulatedHost> wanted();
 
-    /** Returns the history of the group's cluster; null until that is bootstrapped, and after it is deleted. */
-    public @Nullable GroupHistory live() {
-        GroupHistory latest = hosts.latest(name);
-        return latest == null || latest == deleted || latest.configuration().isEmpty() ? null : latest;
-    }
+    /** Returns the history of the group's cluster; null until that is created, and after it is deleted. */
+    public abstract @Nullable GroupHistory live();
+
+    /** Returns whether the committed configuration is the wanted one. Removed replicas may still have their files. */
+    public abstract boolean isSettled();
 
     /** Returns the member of the live cluster that runs or last ran on a host, or null. */
     public @Nullable MemberId memberOn(SimulatedHost host) {
@@ -80,7 +54,7 @@ public final class Placement {
 
     /** Returns whether every wanted host has an established voter. */
     boolean hasWantedVoters() {
-        return wanted.stream().allMatch(this::hasVoter);
+        return wanted().stream().allMatch(this::hasVoter);
     }
 
     private boolean hasVoter(SimulatedHost host) {
@@ -93,61 +67,29 @@ public final class Placement {
         return group == null ? Configuration.EMPTY : group.configuration();
     }
 
-    /** Returns whether the committed configuration is the wanted one. Removed replicas may still have their files. */
-    public boolean isSettled() {
-        return !isDeleting && hasOnlyWantedVoters();
-    }
-
     boolean hasOnlyWantedVoters() {
         return hasWantedVoters()
                 && !configuration().isJoint()
-                && configuration().servers().size() == wanted.size();
+                && configuration().servers().size() == wanted().size();
     }
 
     // Changes, which return whether they were accepted
 
-    public boolean addReplica(SeededRandom random) {
-        return isSettled() && !unwanted().isEmpty() && wanted.add(random.oneOf(unwanted()));
-    }
+    public abstract boolean addReplica(SeededRandom random);
 
     /** @param byForce whether another member removes the replica, which may be down; otherwise the replica leaves */
-    public boolean removeReplica(SeededRandom random, boolean byForce) {
-        if (!isSettled() || wanted.size() == 1) {
-            return false;
-        }
-        removesByForce = byForce;
-        SimulatedHost weakest = harmedHost();
-        return wanted.remove(weakest != null ? weakest : random.oneOf(wanted));
-    }
+    public abstract boolean removeReplica(SeededRandom random, boolean byForce);
 
-    /** Adds a replica, and removes another once the new one has joined. */
-    public boolean moveReplica(SeededRandom random) {
-        if (!isSettled() || unwanted().isEmpty()) {
-            return false;
-        }
-        SimulatedHost weakest = harmedHost();
-        SimulatedHost from = weakest != null ? weakest : random.oneOf(wanted);
-        removesByForce = random.nextBoolean();
-        isMoving = addReplica(random) && wanted.remove(from);
-        return isMoving;
-    }
+    public abstract boolean moveReplica(SeededRandom random);
 
-    /** Shrinks the group to one member, deletes it, and starts the name again. */
-    public boolean recreate(SeededRandom random) {
-        if (!isSettled() || harmedHost() != null) {
-            return false;
-        }
-        isDeleting = true;
-        removesByForce = random.nextBoolean();
-        wanted.retainAll(List.of(random.oneOf(wanted)));
-        return true;
-    }
+    /** Deletes the group, and creates its name again. */
+    public abstract boolean recreate(SeededRandom random);
 
     /** Returns whether the host's replica, if it has one, may lose data. */
     public boolean mayHarm(SimulatedHost host) {
         SimulatedHost weakest = harmedHost();
         return isSettled()
-                && (!wanted.contains(host) || (wanted.size() >= REPLICAS && (weakest == null || weakest == host)));
+                && (!wanted().contains(host) || (wanted().size() >= REPLICAS && (weakest == null || weakest == host)));
     }
 
     /** Records that the host's replica, if it has one, may have lost data. */
@@ -166,8 +108,8 @@ public final class Placement {
 
     // For the operator
 
-    private @Nullable SimulatedHost harmedHost() {
-        return wanted.stream().filter(this::isHarmed).findFirst().orElse(null);
+    @Nullable SimulatedHost harmedHost() {
+        return wanted().stream().filter(this::isHarmed).findFirst().orElse(null);
     }
 
     boolean isHarmed(SimulatedHost host) {
@@ -184,26 +126,5 @@ public final class Placement {
 
     void noteEstablished(SimulatedHost host, MemberId member) {
         established.put(host, member);
-    }
-
-    /** Returns whether a move has completed since the last call. */
-    boolean takeFinishedMove() {
-        boolean isFinished = isMoving && isSettled();
-        isMoving &= !isFinished;
-        return isFinished;
-    }
-
-    boolean removesByForce() {
-        return removesByForce;
-    }
-
-    boolean isDeleting() {
-        return isDeleting;
-    }
-
-    void noteDeleted(SeededRandom random) {
-        deleted = live();
-        isDeleting = false;
-        chooseHosts(random);
     }
 }

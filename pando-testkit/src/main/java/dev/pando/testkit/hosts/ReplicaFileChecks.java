@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 
 /**
  * Checks that a voter keeps its files until its removal is committed, and that a voter whose files were deleted never
@@ -23,6 +24,7 @@ import java.util.TreeSet;
  */
 final class ReplicaFileChecks implements Observer {
     private final ClusterHistory history;
+    private final BooleanSupplier isActive;
     private final Map<MemberId, IdentityFile> files = new TreeMap<>();
 
     /** The present and former voters whose files were there at the last check. */
@@ -41,7 +43,9 @@ final class ReplicaFileChecks implements Observer {
         }
     }
 
-    ReplicaFileChecks(ClusterHistory history) {
+    /** @param isActive false before a fleet has activated the cluster, and after it has deleted it */
+    ReplicaFileChecks(ClusterHistory history, BooleanSupplier isActive) {
+        this.isActive = isActive;
         this.history = history;
     }
 
@@ -68,6 +72,9 @@ final class ReplicaFileChecks implements Observer {
 
     @Override
     public void scan() {
+        if (!isActive.getAsBoolean()) {
+            return;
+        }
         for (MemberId id : List.copyOf(watched)) {
             IdentityFile file = files.get(id);
             MemberHistory member = history.member(id);

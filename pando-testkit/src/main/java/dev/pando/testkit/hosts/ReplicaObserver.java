@@ -63,7 +63,7 @@ final class ReplicaObserver implements CoreObserver {
             return;
         }
         if (group == null && event instanceof Event.Found) {
-            assign(core, hosts.newHistory(name));
+            assign(core, hosts.newHistory(name, host));
         } else if (event instanceof Event.Received received) {
             receives(core, received.message());
         }

@@ -1,7 +1,9 @@
 package dev.pando.testkit.hosts;
 
+import dev.pando.HostOptions;
 import dev.pando.HostedGroup;
 import dev.pando.RaftException;
+import dev.pando.RaftOptions;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.Environment;
@@ -20,9 +22,11 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated machine that runs the production host, across restarts. */
@@ -35,12 +39,32 @@ public final class SimulatedHost {
     /** The member that last started here, by group name. */
     private final Map<String, MemberId> lastMembers = new HashMap<>();
 
+    private RaftOptions options;
+    private HostOptions limits;
+    private boolean isObserved = true;
     private @Nullable HostRuntime runtime;
     private @Nullable Throwable failure;
 
     SimulatedHost(SimulatedHosts hosts) {
         this.hosts = hosts;
         this.machine = hosts.world().machine(callbacks);
+        this.options = hosts.options().host().dataDir(dataDir());
+        this.limits = hosts.options().limits();
+    }
+
+    /** Changes the host's options, from its next start. */
+    void configure(UnaryOperator<HostOptions> change) {
+        limits = change.apply(limits);
+    }
+
+    /** Keeps the replicas that start from now on out of the histories, which know one copy of each member. */
+    void stopObserving() {
+        isObserved = false;
+    }
+
+    /** Sets the hosts with which to form a fleet, from the next start. */
+    void setPeers(List<String> peers) {
+        options = options.peers(peers);
     }
 
     /**
@@ -52,12 +76,12 @@ public final class SimulatedHost {
         if (machine.isUp()) {
             return null;
         }
-        SimulatedHosts.Options options = hosts.options();
-        Environment process = machine.startHost(options.limits(), callbacks);
+
+        Environment process = machine.startHost(limits, callbacks);
         RaftException refusal = null;
         try {
             watch(HostRuntime.open(
-                    process, options.host().dataDir(dataDir()), options.limits(), address(), options.groups()));
+                    process, options, limits, address(), hosts.options().groups()));
         } catch (RaftException e) {
             refusal = e;
         }
@@ -189,7 +213,7 @@ public final class SimulatedHost {
     private final class Callbacks implements Machine.Owner, HostObserver {
         @Override
         public CoreObserver replicaStarts(String group) {
-            return new ReplicaObserver(hosts, SimulatedHost.this, group);
+            return isObserved ? new ReplicaObserver(hosts, SimulatedHost.this, group) : CoreObserver.NONE;
         }
 
         @Override

@@ -1,10 +1,12 @@
 package dev.pando.testkit.hosts;
 
+import dev.pando.Fleet;
 import dev.pando.HostOptions;
 import dev.pando.HostedGroup;
 import dev.pando.RaftOptions;
 import dev.pando.core.CoreOptions;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.GroupNames;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.invariant.Invariants;
@@ -44,6 +46,7 @@ public final class SimulatedHosts {
     private final List<SimulatedHost> hosts = new ArrayList<>();
     private final List<GroupHistory> histories = new ArrayList<>();
     private final Map<MemberId, GroupHistory> byMember = new HashMap<>();
+    private final FleetHistory fleets = new FleetHistory(this);
     private @Nullable Violation violation;
     private long lastScanNanos;
     private int tasksSinceScan;
@@ -89,6 +92,16 @@ public final class SimulatedHosts {
         return host;
     }
 
+    /** Adds a machine on which any failed task is a violation. */
+    public Machine newClientMachine() {
+        return world.machine(new Machine.Owner() {
+            @Override
+            public void broke(Machine broken, Throwable failure) {
+                violated(new Violation("Client", "a client on " + broken + " failed: " + failure, failure));
+            }
+        });
+    }
+
     public List<SimulatedHost> all() {
         return Collections.unmodifiableList(hosts);
     }
@@ -107,6 +120,10 @@ public final class SimulatedHosts {
     }
 
     // Histories
+
+    public FleetHistory fleets() {
+        return fleets;
+    }
 
     /** Returns the history of every cluster, oldest first. */
     public List<GroupHistory> histories() {
@@ -131,12 +148,17 @@ public final class SimulatedHosts {
                 .orElse(null));
     }
 
-    GroupHistory newHistory(String name) {
+    GroupHistory newHistory(String name, SimulatedHost founder) {
         reached.reachedIf(latest(name) != null, Situation.GROUP_RECREATED);
         GroupHistory group = new GroupHistory(name, world, this::violated);
         int tickMs = options.host().electionTimeoutMs() / CoreOptions.DEFAULT.electionTicks();
         Invariants.onSharedDisk(group.history(), () -> world.nowNanos() + jumpedNanos, tickMs)
                 .forEach(group.history()::add);
+        if (name.equals(GroupNames.METADATA)) {
+            fleets.observe(group);
+        } else if (founder.isUp() && founder.runtime().fleet().isPresent()) {
+            group.setStanding(GroupHistory.Standing.PROVISIONAL);
+        }
         histories.add(group);
         onNewGroup.accept(group);
         return group;
@@ -154,6 +176,7 @@ public final class SimulatedHosts {
         lastScanNanos = world.nowNanos();
         tasksSinceScan = 0;
         histories.forEach(group -> group.history().scan());
+        fleets.scan();
         throwViolation();
     }
 
@@ -228,6 +251,11 @@ public final class SimulatedHosts {
                 parts.add(host + " is down" + (host.failure() == null ? "" : ": " + host.failure()));
                 continue;
             }
+            host.runtime()
+                    .fleet()
+                    .map(Fleet::problem)
+                    .filter(problem -> !problem.isEmpty())
+                    .ifPresent(problem -> parts.add(host + ": " + problem));
             for (HostedGroup hosted : host.runtime().groups()) {
                 MemberId id = host.lastMember(hosted.name());
                 GroupHistory group = id == null ? null : historyOf(id);

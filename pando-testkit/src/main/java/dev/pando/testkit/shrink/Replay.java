@@ -33,6 +33,9 @@ public final class Replay {
         SimulationOptions usual = SimulationOptions.DEFAULT;
         if (options.groups() > 0) {
             arguments.addAll(List.of("--groups", String.valueOf(options.groups()), "--members", members(options)));
+            if (options.standalone()) {
+                arguments.add("--standalone");
+            }
         } else if (options.minMembers() != usual.minMembers() || options.maxMembers() != usual.maxMembers()) {
             arguments.addAll(List.of("--members", members(options)));
         }

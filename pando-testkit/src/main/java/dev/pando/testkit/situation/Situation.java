@@ -209,9 +209,25 @@ public enum Situation {
     /** A group was deleted. */
     GROUP_DELETED,
     /** A name was started as a second cluster. */
-    GROUP_RECREATED;
+    GROUP_RECREATED,
 
-    private static final Set<Situation> OF_HOSTS = EnumSet.range(QUIESCED, GROUP_RECREATED);
+    // The rest need a fleet.
+
+    /** A controller took over while an operation was running. */
+    OPERATION_INHERITED,
+    /** An operation was cancelled. */
+    OPERATION_CANCELLED,
+    /** A cluster was bound to a name, but given up before its activation. */
+    CREATION_ABANDONED,
+    /** A drain moved all replicas off a host. */
+    HOST_DRAINED,
+    /** The controller rebuilt a replica of a host that stayed down. */
+    HOST_REPLACED;
+
+    private static final Set<Situation> OF_FLEETS = EnumSet.range(OPERATION_INHERITED, HOST_REPLACED);
+    private static final Set<Situation> OF_STANDALONE_HOSTS = EnumSet.of(REPLICA_DISCARDED);
+
+    private static final Set<Situation> OF_HOSTS = EnumSet.range(QUIESCED, HOST_REPLACED);
 
     /** The situations of a single cluster that a run of hosts must also reach. */
     private static final Set<Situation> ALSO_OF_HOSTS = EnumSet.of(
@@ -254,8 +270,9 @@ public enum Situation {
     private static final Set<Situation> OF_LISTENERS = EnumSet.of(LISTENER_FELL_BEHIND);
 
     /** Returns whether a long series of runs of hosts must reach this situation. */
-    public boolean isGoalWithGroups() {
-        return OF_HOSTS.contains(this) || ALSO_OF_HOSTS.contains(this);
+    public boolean isGoalWithGroups(boolean standalone) {
+        return (OF_HOSTS.contains(this) || ALSO_OF_HOSTS.contains(this))
+                && !(standalone ? OF_FLEETS : OF_STANDALONE_HOSTS).contains(this);
     }
 
     /** Returns whether this situation can occur in a single cluster with the given use of the log. */

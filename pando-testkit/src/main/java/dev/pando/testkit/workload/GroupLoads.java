@@ -8,13 +8,11 @@ import dev.pando.client.hosts.HostConnections;
 import dev.pando.internal.EventLoop;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;
-import dev.pando.testkit.Violation;
 import dev.pando.testkit.hosts.Placement;
 import dev.pando.testkit.hosts.SimulatedHost;
 import dev.pando.testkit.hosts.SimulatedHosts;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.world.HostObserver;
-import dev.pando.testkit.world.Machine;
 import dev.pando.testkit.world.SeededRandom;
 import java.util.List;
 
@@ -36,13 +34,8 @@ public final class GroupLoads {
     public GroupLoads(SimulatedHosts hosts, List<Placement> placements, Plan.Workload plan, int maxOperations) {
         this.plan = plan;
         this.operationsLeft = maxOperations;
-        Machine machine = hosts.world().machine(new Machine.Owner() {
-            @Override
-            public void broke(Machine broken, Throwable failure) {
-                hosts.violated(new Violation("Client", "a client on " + broken + " failed: " + failure, failure));
-            }
-        });
-        clientProcess = machine.startHost(HostOptions.defaults().threads(1), new HostObserver() {});
+        clientProcess =
+                hosts.newClientMachine().startHost(HostOptions.defaults().threads(1), new HostObserver() {});
         connections = new HostConnections(
                 clientProcess.transport(),
                 this::newLoop,
@@ -50,6 +43,10 @@ public final class GroupLoads {
         loads = placements.stream()
                 .map(placement -> new GroupLoad(this, hosts, placement, plan))
                 .toList();
+        // A client that has yet to find its cluster would find the successor.
+        hosts.fleets().onDeleted(name -> loads.stream()
+                .filter(load -> load.placement().name().equals(name))
+                .forEach(GroupLoad::closeClient));
     }
 
     /** Adds the state machine and the compaction policy to a group's options. */

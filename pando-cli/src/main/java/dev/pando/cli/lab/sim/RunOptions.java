@@ -55,6 +55,11 @@ final class RunOptions {
     private @Nullable Integer groups;
 
     @Option(
+            names = "--standalone",
+            description = "With --groups: the hosts form no fleet, and a simulated operator places the groups.")
+    private boolean standalone;
+
+    @Option(
             names = "--seconds",
             paramLabel = "S",
             defaultValue = "30",
@@ -138,6 +143,7 @@ final class RunOptions {
                 groups == null || (groups >= 1 && groups <= MAX_GROUPS),
                 "--groups must be 1 to " + MAX_GROUPS + ", not " + groups);
         check(groups == null || logUse != LogUse.RAW, "--log raw cannot be combined with --groups");
+        check(groups != null || !standalone, "--standalone needs --groups");
         checkCanOccur("--faults", faults);
         checkCanOccur("--often", often);
         MemberRange range = members != null ? members : new MemberRange(groups == null ? 1 : 3, 5);
@@ -155,7 +161,8 @@ final class RunOptions {
                 .often(kinds("--often", often))
                 .logUse(logUse)
                 .plan(plan)
-                .groups(groups == null ? 0 : groups);
+                .groups(groups == null ? 0 : groups)
+                .standalone(standalone);
     }
 
     /** Rejects a list of faults of which none can occur. A list may have others too, as {@code all} does. */

@@ -1,0 +1,209 @@
+package dev.pando.testkit.hosts;
+
+import dev.pando.CommandContext;
+import dev.pando.Fleet;
+import dev.pando.QueryFailedException;
+import dev.pando.RebalanceReport;
+import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.metadata.Command;
+import dev.pando.fleet.metadata.Goal;
+import dev.pando.fleet.metadata.GroupRecord;
+import dev.pando.fleet.metadata.Metadata;
+import dev.pando.fleet.metadata.MetadataMachine;
+import dev.pando.fleet.metadata.OperationRecord;
+import dev.pando.fleet.metadata.Progress;
+import dev.pando.runtime.local.LocalMember;
+import dev.pando.testkit.Violation;
+import dev.pando.testkit.history.MemberHistory;
+import dev.pando.testkit.history.Observer;
+import dev.pando.testkit.situation.Situation;
+import dev.pando.testkit.situation.SituationCounter;
+import dev.pando.testkit.world.SeededRandom;
+import dev.pando.transport.HostPacket;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Replays the committed commands of every metadata group, and checks them against what the hosts do. */
+public final class FleetHistory {
+    private final SimulatedHosts hosts;
+    private final Map<ClusterId, GroupHistory> clusters = new HashMap<>();
+    private final Map<String, GroupHistory> active = new HashMap<>();
+
+    private Consumer<String> onDeleted = name -> {};
+
+    /** The fleet that has committed last, and was not dissolved by that. */
+    private @Nullable Replay current;
+
+    private record Context(long index, long timeMs, RandomGenerator random) implements CommandContext {}
+
+    FleetHistory(SimulatedHosts hosts) {
+        this.hosts = hosts;
+    }
+
+    void observe(GroupHistory metadata) {
+        metadata.history().add(new Replay(metadata));
+    }
+
+    /** Sets the listener that receives a group's name as soon as its deletion is committed. */
+    public void onDeleted(Consumer<String> listener) {
+        onDeleted = listener;
+    }
+
+    /** Returns the committed state of the current fleet. */
+    public Metadata state() {
+        return current == null ? Metadata.EMPTY : current.state;
+    }
+
+    /** Returns the history of the current fleet's metadata group; null if no fleet has formed. */
+    public @Nullable GroupHistory metadata() {
+        return current == null ? null : current.group;
+    }
+
+    /** Returns the history of the cluster that a fleet has recorded for a name, or null. */
+    @Nullable GroupHistory active(String name) {
+        return active.get(name);
+    }
+
+    /** Returns whether the metadata group, if there is one, keeps its quorum if this host's replica loses data. */
+    public boolean mayHarm(SimulatedHost host) {
+        GroupHistory group = metadata();
+        return group == null
+                || (group.configuration().voters().size() >= Placement.REPLICAS
+                        && !group.configuration().isJoint()
+                        && state().running().findAny().isEmpty()
+                        && hosts.all().stream()
+                                .noneMatch(other -> state().isDrained(other.address())
+                                        || (other != host && group.history().isSuspect(other.machine()))));
+    }
+
+    /** Records that the host's replica of the metadata group, if it has one, may have lost data. */
+    public void harm(SimulatedHost host) {
+        if (current != null) {
+            current.group.history().suspect(host.machine());
+        }
+    }
+
+    /** Checks that no host gives its application a cluster that could still lose its name to another. */
+    void scan() {
+        for (GroupHistory group : hosts.histories()) {
+            if (group.standing() == GroupHistory.Standing.PROVISIONAL) {
+                for (SimulatedHost host : hosts.all()) {
+                    LocalMember member = host.member(group.name());
+                    if (member != null && hosts.historyOf(member.self().id()) == group) {
+                        group.violated(new Violation(
+                                "OneNameOneCluster",
+                                host + " serves cluster " + member.cluster() + ", which was never activated"));
+                    }
+                }
+            }
+        }
+    }
+
+    private final class Replay implements Observer {
+        private final GroupHistory group;
+        private final MetadataMachine machine = new MetadataMachine(() -> {});
+        private final Set<ClusterId> deleted = new HashSet<>();
+        private Metadata state = Metadata.EMPTY;
+
+        Replay(GroupHistory group) {
+            this.group = group;
+        }
+
+        @Override
+        public void commits(MemberHistory member, LogEntry entry) {
+            if (entry.kind() != EntryKind.DATA || entry.machine() != MetadataMachine.TYPE.id()) {
+                return;
+            }
+            Command sent = MetadataMachine.TYPE.commands().decode(entry.payload());
+            Metadata before = state;
+            machine.apply(new Context(entry.index(), entry.timeMs(), new SeededRandom(0)), sent);
+            state = machine.read("");
+            if (state.lineage().isDissolved()) {
+                group.setStanding(GroupHistory.Standing.DELETED);
+            } else {
+                current = this;
+            }
+            Command command = sent instanceof Command.Fenced fenced ? fenced.command() : sent;
+            before.allGroups()
+                    .filter(old -> state.find(old.name(), old.cluster()).isEmpty())
+                    .forEach(old -> noteDeleted(old, command));
+            state.allGroups().forEach(record -> noteRecorded(record, command));
+            before.running()
+                    .filter(old -> !state.isRunning(old.token()))
+                    .forEach(old -> noteEnded(state.operation(old.token())));
+            count(command, before);
+        }
+
+        private void noteDeleted(GroupRecord record, Command command) {
+            boolean isRequested = command instanceof Command.Submit submit
+                    ? submit.goal().deletes() && submit.goal().names().contains(record.name())
+                    : command instanceof Command.Forget forget
+                            && forget.cluster().equals(record.cluster());
+            if (!isRequested) {
+                throw new Violation("DeletedOnlyOnRequest", command + " has deleted " + record);
+            }
+            deleted.add(record.cluster());
+            hosts.reached().reached(Situation.GROUP_DELETED);
+            GroupHistory history = clusters.get(record.cluster());
+            if (history != null) {
+                history.setStanding(GroupHistory.Standing.DELETED);
+                active.remove(record.name(), history);
+                onDeleted.accept(record.name());
+            }
+        }
+
+        /** Only an import may bring a second cluster of a name. */
+        private void noteRecorded(GroupRecord record, Command command) {
+            if (deleted.contains(record.cluster())) {
+                throw new Violation("DeletedNeverReturns", command + " has brought back " + record);
+            }
+            List<GroupRecord> rivals = state.active(record.name());
+            if (rivals.size() > 1
+                    && rivals.stream().noneMatch(rival -> state.imported().contains(rival.cluster()))) {
+                throw new Violation("OneNameOneCluster", command + " has left " + rivals);
+            }
+            for (HostPacket.RosterEntry member : record.members()) {
+                GroupHistory history = hosts.historyOf(member.server().id());
+                if (history != null && clusters.putIfAbsent(record.cluster(), history) == null) {
+                    history.setStanding(GroupHistory.Standing.ACTIVE);
+                    active.putIfAbsent(record.name(), history);
+                }
+            }
+        }
+
+        private void noteEnded(OperationRecord operation) {
+            Progress end = operation.progress();
+            if (end.exception().startsWith("java.") || end.exception().equals(QueryFailedException.class.getName())) {
+                throw new Violation("TypedErrors", operation.summary() + " has failed with " + end.exception());
+            }
+            SituationCounter reached = hosts.reached();
+            boolean hasMoved = end.steps().stream().anyMatch(step -> step.action() == RebalanceReport.Action.MOVE);
+            reached.reachedIf(hasMoved, Situation.REPLICA_MOVED);
+            reached.reachedIf(hasMoved && operation.goal().kind() == Goal.Kind.REPLACE, Situation.HOST_REPLACED);
+            reached.reachedIf(
+                    hasMoved && operation.goal().kind() == Goal.Kind.DRAIN && end.state() == Fleet.Operation.State.DONE,
+                    Situation.HOST_DRAINED);
+            reached.reachedIf(end.state() == Fleet.Operation.State.CANCELLED, Situation.OPERATION_CANCELLED);
+        }
+
+        private void count(Command command, Metadata before) {
+            SituationCounter reached = hosts.reached();
+            reached.reachedIf(
+                    command instanceof Command.TakeOver
+                            && before.running().findAny().isPresent(),
+                    Situation.OPERATION_INHERITED);
+            reached.reachedIf(
+                    before.bindings().values().stream()
+                            .anyMatch(binding -> state.isDeleted(binding.name(), binding.cluster())),
+                    Situation.CREATION_ABANDONED);
+        }
+    }
+}
