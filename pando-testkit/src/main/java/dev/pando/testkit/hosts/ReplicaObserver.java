@@ -43,6 +43,10 @@ final class ReplicaObserver implements CoreObserver {
 
     @Override
     public void begins(RaftCore core, LogStore opened) {
+        if (host.hasCopiedDisk() && hosts.historyOf(core.self()) != null) {
+            isStopped = true;
+            return;
+        }
         store = opened;
         host.started(name, core.self());
         assign(core, hosts.historyOf(core.self()));

@@ -41,7 +41,7 @@ public final class SimulatedHost {
 
     private RaftOptions options;
     private HostOptions limits;
-    private boolean isObserved = true;
+    private boolean hasCopiedDisk;
     private @Nullable HostRuntime runtime;
     private @Nullable Throwable failure;
 
@@ -57,9 +57,13 @@ public final class SimulatedHost {
         limits = change.apply(limits);
     }
 
-    /** Keeps the replicas that start from now on out of the histories, which know one copy of each member. */
-    void stopObserving() {
-        isObserved = false;
+    /** Keeps the replicas that resume from now on out of the histories, which know one copy of each member. */
+    void noteCopiedDisk() {
+        hasCopiedDisk = true;
+    }
+
+    boolean hasCopiedDisk() {
+        return hasCopiedDisk;
     }
 
     /** Sets the hosts with which to form a fleet, from the next start. */
@@ -213,7 +217,7 @@ public final class SimulatedHost {
     private final class Callbacks implements Machine.Owner, HostObserver {
         @Override
         public CoreObserver replicaStarts(String group) {
-            return isObserved ? new ReplicaObserver(hosts, SimulatedHost.this, group) : CoreObserver.NONE;
+            return new ReplicaObserver(hosts, SimulatedHost.this, group);
         }
 
         @Override

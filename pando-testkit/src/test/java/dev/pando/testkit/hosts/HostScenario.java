@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Simulated hosts for a test that decides what happens. A method that lets time pass throws if an invariant is violated
  * in any group. Before a test takes a voter's files, it must call {@link ClusterHistory#damaged}.
  */
-final class HostScenario {
+class HostScenario {
     private static final long MILLI = 1_000_000;
     private static final long TIMEOUT_MS = 120_000;
 
@@ -44,7 +44,7 @@ final class HostScenario {
     static final HostOptions LIMITS = HostOptions.defaults().threads(2).diskThreads(2);
 
     private final World world;
-    private final SimulatedHosts hosts;
+    final SimulatedHosts hosts;
     private final SeededRandom random;
     private final SituationCounter reached = new SituationCounter(situation -> {});
     private long packets;

@@ -1,0 +1,231 @@
+package dev.pando.testkit.hosts;
+
+import static dev.pando.testkit.hosts.FleetScenario.creation;
+import static dev.pando.testkit.hosts.FleetScenario.drain;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Fleet;
+import dev.pando.backup.BackupWriter;
+import dev.pando.client.hosts.HostRequests;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.metadata.Command;
+import dev.pando.fleet.metadata.Goal;
+import dev.pando.fleet.metadata.Metadata;
+import dev.pando.fleet.metadata.MetadataMachine;
+import dev.pando.fleet.protocol.Request;
+import dev.pando.transport.HostPacket;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Operations on simulated hosts outlive their controller, their founder and their caller. */
+@Tag("slow")
+final class ControllerFailoverTest {
+
+    enum Loss {
+        CRASH,
+        ISOLATION,
+        PAUSE
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void creationCompletesIfTheControllerIsLostAfterAnyStep(Loss loss) {
+        afterEachStep(loss, 6, fleet -> creation("a"), (fleet, goal) -> {
+            fleet.writeName("a");
+            fleet.assertIntact("a");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void drainCompletesIfTheControllerIsLostAfterAnyStep(Loss loss) {
+        afterEachStep(
+                loss,
+                6,
+                fleet -> {
+                    fleet.create("a");
+                    return drain(fleet.awaitLeader("a"));
+                },
+                (fleet, goal) -> {
+                    fleet.assertIntact("a");
+                    assertThat(fleet.voters("a"))
+                            .doesNotContain(fleet.at(goal.hosts().get(0)));
+                });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void deletionCompletesIfTheControllerIsLostAfterAnyStep(Loss loss) {
+        afterEachStep(
+                loss,
+                1,
+                fleet -> {
+                    fleet.create("a", "b");
+                    return Goal.deletion(List.of("a"));
+                },
+                (fleet, goal) -> {
+                    fleet.eventually(() -> fleet.holders("a").isEmpty(), "the replicas to be deleted");
+                    fleet.assertIntact("b");
+                });
+    }
+
+    /** Repeats a run, and loses the controller one step later each time. A step is a commit in any group. */
+    private static void afterEachStep(
+            Loss loss, int minSteps, Function<FleetScenario, Goal> prepare, BiConsumer<FleetScenario, Goal> check) {
+        for (int steps = 0; ; steps++) {
+            FleetScenario fleet = FleetScenario.formed(4, 1);
+            Goal goal = prepare.apply(fleet);
+            fleet.caller().submit(goal);
+            fleet.runUntil(() -> fleet.state().running().findAny().isPresent(), 10_000, "the operation to be recorded");
+            long token = fleet.state().running().findAny().orElseThrow().token();
+            fleet.caller().machine().kill();
+            long target = commits(fleet) + steps;
+            fleet.runUntil(() -> commits(fleet) >= target || !fleet.state().isRunning(token), 60_000, "step " + steps);
+            if (!fleet.state().isRunning(token)) {
+                assertThat(steps).isGreaterThanOrEqualTo(minSteps);
+                return;
+            }
+            loseController(fleet, loss);
+            fleet.awaitDone(token);
+            check.accept(fleet, goal);
+        }
+    }
+
+    private static long commits(FleetScenario fleet) {
+        return fleet.hosts.histories().stream()
+                .mapToLong(group -> group.history().committedIndex())
+                .sum();
+    }
+
+    private static void loseController(FleetScenario fleet, Loss loss) {
+        SimulatedHost controller = fleet.controller();
+        long term = fleet.state().term();
+        switch (loss) {
+            case CRASH -> controller.crash();
+            case ISOLATION -> fleet.cutOff(controller);
+            case PAUSE -> controller.machine().pauseFor(Duration.ofSeconds(5).toNanos());
+        }
+        fleet.eventually(() -> fleet.state().term() > term, "another controller");
+        fleet.runFor(1_000);
+        fleet.heal();
+        controller.start();
+    }
+
+    @Test
+    void lateCommandsAndStepsOfADeposedControllerAreRejected() {
+        FleetScenario fleet = FleetScenario.formed(3, 1);
+        fleet.create("a");
+        Metadata old = fleet.state();
+        ClusterId cluster = old.active("a").get(0).cluster();
+        loseController(fleet, Loss.ISOLATION);
+        SimulatedHost host = fleet.controller();
+        HostPacket.Operate leave = new HostPacket.Operate(0, HostPacket.Operation.LEAVE, "a", cluster, null, List.of());
+
+        assertThat(fleet.failureOf(fleet.requests()
+                        .call(host.address(), new Request.Step(old.lineage().id(), old.term(), leave))))
+                .hasMessageContaining("was deposed");
+        assertThat(fleet.await(host.runtime()
+                                .metadataMember()
+                                .orElseThrow()
+                                .machine(MetadataMachine.TYPE)
+                                .submitAsync(new Command.Fenced(old.term(), new Command.TakeOver())))
+                        .message())
+                .contains("was deposed");
+        fleet.assertIntact("a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void founderThatDiedBeforeReportingLosesItsReplicaToTheClusterCreatedElsewhere(boolean isDirectStart) {
+        FleetScenario fleet = FleetScenario.formed(4, 2);
+        if (isDirectStart) {
+            fleet.host(1).runtime().start("a");
+        } else {
+            fleet.caller().submit(creation("a"));
+        }
+        fleet.runUntil(
+                () -> fleet.hosts.latest("a") != null
+                        && fleet.hosts.latest("a").history().committedIndex() > 0,
+                10_000,
+                "the first replica");
+        GroupHistory abandoned = fleet.hosts.latest("a");
+        SimulatedHost founder = fleet.holders("a").get(0);
+        founder.crash();
+        if (isDirectStart) {
+            fleet.run(creation("a"));
+        }
+        fleet.eventually(() -> fleet.group("a") != null, "another cluster");
+        fleet.writeName("a");
+
+        fleet.cutOff(founder);
+        fleet.restart(founder);
+        fleet.runFor(3_000);
+        assertThat(founder.member("a")).isNull();
+        fleet.heal();
+
+        fleet.assertIntact("a");
+        assertThat(fleet.group("a")).isNotSameAs(abandoned);
+        assertThat(founder.state("a")).isNull();
+    }
+
+    @Test
+    void restoreOutlivesItsCallerAndTheController() throws IOException {
+        FleetScenario fleet = FleetScenario.formed(4, 3);
+        fleet.create("a");
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        BackupWriter writer =
+                new BackupWriter(backup, fleet.state().active("a").get(0).cluster());
+        for (LogEntry entry : fleet.history("a").committed()) {
+            writer.write(entry);
+        }
+        writer.finish();
+        SimulatedHost controller = fleet.controller();
+        SimulatedHost keeper = fleet.othersThan(controller).get(0);
+        List<String> copies = List.of(controller.address(), keeper.address());
+        HostRequests requests = fleet.requests();
+        for (String host : copies) {
+            fleet.await(requests.upload(host, new HostPacket.Upload(7, 0, ByteBuffer.wrap(backup.toByteArray()))));
+            fleet.await(requests.call(host, new Request.Keep(7)));
+        }
+        long token = fleet.submit(Goal.restore(Map.of("copy", new Goal.Upload(7, copies, 0)), 3));
+        fleet.caller().machine().kill();
+        fleet.runUntil(() -> !fleet.state().bindings().isEmpty(), 10_000, "the restore to begin");
+
+        controller.crash();
+        keeper.crash();
+        fleet.restart(keeper);
+
+        fleet.awaitDone(token);
+        fleet.runFor(1_000);
+        assertThat(fleet.holders("copy")).hasSize(3).allSatisfy(host -> assertThat(fleet.read(host, "copy"))
+                .containsExactly("a"));
+    }
+
+    @Test
+    void cancelledDrainStopsMovingAndKeepsEveryVoter() {
+        FleetScenario fleet = FleetScenario.formed(4, 4);
+        fleet.create("a", "b", "c", "d", "e", "f");
+        long token = fleet.submit(drain(fleet.host(0)));
+        fleet.runUntil(() -> !fleet.state().operation(token).progress().steps().isEmpty(), 30_000, "the first move");
+
+        assertThat(fleet.await(fleet.caller().commit(new Command.Cancel(token))))
+                .isTrue();
+        fleet.runFor(5_000);
+
+        assertThat(fleet.awaitEnd(token).state()).isEqualTo(Fleet.Operation.State.CANCELLED);
+        assertThat(fleet.host(0).runtime().groups()).isNotEmpty();
+        fleet.assertIntact("a", "b", "c", "d", "e", "f");
+    }
+}

@@ -1,0 +1,180 @@
+package dev.pando.testkit.hosts;
+
+import static dev.pando.testkit.hosts.FleetScenario.METADATA;
+import static dev.pando.testkit.hosts.FleetScenario.assertDone;
+import static dev.pando.testkit.hosts.FleetScenario.creation;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.GroupListing;
+import dev.pando.NoLeaderException;
+import dev.pando.NotDoneException;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.metadata.Goal;
+import dev.pando.fleet.metadata.Progress;
+import dev.pando.internal.Async;
+import dev.pando.transport.HostPacket;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How simulated hosts form, merge and rebuild a fleet. */
+@Tag("slow")
+final class FleetFormationTest {
+
+    @Test
+    void peersFormNoFleetUntilAllAreUpAndAJoinerGetsReplicas() {
+        FleetScenario fleet = new FleetScenario(4, 1);
+        List<SimulatedHost> peers = fleet.hosts().subList(0, 3);
+        peers.forEach(host -> host.setPeers(HostScenario.addresses(peers)));
+        fleet.host(3).configure(options -> options.join(fleet.host(1).address()));
+        fleet.othersThan(fleet.host(2)).forEach(fleet::restart);
+        fleet.runFor(10_000);
+        assertThat(fleet.group(METADATA)).isNull();
+
+        fleet.restart(fleet.host(2));
+        fleet.awaitEnrolled(fleet.hosts());
+        assertDone(fleet.await(fleet.callerOf(List.of(fleet.host(3))).run(creation("a", "b", "c", "d"))));
+
+        assertThat(fleet.hosts())
+                .allSatisfy(host -> assertThat(host.runtime().groups()).hasSize(3));
+    }
+
+    /** Each caller knows three hosts, of which the other knows all, two or one. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void firstCallersWithACommonHostCreateOneCluster(int offset) {
+        for (int seed = 0; seed < 8; seed++) {
+            FleetScenario fleet = FleetScenario.standalone(3 + offset, seed);
+            CompletableFuture<Progress> first = ensure(fleet, 0, "a");
+            fleet.runFor(seed % 3 * fleet.random().nextLong(40));
+            CompletableFuture<Progress> second = ensure(fleet, offset, "a");
+
+            assertDone(fleet.await(first));
+            assertDone(fleet.await(second));
+            fleet.awaitEnrolled(fleet.hosts());
+            fleet.writeName("a");
+            fleet.assertIntact("a");
+        }
+    }
+
+    @Test
+    void fleetsOfCallersWithDisjointHostsMergeWhenACallNamesBoth() {
+        FleetScenario fleet = FleetScenario.standalone(6, 1);
+        List.of(ensure(fleet, 0, "a"), ensure(fleet, 3, "b")).forEach(call -> assertDone(fleet.await(call)));
+        fleet.writeName("a");
+        fleet.writeName("b");
+
+        assertDone(fleet.await(ensure(fleet, 2, "c")));
+
+        fleet.awaitEnrolled(fleet.hosts());
+        assertThat(fleet.state().groups()).containsOnlyKeys("a", "b", "c");
+        fleet.assertIntact("a", "b");
+    }
+
+    @Test
+    void fleetsThatShareANameDoNotMerge() {
+        FleetScenario fleet = FleetScenario.standalone(6, 2);
+        List.of(ensure(fleet, 0, "a"), ensure(fleet, 3, "a")).forEach(call -> assertDone(fleet.await(call)));
+
+        assertThat(fleet.failureOf(ensure(fleet, 2, "b")))
+                .isInstanceOf(NotDoneException.class)
+                .hasMessageContaining("both have a group 'a'");
+        fleet.runFor(3_000);
+        assertThat(fleet.holders("a")).hasSize(6);
+    }
+
+    private static CompletableFuture<Progress> ensure(FleetScenario fleet, int firstHost, String name) {
+        return fleet.callerOf(fleet.hosts().subList(firstHost, firstHost + 3))
+                .run(Goal.creation(Goal.Kind.ENSURE, List.of(name), 3));
+    }
+
+    @Test
+    void ofDirectStartsAndAnOlderClientsStartOnlyOneSucceeds() {
+        FleetScenario fleet = FleetScenario.formed(3, 3);
+        List<CompletableFuture<?>> starts = List.of(
+                fleet.host(0).runtime().start("a"),
+                fleet.host(1).runtime().start("a"),
+                fleet.requests()
+                        .operate(
+                                fleet.host(2).address(),
+                                new HostPacket.Operate(
+                                        1, HostPacket.Operation.START, "a", ClusterId.UNKNOWN, null, List.of())));
+
+        assertThat(starts.stream().map(start -> fleet.await(Async.succeeds(start))))
+                .containsExactlyInAnyOrder(true, false, false);
+        assertThat(fleet.holders("a")).hasSize(1);
+    }
+
+    @Test
+    void noNameIsCreatedUntilEveryHostThatGroupsNameIsImported() {
+        FleetScenario fleet = FleetScenario.standalone(3, 4);
+        fleet.grow("a");
+        fleet.append(fleet.host(0), "a", "a");
+        fleet.start(fleet.host(2), "b");
+        fleet.host(2).kill();
+        fleet.await(fleet.caller().client().enrol(List.of(), /* excusesDead= */ true));
+
+        assertThat(fleet.failureOf(fleet.caller().submit(Goal.creation(Goal.Kind.CREATE, List.of("b"), 1))))
+                .hasMessageContaining(
+                        "has not imported the groups of " + fleet.host(2).address());
+
+        fleet.restart(fleet.host(2));
+        fleet.awaitEnrolled(fleet.hosts());
+        assertThat(fleet.state().groups()).containsOnlyKeys("a", "b");
+        fleet.assertIntact("a");
+    }
+
+    @Test
+    void groupsRestartServeAndAreFoundWithoutAMetadataQuorum() {
+        FleetScenario fleet = FleetScenario.formed(6, 5);
+        fleet.run(creation("a"));
+        List<SimulatedHost> lost = loseMetadataQuorum(fleet, "a");
+        List<SimulatedHost> survivors = fleet.othersThan(lost.toArray(SimulatedHost[]::new));
+        survivors.forEach(fleet::restart);
+
+        survivors.forEach(host -> fleet.await(fleet.write(List.of(host), "a", "written")));
+
+        GroupListing listing = fleet.await(fleet.caller().list());
+        assertThat(listing.groups()).singleElement().matches(GroupListing.Group::canServe);
+        assertThat(fleet.failureOf(fleet.caller().submit(creation("b"))))
+                .isInstanceOf(NoLeaderException.class)
+                .hasMessageContaining("has no quorum");
+    }
+
+    @Test
+    void rebuildKeepsEveryGroupAndTheOldMajorityJoinsWhenItReturns() {
+        FleetScenario fleet = FleetScenario.formed(6, 6);
+        fleet.create("a", "b");
+        GroupHistory old = fleet.group(METADATA);
+        assertThat(fleet.failureOf(fleet.caller().client().rebuild())).hasMessageContaining("needs no rebuild");
+        List<SimulatedHost> lost = loseMetadataQuorum(fleet, "a");
+        old.setStanding(GroupHistory.Standing.DELETED);
+
+        fleet.await(fleet.caller().client().rebuild());
+        GroupHistory rebuilt = fleet.group(METADATA);
+        lost.forEach(fleet::restart);
+
+        fleet.awaitEnrolled(fleet.hosts());
+        fleet.create("c");
+        assertThat(fleet.group(METADATA)).isSameAs(rebuilt).isNotSameAs(old);
+        assertThat(fleet.state().groups()).containsOnlyKeys("a", "b", "c");
+        fleet.assertIntact("a", "b", "c");
+    }
+
+    /** Crashes three voters of the metadata group. One has a replica of the group, so that one survivor has none. */
+    private static List<SimulatedHost> loseMetadataQuorum(FleetScenario fleet, String group) {
+        Map<Boolean, List<SimulatedHost>> voters =
+                fleet.voters(METADATA).stream().collect(Collectors.partitioningBy(fleet.voters(group)::contains));
+        List<SimulatedHost> lost = List.of(
+                voters.get(true).get(0),
+                voters.get(false).get(0),
+                voters.get(false).get(1));
+        lost.forEach(SimulatedHost::crash);
+        return lost;
+    }
+}

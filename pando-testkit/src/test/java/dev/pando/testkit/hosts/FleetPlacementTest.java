@@ -1,0 +1,140 @@
+package dev.pando.testkit.hosts;
+
+import static dev.pando.testkit.hosts.FleetScenario.METADATA;
+import static dev.pando.testkit.hosts.FleetScenario.drain;
+import static dev.pando.testkit.hosts.FleetScenario.rebalance;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.core.membership.Configuration;
+import dev.pando.fleet.metadata.Goal;
+import dev.pando.fleet.metadata.OperationRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Where the controller of a simulated fleet puts voters, and when it moves them by itself. */
+@Tag("slow")
+final class FleetPlacementTest {
+
+    private static final String[] NAMES = {"a", "b", "c", "d", "e", "f"};
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void drainedHostGivesUpItsVoteInTheMetadataGroup(boolean isController) {
+        FleetScenario fleet = FleetScenario.formed(4, 1);
+        fleet.create("a", "b");
+        SimulatedHost controller = fleet.controller();
+        SimulatedHost drained = fleet.voters(METADATA).stream()
+                .filter(host -> (host == controller) == isController)
+                .findFirst()
+                .orElseThrow();
+
+        fleet.run(drain(drained));
+
+        assertThat(fleet.voters(METADATA)).containsExactlyInAnyOrderElementsOf(fleet.othersThan(drained));
+        fleet.create("c");
+        fleet.assertIntact("a", "b", "c");
+        assertThat(drained.runtime().groups()).isEmpty();
+    }
+
+    @Test
+    void votersAreSpreadOverZones() {
+        FleetScenario fleet =
+                FleetScenario.formed(4, 2, (number, options) -> options.zone("zone" + Math.max(1, number)));
+        fleet.create("a", "b", "c");
+        fleet.run(rebalance());
+
+        assertThat(List.of("a", "b", "c", METADATA))
+                .allSatisfy(name -> assertThat(fleet.voters(name)).contains(fleet.host(2), fleet.host(3)));
+    }
+
+    @Test
+    void hostsWithoutDiskSpaceOrSlotsGetNoFurtherReplica() {
+        FleetScenario fleet =
+                FleetScenario.formed(5, 3, (number, options) -> number == 0 ? options.maxGroups(1) : options);
+        fleet.host(1).disk().setCapacity(fleet.host(1).disk().used() + (4 << 20));
+
+        fleet.create("a", "b", "c");
+        fleet.run(rebalance());
+
+        assertThat(fleet.host(0).runtime().groups()).hasSize(1);
+        assertThat(fleet.host(1).runtime().groups()).isEmpty();
+        fleet.assertIntact("a", "b", "c");
+    }
+
+    @Test
+    void hostThatStaysDownIsReplacedAfterTheDelayAndTwoGroupsAtATime() {
+        FleetScenario fleet = selfHealing(4);
+        SimulatedHost lost = fleet.controller();
+        lost.crash();
+        fleet.runFor(9_000);
+        assertThat(replacements(fleet)).isEmpty();
+
+        Set<Long> moving = new TreeSet<>();
+        fleet.runUntil(
+                () -> {
+                    moving.add(Stream.of(NAMES)
+                            .filter(name ->
+                                    fleet.group(name).configuration().servers().size() > 3)
+                            .count());
+                    return replacements(fleet).stream().anyMatch(operation -> !operation.isRunning());
+                },
+                30_000,
+                "the replacement");
+
+        assertThat(moving).containsExactly(0L, 1L, 2L);
+        fleet.assertIntact(NAMES);
+    }
+
+    @Test
+    void nothingMovesWhileHalfOfTheHostsAreUnreachable() {
+        FleetScenario fleet = selfHealing(6);
+        List<SimulatedHost> quorum = fleet.voters(METADATA).subList(0, 3);
+        List<Configuration> before = configurations(fleet);
+        fleet.othersThan(quorum.toArray(SimulatedHost[]::new)).forEach(fleet::cutOff);
+
+        fleet.runFor(40_000);
+        assertThat(fleet.leader(METADATA)).isIn(quorum);
+        fleet.heal();
+        fleet.runFor(15_000);
+
+        assertThat(replacements(fleet)).isEmpty();
+        assertThat(configurations(fleet)).isEqualTo(before);
+    }
+
+    @Test
+    void idleFleetWritesNothingAndItsMetadataGroupQuiesces() {
+        FleetScenario fleet = selfHealing(4);
+        fleet.awaitSilence();
+        long steps = fleet.steps(METADATA);
+        long commits = fleet.history(METADATA).committedIndex();
+
+        fleet.runFor(60_000);
+
+        assertThat(fleet.history(METADATA).committedIndex()).isEqualTo(commits);
+        assertThat(fleet.steps(METADATA)).isEqualTo(steps);
+    }
+
+    private static FleetScenario selfHealing(int hosts) {
+        FleetScenario fleet =
+                FleetScenario.formed(hosts, 4, (number, options) -> options.replaceAfter(Duration.ofSeconds(10)));
+        fleet.create(NAMES);
+        return fleet;
+    }
+
+    private static List<OperationRecord> replacements(FleetScenario fleet) {
+        return fleet.state().operations().values().stream()
+                .filter(operation -> operation.goal().kind() == Goal.Kind.REPLACE)
+                .toList();
+    }
+
+    private static List<Configuration> configurations(FleetScenario fleet) {
+        return Stream.of(NAMES).map(name -> fleet.group(name).configuration()).toList();
+    }
+}

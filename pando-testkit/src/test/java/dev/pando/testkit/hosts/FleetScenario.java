@@ -1,0 +1,258 @@
+package dev.pando.testkit.hosts;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Appended;
+import dev.pando.Fleet;
+import dev.pando.HostOptions;
+import dev.pando.Raft;
+import dev.pando.client.ThreadlessClient;
+import dev.pando.client.hosts.HostRequests;
+import dev.pando.fleet.metadata.Goal;
+import dev.pando.fleet.metadata.HostRecord;
+import dev.pando.fleet.metadata.Metadata;
+import dev.pando.fleet.metadata.Progress;
+import dev.pando.internal.EventLoop;
+import dev.pando.internal.GroupNames;
+import dev.pando.mux.Multiplexer;
+import dev.pando.runtime.env.Environment;
+import dev.pando.runtime.env.LoopKind;
+import dev.pando.storage.Disk;
+import dev.pando.testkit.world.HostObserver;
+import dev.pando.testkit.world.World;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** Simulated hosts that are administered as a fleet. Each group that it creates holds one entry: its own name. */
+final class FleetScenario extends HostScenario {
+    static final String METADATA = GroupNames.METADATA;
+
+    private FleetCaller caller;
+
+    /** Adds hosts without starting them. */
+    FleetScenario(int count, long seed) {
+        super(
+                new World(seed),
+                new SimulatedHosts.Options(
+                        Raft.options().electionTimeout(Duration.ofSeconds(1)), LIMITS, group -> Raft.options()
+                                .segmentBytes(16 << 10)));
+        world().setJournalFileBytes(64 << 10);
+        IntStream.range(0, count).forEach(number -> hosts.add());
+    }
+
+    static FleetScenario standalone(int count, long seed) {
+        FleetScenario fleet = new FleetScenario(count, seed);
+        fleet.hosts().forEach(fleet::restart);
+        return fleet;
+    }
+
+    static FleetScenario formed(int count, long seed) {
+        return formed(count, seed, (number, options) -> options);
+    }
+
+    /** Starts hosts that list each other as peers, and waits for their fleet. */
+    static FleetScenario formed(int count, long seed, BiFunction<Integer, HostOptions, HostOptions> configure) {
+        FleetScenario fleet = new FleetScenario(count, seed);
+        for (SimulatedHost host : fleet.hosts()) {
+            host.configure(options -> configure.apply(host.machine().number(), options));
+            host.setPeers(addresses(fleet.hosts()));
+            fleet.restart(host);
+        }
+        fleet.awaitEnrolled(fleet.hosts());
+        fleet.eventually(() -> fleet.voters(METADATA).size() == (count < 5 ? 3 : 5), "the metadata group's voters");
+        fleet.runFor(100);
+        return fleet;
+    }
+
+    void eventually(BooleanSupplier condition, String what) {
+        hosts.poll(condition, Duration.ofMinutes(2).toNanos(), what);
+    }
+
+    void awaitEnrolled(List<SimulatedHost> some) {
+        eventually(
+                () -> some.stream().allMatch(host -> {
+                    HostRecord record = state().hosts().get(host.address());
+                    return record != null
+                            && record.isEnrolled()
+                            && host.runtime()
+                                    .fleet()
+                                    .filter(view -> view.id()
+                                                    .equals(Optional.of(
+                                                            state().lineage().id()))
+                                            && view.controller().isPresent())
+                                    .isPresent();
+                }),
+                some + " to be enrolled");
+    }
+
+    Metadata state() {
+        return hosts.fleets().state();
+    }
+
+    /** Returns the history of the cluster that the fleet has recorded. */
+    @Override
+    GroupHistory group(String name) {
+        return name.equals(METADATA)
+                ? hosts.fleets().metadata()
+                : hosts.fleets().active(name);
+    }
+
+    SimulatedHost controller() {
+        return awaitLeader(METADATA);
+    }
+
+    List<SimulatedHost> voters(String name) {
+        return group(name).configuration().voters().stream()
+                .map(voter -> at(voter.address()))
+                .toList();
+    }
+
+    SimulatedHost at(String address) {
+        return hosts().stream()
+                .filter(host -> host.address().equals(address))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Returns the running hosts that have a replica with this name, in any state. */
+    List<SimulatedHost> holders(String name) {
+        return hosts().stream().filter(host -> host.state(name) != null).toList();
+    }
+
+    // Calls
+
+    /** Returns a caller that knows all hosts. */
+    FleetCaller caller() {
+        if (caller == null) {
+            caller = callerOf(hosts());
+        }
+        return caller;
+    }
+
+    FleetCaller callerOf(List<SimulatedHost> via) {
+        return new FleetCaller(hosts, via);
+    }
+
+    /** Returns a new process's access to single hosts. */
+    HostRequests requests() {
+        Environment process = hosts.newClientMachine().startHost(LIMITS, new HostObserver() {});
+        Supplier<EventLoop> loops = () -> process.loop(LoopKind.RAFT, "requests", failure -> {});
+        return new HostRequests(
+                Multiplexer.forClient(process.transport(), loops).channels(Multiplexer.ADMIN), loops.get());
+    }
+
+    static Goal creation(String... names) {
+        return Goal.creation(Goal.Kind.CREATE, List.of(names), 3);
+    }
+
+    static Goal drain(SimulatedHost host) {
+        return Goal.moves(Goal.Kind.DRAIN, List.of(host.address()), 1);
+    }
+
+    static Goal rebalance() {
+        return Goal.moves(Goal.Kind.REBALANCE, List.of(), 1);
+    }
+
+    long submit(Goal goal) {
+        return await(caller().submit(goal));
+    }
+
+    Progress awaitEnd(long token) {
+        eventually(
+                () -> !state().isRunning(token),
+                "the end of " + state().operation(token).summary());
+        return state().operation(token).progress();
+    }
+
+    void awaitDone(long token) {
+        assertDone(awaitEnd(token));
+    }
+
+    static void assertDone(Progress end) {
+        assertThat(end.state()).as(end.message()).isEqualTo(Fleet.Operation.State.DONE);
+    }
+
+    void run(Goal goal) {
+        awaitDone(submit(goal));
+    }
+
+    void create(String... names) {
+        run(creation(names));
+        List.of(names).forEach(this::writeName);
+    }
+
+    void writeName(String name) {
+        await(write(hosts(), name, name));
+    }
+
+    /** Appends through a new client that knows only these hosts. */
+    CompletableFuture<Appended> write(List<SimulatedHost> via, String name, String text) {
+        FleetCaller process = callerOf(via);
+        ThreadlessClient client =
+                process.connections().threadlessClient(name, process.newLoop(), random().split(), 900_000);
+        return client.append(text.getBytes(UTF_8)).whenComplete((done, failure) -> client.close());
+    }
+
+    /** Waits until only the three voters of each group have a replica, and checks their data. */
+    void assertIntact(String... names) {
+        for (String name : names) {
+            eventually(
+                    () -> group(name).configuration().servers().size() == 3
+                            && Set.copyOf(holders(name)).equals(Set.copyOf(voters(name)))
+                            && voters(name).stream()
+                                    .map(host -> host.member(name))
+                                    .allMatch(member -> member != null
+                                            && group(name)
+                                                    .configuration()
+                                                    .isVoter(member.self().id())
+                                            && member.status().appliedIndex()
+                                                    == history(name).committedIndex()),
+                    name + " to have three replicas with the whole log");
+            assertThat(voters(name)).hasSize(3).allSatisfy(host -> assertThat(read(host, name))
+                    .containsExactly(name));
+        }
+        hosts.scan();
+    }
+
+    // Disks
+
+    /** Kills a host, and returns its files by their paths in the data directory. */
+    Map<Path, byte[]> copyDisk(SimulatedHost host) {
+        host.kill();
+        Map<Path, byte[]> files = new TreeMap<>();
+        host.disk().files().forEach((path, bytes) -> files.put(host.dataDir().relativize(path), bytes));
+        return files;
+    }
+
+    void wipe(SimulatedHost host) {
+        host.kill();
+        hosts.histories().forEach(group -> group.history().damaged(host.machine()));
+        host.disk().wipe();
+    }
+
+    void restartWith(SimulatedHost host, Map<Path, byte[]> files) throws IOException {
+        wipe(host);
+        for (Map.Entry<Path, byte[]> each : files.entrySet()) {
+            Path path = host.dataDir().resolve(each.getKey());
+            host.disk().createDirectories(path.getParent());
+            try (Disk.File file = host.disk().create(path)) {
+                file.write(ByteBuffer.wrap(each.getValue()), 0);
+            }
+        }
+        host.noteCopiedDisk();
+        restart(host);
+    }
+}
