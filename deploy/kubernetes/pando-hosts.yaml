@@ -65,6 +65,9 @@ spec:
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            # These pods form the fleet, and any other pod joins through them. Pando 0.2 ignores the variable, but would
+            # reject the flag --peers.
+            - {name: PANDO_PEERS, value: "pando-host-0.pando-host:10240,pando-host-1.pando-host:10240,pando-host-2.pando-host:10240"}
             - {name: PANDO_ADVERTISE, value: "$(POD).pando-host:10240"}
             - {name: PANDO_LISTEN, value: "0.0.0.0:10240"}
             - {name: PANDO_DATA, value: /var/lib/pando/host}
@@ -74,7 +77,7 @@ spec:
             - {name: PANDO_TLS_DIR, value: /etc/pando/tls}
             - {name: PANDO_HTTP, value: "0.0.0.0:8080"}
             - {name: PANDO_HTTP_TOKEN_FILE, value: /etc/pando/http/token}
-            # For `kubectl exec`. Commands find any further host once it has a replica.
+            # For `kubectl exec`. Any one of these leads to all hosts of the fleet.
             - {name: PANDO_VIA, value: "pando-host-0.pando-host:10240,pando-host-1.pando-host:10240,pando-host-2.pando-host:10240"}
             - {name: PANDO_JVM, value: "-XX:MaxRAMPercentage=50"}
           ports:
@@ -106,6 +109,7 @@ spec:
             terminationGracePeriodSeconds: 90
           # Fails if most of the host's replicas have failed, as with a wrong PANDO_MAP, which stops a rolling update.
           # A few failed replicas or a lost quorum do not take the other groups out of service.
+          # The probe ignores the fleet, which cannot form until a rolling update from 0.2 has reached every pod.
           readinessProbe:
             httpGet: {path: /health/ready, port: http, scheme: HTTPS}
             periodSeconds: 5

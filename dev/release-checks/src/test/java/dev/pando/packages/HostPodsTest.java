@@ -65,10 +65,11 @@ final class HostPodsTest {
     @Test
     void theShardsSpreadOverAFourthPodSurviveALostVolumeAndReturnToThreePods() throws Exception {
         pods.output(0, List.of("sh", "-c", documented("pando certs '*.pando-host'")), Map.of());
-        start(0, 1, 2);
+        start(0); // its probes must pass without a fleet, or a rolling update from 0.2 would stall
         for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
             probe(probe);
         }
+        start(1, 2);
         exec(documented(EXEC + "pando groups create data"));
         String puts = KEYS.stream().map(key -> "put " + key + " of-" + key).collect(Collectors.joining("\n"));
         exec("echo '" + puts + "' | pando shell");
@@ -100,6 +101,7 @@ final class HostPodsTest {
         exec(documented(EXEC + "pando groups drain"));
         assertThat(preStop(3).waitFor()).isZero();
         terminate(3);
+        exec(documented(EXEC + "pando groups remove-host"));
 
         assertThat(loads()).hasSize(3).allMatch(load -> load.startsWith("12 replicas"));
         assertThat(exec("pando list").lines().filter(line -> line.startsWith("key")))

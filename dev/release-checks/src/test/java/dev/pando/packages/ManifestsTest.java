@@ -95,6 +95,20 @@ final class ManifestsTest {
                 .isTrue();
     }
 
+    /** Pando 0.2 rejects {@code host --peers}, so the flag would prevent a rollback of the image. */
+    @Test
+    void theHostsPeersAreTheFirstPodsAndComeFromAVariable() {
+        Manifest set = kind(hosts, "StatefulSet");
+        String address = set.environment()
+                .get("PANDO_ADVERTISE")
+                .replace("$(POD)", set.at("metadata/name").getAsString() + "-%d");
+
+        assertThat(set.environment().get("PANDO_PEERS").split(",", -1))
+                .hasSize(set.at("spec/replicas").getAsInt())
+                .containsExactly(address.formatted(0), address.formatted(1), address.formatted(2));
+        assertThat(set.texts(CONTAINER + "command")).containsExactly("pando", "host");
+    }
+
     @Test
     void eachPathOfAHostIsOnTheRightVolume() {
         Manifest set = kind(hosts, "StatefulSet");
