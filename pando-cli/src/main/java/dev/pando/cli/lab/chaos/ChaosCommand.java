@@ -152,7 +152,8 @@ public final class ChaosCommand implements Callable<Integer> {
             converter = FaultKindConverter.class,
             description = "Faults to inject: kill, pause, restart, membership (one member joins, one leaves), replace,"
                     + " partition, slow, full-disk, clock-jump (needs a C compiler), authority (needs"
-                    + " --tls), interrupted-move (hosts are killed during a rebalance and a drain; needs --shards)."
+                    + " --tls), interrupted-move (hosts are killed during a rebalance and a drain; needs --shards),"
+                    + " controller-kill (the same, with the controller as the victim)."
                     + " Default: all supported faults.")
     private @Nullable List<FaultKind> faults;
 
@@ -282,7 +283,9 @@ public final class ChaosCommand implements Callable<Integer> {
         }
         checkEachShardIsUsed(groups, keys);
         Set<FaultKind> kinds = faults == null ? FaultKind.applicable(groups > 0) : EnumSet.copyOf(faults);
-        check(FaultKind.applicable(groups > 0).containsAll(kinds), "--faults interrupted-move requires --shards");
+        for (FaultKind kind : kinds) {
+            check(FaultKind.applicable(groups > 0).contains(kind), "--faults " + kind.label() + " requires --shards");
+        }
         Duration time = Duration.ofMillis(
                 minutes.movePointRight(3).multiply(BigDecimal.valueOf(60)).longValue());
         ChaosRun.Settings settings = new ChaosRun.Settings(

@@ -26,6 +26,19 @@ interface Fault {
     /** Reports whether a fault affected any member. Called once, before healing; may wait a while for the effect. */
     interface Effect {
         boolean tookEffect() throws IOException, InterruptedException;
+
+        /** How often the fault counts if it took effect. */
+        default int times() {
+            return 1;
+        }
+    }
+
+    /** The effect of a fault that may hit several times. */
+    record Hits(@Override int times) implements Effect {
+        @Override
+        public boolean tookEffect() {
+            return times > 0;
+        }
     }
 
     /**

@@ -27,11 +27,15 @@ enum FaultKind {
     /** The certificate authority is rotated. */
     AUTHORITY,
     /** Like {@link #MEMBERSHIP}, but hosts are killed while replicas move. Applies only to hosts. */
-    INTERRUPTED_MOVE;
+    INTERRUPTED_MOVE,
+    /** Like {@link #INTERRUPTED_MOVE}, but the host that is killed is the controller. */
+    CONTROLLER_KILL;
 
     /** The kinds that apply to a cluster with or without shards. */
     static Set<FaultKind> applicable(boolean isSharded) {
-        return isSharded ? EnumSet.allOf(FaultKind.class) : EnumSet.complementOf(EnumSet.of(INTERRUPTED_MOVE));
+        return isSharded
+                ? EnumSet.allOf(FaultKind.class)
+                : EnumSet.complementOf(EnumSet.of(INTERRUPTED_MOVE, CONTROLLER_KILL));
     }
 
     String label() {

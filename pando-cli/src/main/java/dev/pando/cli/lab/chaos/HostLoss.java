@@ -7,7 +7,7 @@ import java.util.Random;
 
 /**
  * Fault: kills a host and deletes its data. Either the host returns empty and a rebalance replaces its replicas, or it
- * stays dead and a drain moves them to a new host.
+ * stays dead and a drain moves them to a new host, after which the fleet forgets it.
  */
 final class HostLoss implements Fault {
     private final HostCluster cluster;
@@ -42,7 +42,7 @@ final class HostLoss implements Fault {
         MemberProcess added = cluster.add();
         cluster.awaitLeaders();
         int steps = cluster.startDrain(lost).await().steps().size();
-        cluster.forget(lost);
+        cluster.remove(lost);
         faultEnvironment.forget(lost);
         return Injection.completed("deleted the data of host %s, added host %s and drained the dead one in %d steps"
                 .formatted(Names.of(lost), Names.of(added), steps));

@@ -114,7 +114,7 @@ final class Nemesis {
         }
         for (Map.Entry<FaultKind, Injection> injection : injections.entrySet()) {
             if (injection.getValue().effect().tookEffect()) {
-                counts.merge(injection.getKey(), 1, Integer::sum);
+                counts.merge(injection.getKey(), injection.getValue().effect().times(), Integer::sum);
             }
         }
         List<Injection> latestFirst = new ArrayList<>(injections.values());

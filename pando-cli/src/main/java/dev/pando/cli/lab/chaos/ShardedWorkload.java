@@ -13,6 +13,7 @@ import dev.pando.recipes.ShardedMap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The {@link MapWorkload} on a {@link ShardedMap}, with the same number of keys in each shard. */
 final class ShardedWorkload implements Workload {
+    /** Sorts the shards of one map, whose names differ only in their numbers. */
+    private static final Comparator<String> BY_NUMBER =
+            Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
+
     /** Host options. The low threshold causes frequent compaction and snapshot transfers. */
     static final List<String> HOST_ARGUMENTS = List.of("--compact-after", "16KiB");
 
@@ -146,7 +151,8 @@ final class ShardedWorkload implements Workload {
     /** Checks each shard's calls separately, because versions of different shards are unrelated. */
     static List<String> check(Collection<MapCall> calls, UnaryOperator<String> groupOf) {
         Map<String, List<MapCall>> byGroup = calls.stream()
-                .collect(Collectors.groupingBy(call -> groupOf.apply(call.key()), TreeMap::new, Collectors.toList()));
+                .collect(Collectors.groupingBy(
+                        call -> groupOf.apply(call.key()), () -> new TreeMap<>(BY_NUMBER), Collectors.toList()));
         List<String> violations = new ArrayList<>();
         byGroup.forEach((group, ofGroup) ->
                 MapChecker.of(ofGroup).violations().forEach(violation -> violations.add(group + ": " + violation)));

@@ -62,11 +62,11 @@ final class SupportedFaults {
                         cluster instanceof HostCluster hosts
                                 ? new HostLoss(hosts, faultEnvironment, victims, random)
                                 : new Replacement((Cluster) cluster, faultEnvironment, victims));
-            case INTERRUPTED_MOVE ->
+            case INTERRUPTED_MOVE, CONTROLLER_KILL ->
                 add(
                         kind,
                         cluster instanceof HostCluster hosts ? hosts : null,
-                        hosts -> new InterruptedMove(hosts, faultEnvironment, victims, random),
+                        hosts -> new InterruptedMove(kind, hosts, faultEnvironment, victims, random),
                         "requires --shards");
             case PARTITION ->
                 add(

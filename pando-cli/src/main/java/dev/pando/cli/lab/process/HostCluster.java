@@ -1,5 +1,6 @@
 package dev.pando.cli.lab.process;
 
+import dev.pando.Fleet;
 import dev.pando.GroupListing;
 import dev.pando.PandoClient;
 import dev.pando.cli.support.PandoFacade;
@@ -63,7 +64,7 @@ public final class HostCluster extends Processes {
         return ShardedMap.of(client, MAP, shards, TIMEOUT);
     }
 
-    /** Starts the hosts concurrently, then creates the shards. */
+    /** Starts the hosts concurrently, then creates the shards, which forms their fleet. */
     @Override
     public void grow(int count) throws IOException, InterruptedException {
         for (int i = 0; i < count; i++) {
@@ -72,16 +73,24 @@ public final class HostCluster extends Processes {
         for (MemberProcess host : members()) {
             host.awaitUp(TIMEOUT);
         }
-        try (PandoClient client = connect(addresses())) {
+        try (PandoClient client = connect(addresses(), TIMEOUT)) {
             client.groups().create(groups(), REPLICAS);
         }
         GroupListing unused = awaitHealthy(TIMEOUT);
     }
 
-    /** Starts an empty host and waits until it is up. */
+    /** Starts an empty host and waits until it has joined the fleet. */
     public MemberProcess add() throws IOException, InterruptedException {
+        List<String> others = runningAddresses();
         MemberProcess host = newMember();
-        resume(host);
+        launch(host, "host", List.of("--join", String.join(",", others)));
+        host.awaitUp(TIMEOUT);
+        try (PandoClient client = connect(others)) {
+            Await.until(() -> host + " has joined the fleet", TIMEOUT, () -> client.groups().list().fleet().stream()
+                    .flatMap(fleet -> fleet.hosts().stream())
+                    .anyMatch(state -> state.address().equals(host.address())
+                            && state.condition().equals("ok")));
+        }
         return host;
     }
 
@@ -90,44 +99,75 @@ public final class HostCluster extends Processes {
         launch(host, "host", List.of());
     }
 
-    /** Gracefully shuts down a host that has been drained, and stops tracking it. */
+    /** Gracefully shuts down a host that has been drained, and removes it. */
     public void retire(MemberProcess host) throws InterruptedException {
         int exitCode = host.shutDown(TIMEOUT);
         if (exitCode != 0) {
             throw host.failure("was drained and shut down, but exited with code " + exitCode);
         }
+        remove(host);
+    }
+
+    /** Removes a drained host that is down from the fleet, and stops tracking it. */
+    public void remove(MemberProcess host) {
         forget(host);
+        try (PandoClient client = connect(addresses(), TIMEOUT)) {
+            if (!client.groups().removeHost(host.address())) {
+                throw host.failure("was drained, but the fleet does not know it");
+            }
+        }
+    }
+
+    /** Waits until a running host is the controller, and returns it. */
+    public MemberProcess awaitController() throws InterruptedException {
+        try (PandoClient client = connect(runningAddresses())) {
+            return Await.value(() -> "the fleet has a controller", TIMEOUT, () -> client.groups()
+                    .list()
+                    .fleet()
+                    .flatMap(Fleet::controller)
+                    .flatMap(address -> members().stream()
+                            .filter(host -> host.isRunning() && host.address().equals(address))
+                            .findAny()));
+        }
     }
 
     /** Starts to even out the replicas and leaders over all hosts. */
     public Relocation startRebalance() {
-        return new Relocation("rebalance", connect(addresses()), (groups, options) -> groups.rebalance(options));
+        return new Relocation(
+                "rebalance", connect(addresses(), TIMEOUT), (groups, options) -> groups.rebalance(options));
     }
 
     /** Starts to move all replicas off a host, which may be dead. */
     public Relocation startDrain(MemberProcess host) {
         String address = host.address();
         return new Relocation(
-                "drain of " + host, connect(runningAddresses()), (groups, options) -> groups.drain(address, options));
+                "drain of " + host,
+                connect(runningAddresses(), TIMEOUT),
+                (groups, options) -> groups.drain(address, options));
     }
 
     /**
-     * Waits until every shard has a leader and exactly three replicas, all running voters.
+     * Waits until every shard has a leader and exactly three replicas, all running voters, and the fleet has a
+     * controller, exactly these hosts and no running operation.
      *
      * @return the listing that showed this
-     * @throws dev.pando.cli.support.CommandException on timeout, naming a shard and its trouble
+     * @throws dev.pando.cli.support.CommandException on timeout, naming one trouble
      */
     public GroupListing awaitHealthy(Duration limit) throws InterruptedException {
         List<String> troubles = new ArrayList<>();
         try (PandoClient client = connect(addresses())) {
             return Await.value(
-                    () -> "every shard has a leader and %d running voters; %d do not, such as %s"
-                            .formatted(REPLICAS, troubles.size(), troubles.get(0)),
+                    () ->
+                            "the fleet is idle, and every shard has a leader and %d running voters; the first of %d problem(s) is %s"
+                                    .formatted(REPLICAS, troubles.size(), troubles.get(0)),
                     limit,
                     () -> {
                         GroupListing listing = client.groups().list();
                         troubles.clear();
                         troubles.addAll(troubles(groups(), listing));
+                        troubles.addAll(listing.fleet()
+                                .map(fleet -> fleetTroubles(addresses(), fleet))
+                                .orElse(List.of("fleet: The hosts are standalone.")));
                         return troubles.isEmpty() ? Optional.of(listing) : Optional.empty();
                     });
         }
@@ -154,6 +194,27 @@ public final class HostCluster extends Processes {
             }
         }
         absent.forEach(name -> troubles.add(name + ": No host has it."));
+        return troubles;
+    }
+
+    /** Describes how a fleet differs from an idle one of the expected hosts, all healthy. */
+    static List<String> fleetTroubles(List<String> expected, Fleet fleet) {
+        List<String> troubles = new ArrayList<>();
+        if (!fleet.problem().isEmpty()) {
+            troubles.add("fleet: " + fleet.problem());
+        }
+        List<String> absent = new ArrayList<>(expected);
+        for (Fleet.HostState host : fleet.hosts()) {
+            if (!absent.remove(host.address())) {
+                troubles.add(host.address() + ": It was removed, or is listed twice.");
+            } else if (!host.condition().equals("ok")) {
+                troubles.add(host.address() + ": It is " + host.condition() + ".");
+            }
+        }
+        absent.forEach(address -> troubles.add(address + ": It is not in the fleet."));
+        fleet.operations().stream()
+                .filter(operation -> operation.state() == Fleet.Operation.State.RUNNING)
+                .forEach(operation -> troubles.add(operation.kind() + " " + operation.id() + ": It is still running."));
         return troubles;
     }
 

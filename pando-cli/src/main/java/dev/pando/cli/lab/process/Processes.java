@@ -105,7 +105,11 @@ public abstract sealed class Processes implements AutoCloseable permits Cluster,
 
     /** Returns a client that bootstraps from the given addresses only. */
     public PandoClient connect(List<String> via) {
-        return library.connect(via, CONNECT_TIMEOUT, tls);
+        return connect(via, CONNECT_TIMEOUT);
+    }
+
+    PandoClient connect(List<String> via, Duration timeout) {
+        return library.connect(via, timeout, tls);
     }
 
     /** Shuts all members down gracefully, and kills those that do not exit in time. */

@@ -1,8 +1,8 @@
 package dev.pando.cli.lab.process;
 
+import dev.pando.Fleet;
 import dev.pando.Groups;
 import dev.pando.PandoClient;
-import dev.pando.RaftException;
 import dev.pando.RebalanceOptions;
 import dev.pando.RebalanceReport;
 import dev.pando.cli.support.CommandException;
@@ -10,13 +10,12 @@ import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A rebalance or drain of a {@link HostCluster}. It runs on a thread of its own, so that the caller can inject faults
@@ -28,15 +27,17 @@ public final class Relocation {
 
     private final String what;
     private final FutureTask<RebalanceReport> task;
-    private final AtomicInteger steps = new AtomicInteger();
+
+    /** The latest progress; null until the fleet has recorded the operation. */
+    private volatile Fleet.@Nullable Operation progress;
 
     /** @param client closed when the operation ends */
     Relocation(String what, PandoClient client, BiFunction<Groups, RebalanceOptions, RebalanceReport> operation) {
         this.what = what;
-        RebalanceOptions options = RebalanceOptions.defaults().onProgress((step, left) -> steps.incrementAndGet());
         task = new FutureTask<>(() -> {
             try (client) {
-                return operation.apply(client.groups(), options);
+                return operation.apply(
+                        client.groups().withProgress(latest -> progress = latest), RebalanceOptions.defaults());
             }
         });
         Thread thread = new Thread(task, "relocation");
@@ -44,16 +45,18 @@ public final class Relocation {
         thread.start();
     }
 
-    public boolean isDone() {
-        return task.isDone();
+    /** Whether the operation has steps left, according to its latest progress. */
+    public boolean isInFlight() {
+        Fleet.Operation latest = progress;
+        return !task.isDone() && latest != null && latest.remaining() > 0;
     }
 
-    /** Waits until this many steps are complete, or the operation has ended. */
+    /** Waits until the operation is planned and has completed this many steps, or has ended. */
     public void awaitSteps(int count) throws InterruptedException {
         Await.until(
                 () -> "the " + what + " has completed " + count + " steps",
                 STEP_TIMEOUT,
-                () -> isDone() || steps.get() >= count);
+                () -> task.isDone() || steps() >= count);
     }
 
     /**
@@ -69,30 +72,19 @@ public final class Relocation {
         }
     }
 
-    /**
-     * Waits for an operation that a fault may have disturbed.
-     *
-     * @return why it failed or skipped a group, or empty if it did neither
-     * @throws CommandException if it stops making progress, or throws anything but a {@link RaftException}
-     */
-    public Optional<String> awaitTrouble() throws InterruptedException {
-        try {
-            return result().warnings().stream().findFirst();
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof RaftException cause) {
-                return Optional.of(String.valueOf(cause.getMessage()));
-            }
-            throw failed(e);
-        }
+    /** Returns the number of completed steps, or -1 until the operation is planned. */
+    private int steps() {
+        Fleet.Operation latest = progress;
+        return latest == null || latest.completed() + latest.remaining() == 0 ? -1 : latest.completed();
     }
 
     private RebalanceReport result() throws InterruptedException, ExecutionException {
         while (true) {
-            int before = steps.get();
+            int before = steps();
             try {
                 return task.get(STEP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
-                if (steps.get() == before) {
+                if (steps() == before) {
                     task.cancel(true);
                     throw new CommandException(
                             "the %s completed no step for %d s".formatted(what, STEP_TIMEOUT.toSeconds()));

@@ -142,6 +142,27 @@ final class ChaosCommandTest {
         assertThat(result.path("faults").path("replace").asInt()).isPositive();
     }
 
+    @Test
+    @Tag("slow")
+    void movesEndAlthoughTheControllerIsKilled() {
+        int exitCode = cli.run(
+                "chaos",
+                "--shards=12",
+                "--operations-per-second=40",
+                "--minutes=0.05",
+                "--network=relay",
+                "--faults=controller-kill",
+                "--seed=1",
+                "--json");
+
+        assertThat(exitCode).as(cli.err()).isZero();
+        JsonNode result = Json.parse(cli.out());
+        assertSound(result);
+        assertThat(result.path("faults").path("controller-kill").asInt())
+                .as(cli.err())
+                .isPositive();
+    }
+
     private static void assertSound(JsonNode result) {
         assertThat(result.path("violations").asInt(-1)).isZero();
         assertThat(result.path("members").asInt()).isEqualTo(3);
@@ -173,6 +194,7 @@ final class ChaosCommandTest {
                 "--shards 4 --keys 3 | --keys must be at least --shards, 4, not 3",
                 "--shards 200        | --operations-per-second must be at least 600 for 200 shards, not 300",
                 "--faults kill,interrupted-move | --faults interrupted-move requires --shards",
+                "--faults controller-kill | --faults controller-kill requires --shards",
                 "--keys 0            | --keys must be 1 to 10000, not 0",
                 "--operations-per-second 5 | --operations-per-second must be 20 to 10000, not 5",
                 "--faults kill,boom  | unknown fault 'boom'; expected one of: kill, pause, restart, membership, replace, partition, slow, full-disk, clock-jump, authority",

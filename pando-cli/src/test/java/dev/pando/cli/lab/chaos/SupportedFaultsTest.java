@@ -58,6 +58,7 @@ final class SupportedFaultsTest {
                         "HostLoss",
                         "Partition",
                         "SlowNetwork",
+                        "InterruptedMove",
                         "InterruptedMove");
     }
 

@@ -2,6 +2,7 @@ package dev.pando.cli.lab.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.Fleet;
 import dev.pando.GroupListing;
 import java.util.Collections;
 import java.util.List;
@@ -18,6 +19,30 @@ final class HostClusterTest {
         assertThat(HostCluster.troubles(List.of("a", "b", "c", "d", "e"), listing))
                 .containsExactly(
                         "b: It has no leader.", "c: It has 2 replicas.", "d: It has 4 replicas.", "e: No host has it.");
+    }
+
+    @Test
+    void aFleetIsHealthyOnlyIfItIsIdleAndHasExactlyTheExpectedHosts() {
+        Fleet fleet = new Fleet(
+                Optional.empty(),
+                Optional.empty(),
+                "No quorum.",
+                List.of(host("a:1", "ok"), host("b:1", "full"), host("d:1", "unreachable")),
+                List.of(
+                        new Fleet.Operation(1, "create", "", Fleet.Operation.State.DONE, 1, 0, ""),
+                        new Fleet.Operation(2, "drain", "", Fleet.Operation.State.RUNNING, 0, 1, "")));
+
+        assertThat(HostCluster.fleetTroubles(List.of("a:1", "b:1", "c:1"), fleet))
+                .containsExactly(
+                        "fleet: No quorum.",
+                        "b:1: It is full.",
+                        "d:1: It was removed, or is listed twice.",
+                        "c:1: It is not in the fleet.",
+                        "drain 2: It is still running.");
+    }
+
+    private static Fleet.HostState host(String address, String condition) {
+        return new Fleet.HostState(address, "", false, true, condition);
     }
 
     private static GroupListing.Group group(String name, int replicas, String trouble) {
