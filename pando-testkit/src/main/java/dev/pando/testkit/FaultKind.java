@@ -113,7 +113,7 @@ public enum FaultKind {
     CORRUPT_JOURNAL,
     /** One replica is closed while its host keeps running, and is resumed later. */
     CLOSE_REPLICA,
-    /** A group shrinks to one member and is deleted. Its name is then started again, and grows. */
+    /** A group is deleted, and its name is created again. */
     RECREATE_GROUP,
     /** A group's next writes are so large that they may bypass the journal. */
     LARGE_WRITES,

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs fixed seeds of standalone hosts. For more, run {@code ./pando sim --groups 4 --standalone --seeds N}. */
+/** Runs fixed seeds of hosts with many groups. For more, run {@code ./pando sim --groups 4 --seeds N}. */
 @Tag("slow")
 final class HostSeedsTest {
     private static final SimulationOptions FULL =
@@ -39,6 +39,19 @@ final class HostSeedsTest {
                 .contains("CRASH_IN_REPLAY", "CLOSE_REPLICA", "FULL_DISK", "POISON_COMMAND");
         assertThat(results.stream().flatMap(result -> result.reached().keySet().stream()))
                 .contains("GROUP_DELETED", "REPLICA_REPLACED", "SNAPSHOT_INSTALLED");
+    }
+
+    @Test
+    void fleetSeedsFindNoViolationAndReplayExactly() {
+        SimulationOptions options = FULL.standalone(false).members(4, 5).faultTime(Duration.ofSeconds(15));
+
+        List<SimulationResult> results = simulate(options, 6);
+
+        assertThat(results.stream().flatMap(result -> result.reached().keySet().stream()))
+                .contains("GROUP_DELETED", "HOST_DRAINED", "OPERATION_INHERITED");
+        StringBuilder trace = new StringBuilder();
+        assertThat(Simulation.run(options, 2, new TraceText(trace))).isEqualTo(results.get(1));
+        assertThat(trace).contains("submits ENSURE of [g0, g1, g2]", "_fleet: commits");
     }
 
     /** One seed leaves a learner without an address, and the other an fsync failure that no call has met yet. */

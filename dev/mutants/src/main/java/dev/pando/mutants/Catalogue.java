@@ -39,7 +39,8 @@ final class Catalogue {
                     LimitMutants.ALL,
                     JournalMutants.ALL,
                     QuiescenceMutants.ALL,
-                    HostMutants.ALL)
+                    HostMutants.ALL,
+                    ControllerMutants.ALL)
             .flatMap(List::stream)
             .toList();
 

@@ -6,7 +6,7 @@ import java.util.List;
 
 /** Mutants of how a client finds, administers and places hosted groups. */
 final class GroupClientMutants {
-    private static final String NOT_SIMULATED = "The simulator does not run this part of the client.";
+    private static final String NOT_SIMULATED = "No simulated run checks this.";
 
     private GroupClientMutants() {}
 
@@ -19,7 +19,7 @@ final class GroupClientMutants {
             Mutant.of(
                     "group-client-takes-stopped-for-deleted",
                     "A group whose replicas are all stopped is reported as unknown.",
-                    RAFT.edit("client/hosts/GroupLookup", "!stopped.isEmpty() ||", "")),
+                    RAFT.edit("client/hosts/GroupLookup", "if (!stopped.isEmpty()", "if (false")),
             Mutant.of(
                             "group-client-retries-on-a-restarted-host",
                             "An operation is repeated on a host that no longer recognizes its id.",
@@ -45,6 +45,6 @@ final class GroupClientMutants {
             Mutant.of(
                             "group-client-lists-only-the-first-page",
                             "A listing omits the replicas after a host's first page.",
-                            RAFT.edit("client/groups/Surveyor", "if (page.isLast()) {", "if (true) {"))
+                            RAFT.edit("fleet/survey/Surveyor", "return page.isLast() ?", "return true ?"))
                     .ruleTestsAlone(NOT_SIMULATED));
 }

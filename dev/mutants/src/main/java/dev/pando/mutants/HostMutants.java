@@ -44,8 +44,7 @@ final class HostMutants {
                     "A host that has left a group starts a second cluster with its name.",
                     RAFT.edit("runtime/host/Replica", "files.is(State.REMOVED) && !evenIfLeft", "false")),
             Mutant.of(
-                            "host-gets-two-voters-of-a-group",
-                            "A rebalance moves a voter to a host that already has one of its group.",
-                            RAFT.edit("fleet/placement/ReplicaPlanner", "!voters.contains(host) &&", ""))
-                    .ruleTestsAlone("The simulated operator plans no rebalance."));
+                    "host-gets-two-voters-of-a-group",
+                    "A rebalance moves a voter to a host that already has one of its group.",
+                    RAFT.edit("fleet/placement/ReplicaPlanner", "!voters.contains(host) &&", "")));
 }

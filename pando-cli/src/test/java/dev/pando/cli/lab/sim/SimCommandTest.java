@@ -270,7 +270,17 @@ final class SimCommandTest {
     }
 
     @Test
+    void replayOfStandaloneHostsKeepsTheFlag() {
+        simulator.failing = Set.of(6L);
+
+        assertThat(run("--seed 6 --groups 4 --standalone")).isEqualTo(1);
+
+        assertThat(cli.out()).contains("./pando sim --seed 6 --groups 4 --members 3-5 --standalone ");
+    }
+
+    @Test
     void optionsThatDoNotFitGroupsAreRefused() {
+        assertRefused("--standalone", "--standalone needs --groups");
         assertRefused("--groups 0", "--groups must be 1 to 100, not 0");
         assertRefused("--groups 101", "--groups must be 1 to 100, not 101");
         assertRefused("--groups 2 --log raw", "--log raw cannot be combined with --groups");
