@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ActiveGroups {
     private static final int IN_FLIGHT = 4_096;
-    private static final int[] GROUPS = {1, 16, 256};
+    static final int[] GROUPS = {1, 16, 256};
     private static final ByteBuffer COMMAND = ByteBuffer.allocate(256);
     private static final Duration WARM_UP_STEP = Duration.ofSeconds(6);
     private static final int MAX_WARM_UP_STEPS = 10;
@@ -33,7 +33,7 @@ public final class ActiveGroups {
     private ActiveGroups() {}
 
     /** @param cpuMicrosPerRound the CPU time of all three replicas for each batch that a leader has written */
-    private record Result(double perSecond, double cpuMicros, double cpuMicrosPerRound) {}
+    record Result(double perSecond, double cpuMicros, double cpuMicrosPerRound) {}
 
     public static void main(String[] arguments) throws InterruptedException {
         Path directory = Path.of(arguments[0]);
@@ -94,7 +94,7 @@ public final class ActiveGroups {
         return members;
     }
 
-    private static List<Member> leaders(List<Host> hosts, int groups) {
+    static List<Member> leaders(List<Host> hosts, int groups) {
         return IntStream.range(0, groups)
                 .mapToObj(group -> hosts.stream()
                         .map(host -> host.member(Hosts.name(group)).orElseThrow())
@@ -105,7 +105,7 @@ public final class ActiveGroups {
     }
 
     /** Keeps an equal share of the commands in flight for each group. One thread submits them. */
-    private static Result measure(List<Member> leaders, List<Host> hosts, long nanos) throws InterruptedException {
+    static Result measure(List<Member> leaders, List<Host> hosts, long nanos) throws InterruptedException {
         awaitQuiescence(hosts);
         List<Machine<ByteBuffer, Long>> groups =
                 leaders.stream().map(leader -> leader.machine(Hosts.TYPE)).toList();
@@ -152,8 +152,10 @@ public final class ActiveGroups {
     }
 
     /** Keeps the groups of one setting from slowing down the next. */
-    private static void awaitQuiescence(List<Host> hosts) throws InterruptedException {
-        while (hosts.stream().anyMatch(host -> host.status().conditions().quiescent() < GROUPS[GROUPS.length - 1])) {
+    static void awaitQuiescence(List<Host> hosts) throws InterruptedException {
+        while (hosts.stream()
+                .anyMatch(host ->
+                        host.status().conditions().quiescent() < host.groups().size())) {
             Thread.sleep(100);
         }
     }

@@ -1,5 +1,7 @@
 package dev.pando.bench.groups;
 
+import static dev.pando.bench.groups.Children.ask;
+import static dev.pando.bench.groups.Children.readLine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.CommandContext;
@@ -9,10 +11,8 @@ import dev.pando.RaftOptions;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -128,31 +128,8 @@ public final class HostFailure {
     }
 
     private static Process launch(Path directory, String listen) throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        command.addAll(List.of(
-                "-cp",
-                System.getProperty("java.class.path"),
-                Victim.class.getName(),
-                directory.resolve("host-0").toString(),
-                listen));
-        return new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-    }
-
-    private static void ask(Process process, String request) throws IOException {
-        process.outputWriter(UTF_8).append(request).append('\n').flush();
-        readLine(process);
-    }
-
-    private static String readLine(Process process) throws IOException {
-        String line = process.inputReader(UTF_8).readLine();
-        if (line == null) {
-            throw new IOException("The host's process has ended.");
-        }
-        return line;
+        return Children.launch(
+                Children.CLASS_PATH, Victim.class, directory.resolve("host-0").toString(), listen);
     }
 
     /** The host that is killed. Prints its address, then a line after each request. Ends with its parent. */

@@ -5,6 +5,7 @@ import dev.pando.CommandContext;
 import dev.pando.Host;
 import dev.pando.MachineType;
 import dev.pando.Member;
+import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
@@ -41,9 +42,25 @@ final class Hosts {
     }
 
     static List<Host> startThree(Path directory) {
-        return IntStream.range(0, 3)
+        return startMany(directory, 3);
+    }
+
+    static List<Host> startMany(Path directory, int count) {
+        return IntStream.range(0, count)
                 .mapToObj(i -> start(directory.resolve("host-" + i), LOOPBACK))
                 .toList();
+    }
+
+    static PandoClient connect(List<Host> hosts) {
+        return PandoClient.connect(hosts.stream().map(Host::address).toList());
+    }
+
+    /** Creates groups of three replicas in one operation, which also makes the hosts a fleet. */
+    static void createThroughClient(List<Host> hosts, int count) {
+        try (PandoClient client = connect(hosts)) {
+            client.groups()
+                    .create(IntStream.range(0, count).mapToObj(Hosts::name).toList(), 3);
+        }
     }
 
     static String name(int group) {
@@ -90,6 +107,10 @@ final class Hosts {
 
     static CompletableFuture<Long> submit(Host host, int group) {
         return member(host, group).machine(TYPE).submitAsync(ByteBuffer.allocate(256));
+    }
+
+    static double cpuSeconds() {
+        return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos() / 1e9;
     }
 
     static double secondsSince(long startNanos) {

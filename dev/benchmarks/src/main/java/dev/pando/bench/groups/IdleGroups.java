@@ -66,7 +66,7 @@ public final class IdleGroups {
                 .count();
     }
 
-    private static long retainedBytes() {
+    static long retainedBytes() {
         System.gc();
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
