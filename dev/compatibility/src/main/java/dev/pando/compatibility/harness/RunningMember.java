@@ -64,9 +64,15 @@ public record RunningMember(Child process, Path data, JsonNode announcement, Htt
     public static void expectRejectedResume(
             Sandbox sandbox, Build build, Path data, String listen, List<String> options, String expected)
             throws IOException, InterruptedException {
-        DirectoryContent before = DirectoryContent.read(data);
         List<String> command = new ArrayList<>(List.of("resume"));
         command.addAll(options);
+        expectRejectedData(sandbox, build, data, listen, command, expected);
+    }
+
+    static void expectRejectedData(
+            Sandbox sandbox, Build build, Path data, String listen, List<String> command, String expected)
+            throws IOException, InterruptedException {
+        DirectoryContent before = DirectoryContent.read(data);
         expectRejection(sandbox, build, data, listen, command, expected);
         List<Path> changed = before.differences(DirectoryContent.read(data));
         if (!changed.isEmpty()) {

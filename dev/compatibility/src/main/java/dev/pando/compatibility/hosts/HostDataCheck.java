@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * Passes a host's directory from the release to the current build and back, each time after a simulated power loss.
+ * A change then forms a fleet, which imports the groups, and whose directory the release must reject.
  *
  * <p>SIGKILL alone leaves every write in the page cache, so a build that ignored the journal would pass. The check
  * therefore also undoes the last writes to the segments, after which only the journal has them.
@@ -58,6 +59,16 @@ public final class HostDataCheck implements Check {
             append(host, acknowledged);
             compare(host, acknowledged).forEach(problem -> problems.add("build " + reader.name() + ", " + problem));
         }
+
+        host.process().terminate();
+        host = RunningHost.launch(sandbox, current, host.data(), host.address(), held);
+        sandbox.pando(current, List.of("groups", "create", via, "--replicas=1", "deleted"))
+                .finishSuccessfully();
+        sandbox.pando(release, List.of("groups", "delete", via, "deleted")).finishSuccessfully();
+        append(host, acknowledged);
+        compare(host, acknowledged).forEach(problem -> problems.add("in a fleet, " + problem));
+        host.process().kill();
+        host.expectRejectedStart(sandbox, release, "host-identity.*format");
         return new Result(JOURNALED_APPENDS * GROUPS.size() + " appends replayed in each direction", problems);
     }
 

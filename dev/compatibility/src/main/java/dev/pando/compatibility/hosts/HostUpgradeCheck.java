@@ -2,6 +2,7 @@ package dev.pando.compatibility.hosts;
 
 import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Check;
+import dev.pando.compatibility.harness.RunningHost;
 import dev.pando.compatibility.harness.Sandbox;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -9,7 +10,8 @@ import java.util.List;
 
 /**
  * Upgrades three hosts of the release while clients of both builds write. One host goes first with the protocol level
- * held, exchanges replicas with hosts of the release, and is rolled back. Then all are upgraded permanently.
+ * held, exchanges replicas with hosts of the release, and is rolled back. Then all are upgraded and form a fleet,
+ * which the release's CLI administers without knowing of fleets.
  */
 public final class HostUpgradeCheck implements Check {
     @Override
@@ -23,22 +25,31 @@ public final class HostUpgradeCheck implements Check {
         int level = hosts.protocolLevel();
         String held = "--max-protocol-level=" + level;
         Path releasedBackup = hosts.backUp(release);
-        hosts.restoreAndCompare(current, hosts.backUp(current));
 
         // The host that was restarted or added last leads, so each build sends snapshots to the other.
-        hosts.restart(0, current, current, held);
+        hosts.drain(0, release, hosts.launchEmpty(current, held));
         hosts.restoreAndCompare(release, hosts.backUp(current));
-        hosts.drainToNewHost(1, release, release);
-        hosts.drainToNewHost(0, current, current, held);
+        hosts.drain(1, release, hosts.launchEmpty(release));
+        hosts.restart(0, release, current, held, hosts.peersOption());
+        hosts.expectUpgradeDemanded(current, List.of(1, 2));
+        hosts.expectOneClusterForEachGroup(current);
         hosts.restart(0, current, release);
 
         for (int i = 0; i < LoadedHosts.SIZE; i++) {
-            hosts.restart(i, release, current);
+            hosts.restart(i, current, current, hosts.peersOption());
         }
+        hosts.awaitFleet(current, LoadedHosts.SIZE);
         hosts.awaitHighestLevel();
+
+        RunningHost joined = hosts.launchEmpty(current, hosts.joinOption());
+        hosts.awaitFleet(current, LoadedHosts.SIZE + 1);
+        hosts.expectNameTaken(release, joined);
+        hosts.drain(2, release, joined);
         int writes = hosts.stopLoadAndCompare(release);
-        hosts.restoreAndCompare(current, releasedBackup);
+        hosts.createAndDeleteCopy(release, current);
         hosts.restoreAndCompare(release, hosts.backUp(release));
+        hosts.restoreAndCompare(current, releasedBackup);
+        hosts.expectOneClusterForEachGroup(release);
         return new Result(
                 "%d acknowledged writes, from protocol level %d to %d".formatted(writes, level, hosts.protocolLevel()),
                 List.of());

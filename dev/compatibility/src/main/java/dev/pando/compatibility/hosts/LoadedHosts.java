@@ -9,11 +9,13 @@ import dev.pando.compatibility.harness.RunningMember;
 import dev.pando.compatibility.harness.Sandbox;
 import dev.pando.compatibility.harness.Statuses;
 import dev.pando.compatibility.harness.Transcripts;
+import dev.pando.compatibility.programs.AwaitFleet;
 import dev.pando.compatibility.programs.Load;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -26,6 +28,7 @@ final class LoadedHosts {
     static final int SIZE = 3;
 
     private static final String IDLE_GROUP = "idle";
+    private static final String COPY = "copy";
     private static final List<String> SHARDS = IntStream.range(0, Load.SHARDS)
             .mapToObj(shard -> Load.MAP_NAME + "-" + shard + "-of-" + Load.SHARDS)
             .toList();
@@ -48,17 +51,17 @@ final class LoadedHosts {
         this.sandbox = sandbox;
     }
 
-    /** Starts hosts of the release. Each build's CLI creates some of the groups. */
+    /** Starts hosts of the release. */
     static LoadedHosts start(Sandbox sandbox, Build release, Build current) throws IOException, InterruptedException {
         LoadedHosts started = new LoadedHosts(sandbox);
         for (int i = 0; i < SIZE; i++) {
-            started.hosts.add(started.launch(release, started.newDirectory("host"), RunningMember.ANY_PORT));
+            started.hosts.add(started.launchEmpty(release));
         }
         started.pando(release, "groups", "create", IDLE_GROUP);
         started.fillIdleGroup();
         started.pando(current, "compact", "--group", IDLE_GROUP);
         started.fillIdleGroup();
-        started.pando(current, "groups", "create", Load.MAP_NAME, "--shards=" + Load.SHARDS);
+        started.pando(release, "groups", "create", Load.MAP_NAME, "--shards=" + Load.SHARDS);
         started.startLoad(release);
         started.startLoad(current);
         started.awaitWrites();
@@ -79,12 +82,70 @@ final class LoadedHosts {
     }
 
     /** Moves a host's replicas to an empty host, which takes its position. */
-    void drainToNewHost(int position, Build cli, Build build, String... options)
-            throws IOException, InterruptedException {
-        RunningHost drained = hosts.set(position, launch(build, newDirectory("host"), RunningMember.ANY_PORT, options));
+    void drain(int position, Build cli, RunningHost empty) throws IOException, InterruptedException {
+        RunningHost drained = hosts.set(position, empty);
         pando(cli, "groups", "drain", drained.address());
         drained.process().terminate();
         followAndLead(hosts.get(position));
+    }
+
+    RunningHost launchEmpty(Build build, String... options) throws IOException, InterruptedException {
+        return launch(build, newDirectory("host"), RunningMember.ANY_PORT, options);
+    }
+
+    String peersOption() {
+        return "--peers=" + String.join(",", addresses());
+    }
+
+    String joinOption() {
+        return "--join=" + hosts.get(0).address();
+    }
+
+    /** Waits, without requesting a change, until a fleet has enrolled this many hosts. */
+    void awaitFleet(Build current, int size) throws IOException, InterruptedException {
+        sandbox.program(current, AwaitFleet.class, List.of(hosts.get(0).address(), Integer.toString(size)))
+                .finishSuccessfully();
+    }
+
+    /** Checks that a change fails, and names exactly the hosts at these positions as those to upgrade. */
+    void expectUpgradeDemanded(Build cli, List<Integer> positions) throws IOException, InterruptedException {
+        Child create = expectRejectedCreate(cli, hosts.get(0), COPY, "upgrade");
+        for (int i = 0; i < SIZE; i++) {
+            if (create.errorOutput().contains(hosts.get(i).address()) != positions.contains(i)) {
+                throw new IOException(create.describe("named the wrong hosts of " + List.of(addresses())));
+            }
+        }
+    }
+
+    /** Checks that a CLI that knows only an empty host cannot give an imported name a second cluster. */
+    void expectNameTaken(Build cli, RunningHost empty) throws IOException, InterruptedException {
+        expectRejectedCreate(cli, empty, IDLE_GROUP, "already");
+    }
+
+    /** Checks that a group that one CLI creates exists for the other, and deletes it. */
+    void createAndDeleteCopy(Build cli, Build other) throws IOException, InterruptedException {
+        pando(cli, "groups", "create", COPY);
+        expectRejectedCreate(other, hosts.get(0), COPY, "already");
+        pando(cli, "groups", "delete", COPY);
+    }
+
+    private Child expectRejectedCreate(Build cli, RunningHost via, String group, String expected)
+            throws IOException, InterruptedException {
+        Child create = sandbox.pando(
+                cli, List.of("groups", "create", group, "--replicas=1", "--timeout=1m", "--via=" + via.address()));
+        if (!create.awaitFailure().toLowerCase(Locale.ROOT).contains(expected)) {
+            throw new IOException(create.describe("failed without mentioning '" + expected + "'"));
+        }
+        return create;
+    }
+
+    void expectOneClusterForEachGroup(Build cli) throws IOException, InterruptedException {
+        List<String> listed = Json.parse(pando(cli, "groups", "list", "--json"))
+                .required("groups")
+                .findValuesAsText("name");
+        if (!listed.equals(GROUPS.stream().sorted().toList())) {
+            throw new IOException("`groups list` of build " + cli.name() + " shows " + listed + ".");
+        }
     }
 
     void awaitHighestLevel() throws IOException, InterruptedException {
@@ -109,9 +170,9 @@ final class LoadedHosts {
 
     /** Restores a backup of the idle group under another name, checks every replica, and deletes the copy. */
     void restoreAndCompare(Build cli, Path backup) throws IOException, InterruptedException {
-        pando(cli, "groups", "restore", "copy", "--from", backup.toString());
-        expectOnAllHosts(List.of("copy"), idleWrites);
-        pando(cli, "groups", "delete", "copy");
+        pando(cli, "groups", "restore", COPY, "--from", backup.toString());
+        expectOnAllHosts(List.of(COPY), idleWrites);
+        pando(cli, "groups", "delete", COPY);
     }
 
     /** Checks that every host, and the CLI, has exactly the acknowledged writes. Returns their number. */
