@@ -50,7 +50,9 @@ public record RunningMember(Child process, Path data, JsonNode announcement, Htt
         List<String> arguments = new ArrayList<>(command);
         arguments.addAll(List.of("--data", data.toString(), "--listen", listen, "--http", ANY_PORT));
         arguments.addAll(List.of("--election-timeout", ELECTION_TIMEOUT, "--json", "--exit-with-stdin"));
-        arguments.addAll(List.of("--segment", SEGMENT_SIZE));
+        if (!command.contains("--segment")) {
+            arguments.addAll(List.of("--segment", SEGMENT_SIZE));
+        }
         return sandbox.pando(build, arguments);
     }
 

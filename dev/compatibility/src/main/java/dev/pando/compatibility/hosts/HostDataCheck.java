@@ -31,6 +31,9 @@ public final class HostDataCheck implements Check {
     /** Few enough to fill neither a segment nor a journal file, either of which would fsync the segments. */
     private static final int JOURNALED_APPENDS = 3;
 
+    /** Holds each whole log, however a busy machine batches its writes. */
+    private static final List<String> ONE_SEGMENT = List.of("--segment", "64KiB");
+
     @Override
     public boolean appliesTo(Build release) {
         return !release.isFirstRelease();
@@ -39,15 +42,16 @@ public final class HostDataCheck implements Check {
     @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException, InterruptedException {
         RunningHost host =
-                RunningHost.launch(sandbox, release, sandbox.path("host"), RunningMember.ANY_PORT, List.of());
+                RunningHost.launch(sandbox, release, sandbox.path("host"), RunningMember.ANY_PORT, ONE_SEGMENT);
         String via = "--via=" + host.address();
         List<String> create = new ArrayList<>(List.of("groups", "create", via, "--replicas=1", "deleted"));
         create.addAll(GROUPS);
         sandbox.pando(release, create).finishSuccessfully();
         sandbox.pando(release, List.of("groups", "delete", via, "deleted")).finishSuccessfully();
-        List<String> held = List.of("--max-protocol-level=" + host.protocolLevel(GROUPS.get(0)));
+        List<String> held = new ArrayList<>(ONE_SEGMENT);
+        held.add("--max-protocol-level=" + host.protocolLevel(GROUPS.get(0)));
         host.process().terminate(); // the restart empties the journal
-        host = RunningHost.launch(sandbox, release, host.data(), host.address(), List.of());
+        host = RunningHost.launch(sandbox, release, host.data(), host.address(), ONE_SEGMENT);
 
         Map<String, List<String>> acknowledged = new HashMap<>();
         List<String> problems = new ArrayList<>();
