@@ -57,8 +57,8 @@ final class CreateGroupsCommand extends GroupsSubcommand {
         int existing = names.size() - created.size();
         print(
                 result,
-                "created " + GroupSelection.describe(created) + " with " + replicas + " replica(s)"
-                        + (existing == 0 ? "" : "; " + existing + " existed"));
+                (mayExist ? "created or completed " : "created ") + GroupSelection.describe(created) + " with "
+                        + replicas + " replica(s)" + (existing == 0 ? "" : "; " + existing + " existed"));
         selection.maps().forEach(map -> requireMap(hosts, map));
     }
 

@@ -159,7 +159,7 @@ final class HostRecovery {
         if (commands.isEmpty() && byVoters.isEmpty()) {
             return List.of();
         }
-        commands.add("rebalance --drain " + String.join(",", lost.addresses()));
+        lost.addresses().forEach(host -> commands.add("drain " + host));
         lost.addresses().forEach(host -> commands.add("remove-host " + host));
         byVoters.forEach((voters, groups) ->
                 commands.add("create " + String.join(" ", groups) + " --replicas " + voters + " --if-not-exists"));

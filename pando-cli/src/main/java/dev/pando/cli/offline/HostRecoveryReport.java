@@ -30,7 +30,7 @@ final class HostRecoveryReport {
         }
         if (recovered > 0) {
             out.println("entries that the lost hosts committed after a group's last index are lost; each replica's"
-                    + " old data is kept in its subdirectory before-recovery");
+                    + " old data is kept in its subdirectory before-recovery until it moves");
         }
         if (!host.isConfirmed) {
             out.println(
