@@ -67,7 +67,8 @@ public final class FleetClient {
 
     private CompletableFuture<Census> find(List<String> more, boolean all) {
         Predicate<HostInfo> follows = host -> all || !host.hasFleet();
-        return Census.take(hosts, Stream.concat(given.stream(), more.stream()).toList(), follows)
+        return Census.take(hosts, given, follows)
+                .thenCompose(census -> census.ask(more))
                 .thenCompose(first -> !first.found().isEmpty()
                         ? completedFuture(first)
                         : Census.take(

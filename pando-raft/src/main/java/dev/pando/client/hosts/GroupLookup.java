@@ -144,12 +144,17 @@ final class GroupLookup {
         return located.cluster() != null && (!hasCluster() || wanted.equals(located.cluster()));
     }
 
-    /** Returns whether a host that is cut off from its fleet reports a cluster that the fleet no longer has. */
+    /**
+     * Returns whether a host reports a cluster that its address's fleet does not have: the host is cut off and has missed
+     * a deletion, or it is unrelated to the given hosts and has taken the address of one that is down.
+     */
     private boolean isOutdated(String address, Located located) {
-        return located.isInFleet()
-                && located.recorded() == null
-                && located.cluster() != null
-                && responses.values().stream()
+        boolean isCutOff = located.isInFleet() && located.recorded() == null;
+        boolean isLearned = !hasCluster() && !hosts.given().contains(address);
+        return located.cluster() != null
+                && responses.entrySet().stream()
+                        .filter(other -> isCutOff || (isLearned && hosts.given().contains(other.getKey())))
+                        .map(Map.Entry::getValue)
                         .anyMatch(other -> other.recorded() != null
                                 && other.otherHosts().contains(address)
                                 && !other.recorded().contains(located.cluster()));
@@ -157,16 +162,23 @@ final class GroupLookup {
 
     /** Returns whether the group's fleet has confirmed that the group is gone. */
     private boolean isRecordedAsAbsent() {
-        return responses.values().stream()
+        // Another fleet, whose host has taken a known address, never had the group.
+        boolean isRecorded = responses.values().stream()
                 .anyMatch(located -> located.recorded() != null
                         && (hasCluster()
-                                ? !located.recorded().contains(wanted)
-                                        && (members.isEmpty()
-                                                || members.stream()
-                                                        .anyMatch(member -> responses.containsKey(member)
-                                                                || located.otherHosts()
-                                                                        .contains(member)))
-                                : located.recorded().isEmpty()));
+                                ? located.recorded().contains(wanted)
+                                : !located.recorded().isEmpty()));
+        return !isRecorded
+                && responses.values().stream()
+                        .anyMatch(located -> located.recorded() != null
+                                && (hasCluster()
+                                        ? !located.recorded().contains(wanted)
+                                                && (members.isEmpty()
+                                                        || members.stream()
+                                                                .anyMatch(member -> responses.containsKey(member)
+                                                                        || located.otherHosts()
+                                                                                .contains(member)))
+                                        : located.recorded().isEmpty()));
     }
 
     private List<String> hostsWith(Predicate<Located> condition) {

@@ -297,9 +297,4 @@ public final class RebalancePlan {
         }
         return Task.of(new Step(Action.MOVE, group.name(), move.from(), move.to()), requests);
     }
-
-    static Topology topology(List<String> hosts) {
-        return new Topology(
-                Map.of(), hosts.stream().collect(Collectors.toMap(host -> host, host -> Integer.MAX_VALUE)));
-    }
 }

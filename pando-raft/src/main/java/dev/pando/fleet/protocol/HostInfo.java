@@ -65,6 +65,11 @@ public record HostInfo(
         return !fleet().equals(ClusterId.UNKNOWN);
     }
 
+    /** Returns whether both hosts have the same fleet, or will have once a merge or a rebuild has reached them. */
+    public boolean sharesFleetWith(HostInfo other) {
+        return hasFleet() && (fleet().equals(other.fleet()) || succeeds(other.fleet()) || other.succeeds(fleet()));
+    }
+
     /** Returns whether the hosts of another fleet belong in this host's. */
     public boolean succeeds(ClusterId other) {
         return lineage.predecessors().contains(other);

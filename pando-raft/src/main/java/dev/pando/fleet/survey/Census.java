@@ -50,24 +50,33 @@ public final class Census {
         return new Census(hosts, follows).ask(addresses);
     }
 
-    private CompletableFuture<Census> ask(Collection<String> addresses) {
+    /** Asks further hosts. Once a fleet is known, a host of another counts as down, unless a standalone host names it. */
+    public CompletableFuture<Census> ask(Collection<String> addresses) {
+        List<HostInfo> known = found();
         List<String> round = addresses.stream()
                 .filter(address ->
                         !UnknownAddress.is(address) && asked.size() < HostPacket.MAX_HOSTS && asked.add(address))
                 .toList();
         return round.isEmpty()
                 ? completedFuture(this)
-                : Async.forAll(round, this::describe)
+                : Async.forAll(round, address -> describe(address, known))
                         .thenCompose(done -> ask(found().stream()
                                 .filter(follows)
                                 .flatMap(host -> host.neighbours().stream())
                                 .toList()));
     }
 
-    private CompletableFuture<Boolean> describe(String address) {
+    private CompletableFuture<Boolean> describe(String address, List<HostInfo> known) {
         return hosts.call(address, new Request.Describe()).handle((host, failure) -> {
             if (failure != null) {
                 fail(address, Failures.messageOf(Failures.unchecked(failure)));
+            } else if (host.hasFleet()
+                    && known.stream()
+                            .noneMatch(other -> other.hasFleet()
+                                    ? other.sharesFleetWith(host)
+                                    : other.neighbours().contains(address))
+                    && known.stream().anyMatch(HostInfo::hasFleet)) {
+                failAsUnrelated(address);
             } else {
                 responses.put(address, host);
                 routes.putIfAbsent(host.address(), address);
@@ -75,6 +84,10 @@ public final class Census {
             }
             return true;
         });
+    }
+
+    void failAsUnrelated(String address) {
+        fail(address, "The host that now runs at " + address + " does not belong to this fleet.");
     }
 
     void fail(String address, String why) {

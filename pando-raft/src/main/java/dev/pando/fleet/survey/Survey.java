@@ -53,6 +53,10 @@ public final class Survey {
                                 + " runs on a copy of another host's data directory. Restart it with an empty one.");
                 continue;
             }
+            if (isUnrelated(host)) {
+                census.failAsUnrelated(host.address());
+                continue;
+            }
             responding.put(host.address(), host);
             for (HostPacket.Replica replica : replicas.getOrDefault(host.address(), List.of())) {
                 reports.computeIfAbsent(replica.group(), unused -> new ArrayList<>())
@@ -73,6 +77,19 @@ public final class Survey {
                             .toList();
                     byName.put(name, GroupView.of(name, shown, recorded, responding.keySet()));
                 });
+    }
+
+    /** Finds a host with groups or a fleet of its own at an enrolled host's address. No plan may touch its groups. */
+    private boolean isUnrelated(HostInfo host) {
+        Fleet own = fleet;
+        return own != null
+                && (host.hasFleet() || host.replicas() > 0)
+                && own.hosts().stream()
+                        .anyMatch(each -> each.address().equals(host.address())
+                                && !each.condition().equals("enrolling"))
+                && !own.id().equals(Optional.of(host.fleet()))
+                && census.found().stream()
+                        .noneMatch(other -> own.id().equals(Optional.of(other.fleet())) && other.sharesFleetWith(host));
     }
 
     /** Rules out the replicas of clusters that the fleet has deleted, or is still creating. */
