@@ -20,6 +20,15 @@ record HostChanges(Map<String, HostRecord> hosts) {
                 .orElse(hosts.get(host.host()));
         if (before != null) {
             hosts.remove(before.address());
+            HostRecord displaced = hosts.get(host.host());
+            if (displaced != null
+                    && displaced.isDrained()
+                    && displaced.id() != null) { // the two may have swapped addresses
+                hosts.put(
+                        before.address(),
+                        new HostRecord(
+                                before.address(), displaced.id(), displaced.zone(), displaced.isEnrolled(), true));
+            }
         }
         hosts.put(
                 host.host(),

@@ -4,9 +4,13 @@ import dev.pando.NotDoneException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.metadata.Lineage;
 import dev.pando.fleet.metadata.Metadata;
+import dev.pando.fleet.protocol.Hosts;
+import dev.pando.fleet.protocol.Request;
+import dev.pando.internal.Async;
 import dev.pando.runtime.local.LocalMember;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -32,6 +36,21 @@ final class Activations {
         if (ready != null) {
             ready.complete(member);
         }
+    }
+
+    /** Needs no metadata: the leader's host runs its replica only if the fleet has recorded the cluster. */
+    CompletableFuture<?> releaseIfLeaderRuns(Hosts hosts) {
+        return Async.forAll(
+                List.copyOf(held.keySet()),
+                member -> Async.forAll(member.term().leader().stream().toList(), leader -> hosts.call(
+                                leader.address(),
+                                new Request.Find(member.group().orElseThrow()))
+                        .thenAccept(found -> {
+                            CompletableFuture<Boolean> release = held.get(member);
+                            if (release != null && found.replica().cluster().equals(member.cluster())) {
+                                release.complete(true);
+                            }
+                        })));
     }
 
     /** A replica whose cluster was abandoned stays held until it is deleted. */

@@ -59,6 +59,7 @@ public final class FleetAgent implements Hosts {
     private final SingleFlight enrol;
     private final SingleFlight refresh = new SingleFlight(this::refresh);
     private final SingleFlight reconcile = new SingleFlight(this::reconcile);
+    private final SingleFlight askLeaders = new SingleFlight(() -> activations.releaseIfLeaderRuns(this));
     private final AtomicBoolean isWakeQueued = new AtomicBoolean();
     private final NavigableSet<String> changed = new ConcurrentSkipListSet<>();
 
@@ -266,6 +267,7 @@ public final class FleetAgent implements Hosts {
         attach();
         if (group().flatMap(MetadataGroup::controller).isEmpty() || lineage().isDissolved()) {
             enrol.run();
+            askLeaders.run();
         }
         react();
         if (controller != null) {
@@ -288,7 +290,7 @@ public final class FleetAgent implements Hosts {
             controller = null;
         } else if (group().filter(group -> group.member().equals(member)).isEmpty()) {
             MetadataGroup group = new MetadataGroup(member, async, resources.electionNanos());
-            attachment = new Attachment(group, new Reconciler(host, resources, group, async));
+            attachment = new Attachment(group, new Reconciler(host, resources, group, this, async));
             controller = null;
             Member.Subscription unused = member.onTerm(term -> wake());
         }

@@ -13,6 +13,8 @@ import dev.pando.fleet.metadata.GroupRecord;
 import dev.pando.fleet.metadata.HostRecord;
 import dev.pando.fleet.metadata.Metadata;
 import dev.pando.fleet.metadata.MetadataGroup;
+import dev.pando.fleet.protocol.Hosts;
+import dev.pando.fleet.protocol.Request;
 import dev.pando.internal.Async;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
@@ -36,6 +38,7 @@ final class Reconciler {
     private final FleetHost host;
     private final FleetHost.Resources resources;
     private final MetadataGroup group;
+    private final Hosts hosts;
     private final Async async;
 
     /** The {@link Metadata#removals} up to which all replicas have been checked; -1 if they must be checked again. */
@@ -43,10 +46,11 @@ final class Reconciler {
 
     private boolean hasReportedAll;
 
-    Reconciler(FleetHost host, FleetHost.Resources resources, MetadataGroup group, Async async) {
+    Reconciler(FleetHost host, FleetHost.Resources resources, MetadataGroup group, Hosts hosts, Async async) {
         this.host = host;
         this.resources = resources;
         this.group = group;
+        this.hosts = hosts;
         this.async = async;
     }
 
@@ -72,7 +76,10 @@ final class Reconciler {
         checkedRemovals = -1;
         CompletableFuture<?> reported = isEnrolled()
                 ? report(replicas)
-                : group.read().thenCompose(state -> report(replicas)).thenCompose(done -> register());
+                : group.read()
+                        .thenCompose(state -> report(replicas))
+                        .thenCompose(done -> requireOriginal())
+                        .thenCompose(done -> register());
         return reported.thenCompose(done -> collect(replicas.stream()
                         .filter(replica -> isObsolete(replica, group.state()))
                         .toList()))
@@ -121,7 +128,7 @@ final class Reconciler {
     }
 
     /** A host that has moved takes its member of the metadata group along. A copy of its directory does not. */
-    private CompletableFuture<Boolean> register() {
+    private CompletableFuture<Boolean> requireOriginal() {
         MemberId id = resources.directory().id();
         List<String> members = GroupRecord.membersOf(group.member().roster()).stream()
                 .map(member -> member.server().address())
@@ -130,11 +137,22 @@ final class Reconciler {
             if (id.equals(other.id())
                     && !other.address().equals(resources.address())
                     && members.contains(other.address())) {
-                throw new NotDoneException(
-                        "The data directory belongs to host " + other.address()
-                                + ". If it is a copy, restart this host with an empty one. Otherwise remove that host from the fleet.");
+                return hosts.call(other.address(), new Request.Describe()).handle((there, failure) -> {
+                    if (failure == null && !id.equals(there.id())) {
+                        return true; // another host has taken the former address
+                    }
+
+                    throw new NotDoneException(
+                            "The data directory belongs to host " + other.address()
+                                    + ". If it is a copy, restart this host with an empty one. Otherwise remove that host from the fleet.");
+                });
             }
         }
+        return completedFuture(true);
+    }
+
+    private CompletableFuture<Boolean> register() {
+        MemberId id = resources.directory().id();
         return (isRecorded()
                         ? completedFuture(true)
                         : group.submit(new Command.Register(
