@@ -221,7 +221,9 @@ public final class HostRuntime {
     }
 
     private void checkFiles(String group) {
-        replicas.submit(group, Replica::checkFiles);
+        if (resources.environment.watchesDataDirectory()) {
+            replicas.submit(group, Replica::checkFiles);
+        }
         resources.fleet.check(group, /* atOnce= */ false);
     }
 }

@@ -48,7 +48,7 @@ final class HostWatchdog {
         this.fail = fail;
     }
 
-    /** @param checkReplicas checks the files of a few replicas; runs with each probe, if other programs share the disk */
+    /** @param checkReplicas checks a few replicas; runs with each probe */
     void start(Runnable checkReplicas) {
         disk.execute(() -> probe(checkReplicas));
     }
@@ -69,8 +69,8 @@ final class HostWatchdog {
                 fail.accept(new StorageFailedException("The host has stopped. " + Failures.messageOf(e), e));
                 return;
             }
-            checkReplicas.run();
         }
+        checkReplicas.run();
         isProbing = false;
         timer.schedule(INTERVAL_NANOS, () -> {
             probeStartNanos = timer.nanoTime();
