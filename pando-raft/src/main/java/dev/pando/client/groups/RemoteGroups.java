@@ -83,7 +83,10 @@ public final class RemoteGroups implements Groups {
     @Override
     public List<String> ensure(List<String> names, int replicas) {
         Goal goal = Goal.creation(Goal.Kind.ENSURE, names, replicas);
-        if (await(client().census(List.of(), false)).found().stream().noneMatch(HostInfo::hasQuorum)
+        List<HostInfo> found = await(client().census(List.of(), false)).found();
+        // On full disks, the space that the metadata group has left is needed for deletions.
+        if ((found.stream().noneMatch(HostInfo::hasQuorum)
+                        || found.stream().anyMatch(host -> host.condition().equals("full")))
                 && isComplete(goal)) {
             return List.of();
         }

@@ -96,7 +96,8 @@ final class ReplicaEnvironment implements Environment {
 
     @Override
     public int firstSegmentBytes() {
-        return FIRST_SEGMENT_BYTES;
+        // The metadata group keeps a spare segment, so that a deletion can be recorded while the disks are full.
+        return replica.group().equals(GroupNames.METADATA) ? 0 : FIRST_SEGMENT_BYTES;
     }
 
     @Override
