@@ -69,7 +69,12 @@ public final class CreationPlan {
         List<GroupView> clusters = survey.named(name);
         return clusters.size() == 1
                 && !clusters.get(0).cluster().equals(ClusterId.UNKNOWN)
-                && (goal.kind() != Goal.Kind.ENSURE || clusters.get(0).voters() >= goal.replicas());
+                && (goal.kind() != Goal.Kind.ENSURE
+                        || (clusters.get(0).voters() >= goal.replicas() && !isLost(clusters.get(0))));
+    }
+
+    private static boolean isLost(GroupView group) {
+        return group.seats().stream().allMatch(seat -> seat.state() == Seat.State.MISSING);
     }
 
     /** @param names the incomplete groups */
@@ -123,7 +128,8 @@ public final class CreationPlan {
     /** Adds one voter, or removes what an earlier attempt has left. The host promotes it only if no other came first. */
     private Task extend(GroupView group) {
         if (group.clusters() > 1 || group.leader() == null || group.isChanging()) {
-            String message = "Group '" + group.name() + "' exists, but cannot be completed now. " + group.trouble();
+            String message = "Group '" + group.name() + "' exists, but cannot be completed now. " + group.trouble()
+                    + (isLost(group) ? " Delete it, and then create or restore it." : "");
             throw goal.kind() == Goal.Kind.ENSURE ? new NotDoneException(message) : new GroupExistsException(message);
         }
         List<Task.Step> steps = group.seats().stream()
