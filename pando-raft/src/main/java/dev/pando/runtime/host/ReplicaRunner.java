@@ -8,7 +8,11 @@ import dev.pando.NotDoneException;
 import dev.pando.RaftOptions;
 import dev.pando.RemovedException;
 import dev.pando.StorageFailedException;
+import dev.pando.core.membership.Change;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Reconfiguration;
+import dev.pando.fleet.metadata.MetadataGroup;
+import dev.pando.internal.Async;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.internal.GroupNames;
@@ -248,9 +252,29 @@ final class ReplicaRunner {
             launch.cancel();
         } else if (member != null && cause != null) {
             member.stopAsync(cause);
+        } else if (member != null && isMetadata() && host.options.isEphemeral()) {
+            leaveMetadataGroup(member);
         } else if (member != null) {
             member.closeAsync(host.options.isEphemeral());
         }
+    }
+
+    /** The only voter first promotes another member, or the fleet would end with this host. */
+    private void leaveMetadataGroup(LocalMember leaving) {
+        boolean isOnlyVoter = leaving.isLeader() && leaving.roster().voters().size() == 1;
+        CompletableFuture<?> promoted = leaving.status().members().stream()
+                .filter(other -> isOnlyVoter
+                        && other.role().equals("replica")
+                        && MetadataGroup.conditionOf(other).equals("ok"))
+                .findFirst()
+                .map(other -> leaving.reconfigureAsync(Reconfiguration.of(new Change.Promote(other.id()))))
+                .orElseGet(CompletableFuture::allOf);
+        new Async(loop)
+                .within(
+                        host.options.electionTimeoutMs() * 1_000_000L,
+                        promoted,
+                        () -> new ClosedException("The host is closed."))
+                .whenComplete((done, failure) -> leaving.closeAsync(/* isEphemeral= */ true));
     }
 
     /** Stops the member or its launch without leaving the group or transferring leadership. */
