@@ -142,8 +142,24 @@ final class TaskRunner {
         });
     }
 
+    /** Stops waiting for a step once its operation is cancelled, so that a hung host keeps no claim or permit. */
+    private void watchOperation(long token, CompletableFuture<?> step) {
+        mandate.async().after(mandate.electionNanos()).thenRun(() -> {
+            if (step.isDone()) {
+                return;
+            }
+            if (mandate.isValid() && mandate.state().isRunning(token)) {
+                watchOperation(token, step);
+            } else {
+                step.completeExceptionally(new NoLeaderException("The controller no longer runs the operation."));
+            }
+        });
+    }
+
     private CompletableFuture<GroupRecord> run(Task.Step step, Owner owner) {
-        return mandate.run(step).whenComplete((members, failure) -> {
+        CompletableFuture<GroupRecord> response = mandate.run(step);
+        watchOperation(owner.token(), response);
+        return response.whenComplete((members, failure) -> {
             if (failure != null) {
                 owner.stepFailed(step, Failures.unchecked(failure));
             }

@@ -29,6 +29,9 @@ import org.slf4j.event.Level;
  * a loop of its own, which may block on the disk; any thread may call {@link #submit} and {@link #view}.
  */
 final class Replica {
+    /** How long a caller waits for a deleted replica to stop, in election timeouts. */
+    private static final long PURGE_ELECTIONS = 10;
+
     private final HostResources host;
     private final ReplicaTable table;
     private final String group;
@@ -224,7 +227,16 @@ final class Replica {
     void purge(long launch, CompletableFuture<Void> result) {
         if (runner.launchId() == launch) {
             runner.abort();
-            runner.idle().thenRun(() -> deleteStopped(launch, result));
+            EventLoop.Timer timeout = loop.schedule(
+                    PURGE_ELECTIONS * host.options.electionTimeoutMs() * 1_000_000L,
+                    () -> result.completeExceptionally(
+                            new NotDoneException(
+                                    "The replica of group '" + group + "' at " + host.address
+                                            + " has not stopped; a disk write or its state machine may be hanging. Its files are deleted when it stops, or when the host restarts.")));
+            runner.idle().thenRun(() -> {
+                timeout.cancel();
+                deleteStopped(launch, result);
+            });
         } else {
             deleteStopped(launch, result);
         }
