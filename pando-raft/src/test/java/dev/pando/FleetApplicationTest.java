@@ -1,0 +1,114 @@
+package dev.pando;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Fleets of real hosts that are ephemeral, or whose application hangs. */
+@Timeout(60)
+@Tag("slow")
+final class FleetApplicationTest {
+    private static final MachineType<String, String> TYPE = new MachineType<>("m", Codec.strings(), Codec.strings());
+
+    private final CompletableFuture<Boolean> hung = new CompletableFuture<>();
+    private final CompletableFuture<String> released = new CompletableFuture<>();
+
+    @TempDir
+    private Path folder;
+
+    private LoopbackHosts hosts;
+
+    @BeforeEach
+    void open() {
+        hosts = new LoopbackHosts(folder);
+    }
+
+    @AfterEach
+    void close() {
+        released.complete("");
+        hosts.close();
+    }
+
+    private static Host ephemeral() {
+        return Raft.options()
+                .ephemeral()
+                .electionTimeout(Duration.ofMillis(500))
+                .host("127.0.0.1:0", group -> Raft.options());
+    }
+
+    private final class Hanging implements StateMachine<String, String> {
+        @Override
+        public String apply(CommandContext context, String command) {
+            hung.complete(true);
+            return released.join();
+        }
+
+        @Override
+        public void snapshot(OutputStream out) {}
+
+        @Override
+        public void restore(InputStream in) {}
+    }
+
+    @Test
+    void deletionEndsAlthoughAStateMachineHangs() {
+        Host host = hosts.add("127.0.0.1:0", group -> Raft.options().machine(TYPE, Hanging::new));
+        Groups groups = hosts.groups(List.of(host));
+        groups.create("g", 1);
+        hosts.connect(List.of(host)).group("g").machine(TYPE).submitAsync("hang");
+        hung.join();
+
+        assertThatThrownBy(() -> groups.delete(List.of("g"))).hasMessageContaining("its state machine may be hanging");
+
+        released.complete("");
+        assertThat(groups.ensure(List.of("g"), 1)).containsExactly("g");
+    }
+
+    @Test
+    void fleetOutlivesAnEphemeralHostThatWasItsOnlyVoter() {
+        try (Host a = ephemeral();
+                Host b = ephemeral()) {
+            Groups groups = hosts.groups(List.of(a, b));
+            groups.create("first", 2);
+            boolean isA = a.fleet().orElseThrow().controller().orElseThrow().equals(a.address());
+
+            (isA ? a : b).close();
+
+            assertThat((isA ? b : a).start("second").group()).contains("second");
+        }
+    }
+
+    @Test
+    void cancellingFreesTheControllerFromAHungOptionsFunction() {
+        Host controller = hosts.add();
+        hosts.groups(List.of(controller)).create("first", 1);
+        Host hanging = hosts.add("127.0.0.1:0", group -> {
+            hung.complete(true);
+            released.join();
+            return Raft.options();
+        });
+        Groups groups = hosts.groups(List.of(controller, hanging));
+        assertThatThrownBy(() -> groups.withProgress(operation -> {
+                            hung.join();
+                            groups.cancel(operation.id());
+                        })
+                        .create("g", 2))
+                .hasMessageContaining("was cancelled");
+
+        groups.drain(hanging.address());
+
+        assertThat(groups.ensure(List.of("g"), 1)).containsExactly("g");
+    }
+}
