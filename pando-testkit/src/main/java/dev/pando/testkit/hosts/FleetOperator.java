@@ -70,7 +70,7 @@ public final class FleetOperator {
     /** Makes random calls for some time. */
     public void callFor(long nanos) {
         endNanos = hosts.world().nowNanos() + nanos;
-        callRepeatedly(random.skewed(SECOND, 5 * SECOND));
+        callRepeatedly(random.skewed(2 * SECOND, 6 * SECOND));
     }
 
     private void callRepeatedly(long maxDelayNanos) {

@@ -139,7 +139,7 @@ public sealed class ReplicaOperator permits GroupOperator {
     private void whenNotRunning(SimulatedHost host, HostedGroup hosted) {
         boolean hasFailed = hosted.state() == HostedGroup.State.FAILED;
         hosts.reached().reachedIf(hasFailed, Situation.REPLICA_FAILED);
-        if (hasFailed && !isFailureExplained(host)) {
+        if (hasFailed && !isFailureExplained(host, hosted.problem())) {
             hosts.violated(
                     new Violation("FailuresStayLocal", name + " has failed on " + host + ": " + hosted.problem()));
         }
@@ -154,9 +154,12 @@ public sealed class ReplicaOperator permits GroupOperator {
         }
     }
 
-    /** A join can time out for many reasons. */
-    private boolean isFailureExplained(SimulatedHost host) {
-        return supervisor.hasDiskTrouble(host) || placement.isHarmed(host) || !placement.isEstablished(host);
+    /** A join can time out for many reasons. After a crash it is repeated, and refused if the member was removed. */
+    private boolean isFailureExplained(SimulatedHost host, String problem) {
+        return supervisor.hasDiskTrouble(host)
+                || placement.isHarmed(host)
+                || !placement.isEstablished(host)
+                || (serverAt(host) == null && problem.contains("refused the join"));
     }
 
     @Nullable Server serverAt(SimulatedHost host) {
