@@ -147,8 +147,8 @@ final class ChaosCommandTest {
     void movesEndAlthoughTheControllerIsKilled() {
         int exitCode = cli.run(
                 "chaos",
-                "--shards=12",
-                "--operations-per-second=40",
+                "--shards=24",
+                "--operations-per-second=72",
                 "--minutes=0.05",
                 "--network=relay",
                 "--faults=controller-kill",
