@@ -6,8 +6,8 @@ import java.util.List;
  * What {@link Groups#rebalance} or {@link Groups#drain} did, or would do in a dry run.
  *
  * @param steps in the order in which they completed
- * @param warnings a sentence for each group that was left as it is because of its trouble, and for each drained host
- *     that neither responds nor belongs to a group
+ * @param warnings a sentence for each group that was left as it is because of its trouble, for each host that was
+ *     passed over because it rejected a step, and for each drained host that is unknown
  * @apiNote Application API.
  * @since 0.2
  */

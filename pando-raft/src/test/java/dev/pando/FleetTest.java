@@ -8,6 +8,7 @@ import dev.pando.storage.FileDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -207,5 +208,17 @@ final class FleetTest {
         two.get(1).discard("g");
 
         assertThat(two.get(0).start("g").isLeader()).isTrue();
+    }
+
+    @Test
+    void rebalanceNamesAHostThatRejectsItsReplicas() {
+        List<Host> all = new ArrayList<>(hosts.add(2));
+        hosts.groups(all).create(NAMES.subList(0, 4), 1);
+        all.add(hosts.add("127.0.0.1:0", group -> null));
+
+        assertThat(hosts.groups(all).rebalance().warnings())
+                .singleElement()
+                .asString()
+                .contains(all.get(2).address(), "has no options for group");
     }
 }

@@ -288,4 +288,17 @@ final class FleetCommandsTest {
                         + group.path("replicas").size())
                 .containsExactly("alone 1", "pair 2", "wide 4");
     }
+
+    @Test
+    void secondShardCountAndRemovalBeforeADrainAreWarnedOf() {
+        addHost();
+        run(0, "groups create data --shards 1 --replicas 1");
+        Host second = addHost();
+
+        run(0, "groups create data --shards 2 --replicas 1");
+        assertThat(cli.err()).contains("the map data also exists with --shards 1");
+        second.close();
+        run(0, "groups remove-host " + second.address());
+        assertThat(cli.err()).contains("`pando groups drain " + second.address() + "`");
+    }
 }

@@ -1,12 +1,15 @@
 package dev.pando.cli.groups;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.GroupListing;
 import dev.pando.Groups;
 import dev.pando.PandoClient;
+import dev.pando.cli.options.Shards;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import java.util.List;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -60,6 +63,9 @@ final class CreateGroupsCommand extends GroupsSubcommand {
                 (mayExist ? "created or completed " : "created ") + GroupSelection.describe(created) + " with "
                         + replicas + " replica(s)" + (existing == 0 ? "" : "; " + existing + " existed"));
         selection.maps().forEach(map -> requireMap(hosts, map));
+        if (!selection.maps().isEmpty() && !created.isEmpty()) {
+            warnOfOtherShardCounts(Set.copyOf(names), groups.list());
+        }
     }
 
     /** Only a running group shows which state machines the hosts register. */
@@ -72,5 +78,15 @@ final class CreateGroupsCommand extends GroupsSubcommand {
                         + " sharded map as the hosts' --map does");
             }
         }
+    }
+
+    private void warnOfOtherShardCounts(Set<String> names, GroupListing listing) {
+        GroupSelection.byName(listing).keySet().stream()
+                .filter(name -> !names.contains(name))
+                .flatMap(name -> Shards.of(name).stream())
+                .filter(other -> selection.maps().contains(other.map()))
+                .distinct()
+                .forEach(other -> warn("the map " + other.map() + " also exists with --shards " + other.count()
+                        + ". The two share no keys; delete the one that you do not want"));
     }
 }

@@ -1,6 +1,7 @@
 package dev.pando.cli.groups;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.Fleet;
 import dev.pando.GroupListing;
 import dev.pando.Groups;
 import dev.pando.PandoClient;
@@ -64,6 +65,16 @@ final class FleetCommands {
                     isRemoved
                             ? "removed host " + host
                             : "the fleet has no host " + host + "; `pando groups list` shows the addresses");
+            GroupListing listing = groups.list();
+            List<String> members = listing.fleet().stream()
+                    .flatMap(fleet -> fleet.hosts().stream())
+                    .map(Fleet.HostState::address)
+                    .toList();
+            listing.hosts().stream()
+                    .filter(removed -> removed.replicas() > 0 && !members.contains(removed.address()))
+                    .forEach(removed -> warn(removed.replicas()
+                            + " group(s) still count on a removed host; rebuild their replicas with `pando groups drain "
+                            + removed.address() + "`"));
         }
     }
 

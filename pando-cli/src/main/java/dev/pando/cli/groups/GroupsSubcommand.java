@@ -79,4 +79,9 @@ abstract class GroupsSubcommand implements Callable<Integer> {
         environment.out().println(line);
         environment.out().flush();
     }
+
+    final void warn(String message) {
+        environment.err().println("pando: " + TerminalText.escape(message));
+        environment.err().flush();
+    }
 }

@@ -127,7 +127,11 @@ final class ListGroupsCommand extends GroupsSubcommand {
                 .filter(state -> state.address().equals(host.address()))
                 .findFirst()
                 .orElse(new Fleet.HostState(
-                        host.address(), "", false, false, host.isReachable() ? "ok" : "unreachable"));
+                        host.address(),
+                        "",
+                        false,
+                        false,
+                        !host.isReachable() ? "unreachable" : listing.fleet().isPresent() ? "enrolling" : "ok"));
     }
 
     private static Stream<Fleet.Operation> running(Fleet fleet) {

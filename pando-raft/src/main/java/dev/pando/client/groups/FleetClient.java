@@ -126,6 +126,10 @@ public final class FleetClient {
     private final class Enrolling {
         private final Set<String> statesSeen = new HashSet<>();
         private long progressNanos;
+
+        /** Decided before each step, because a slow step may have made progress. */
+        private boolean hasTimeLeft;
+
         private long limitNanos;
 
         CompletableFuture<List<HostInfo>> advance(Census census, boolean excusesDead) {
@@ -143,11 +147,14 @@ public final class FleetClient {
             CompletableFuture<List<HostInfo>> step =
                     new Formation(census).advance(excusesDead, elapsed(progressNanos) > limit / 2);
             limitNanos = limit;
+            hasTimeLeft = elapsed(progressNanos) < limit;
             return step;
         }
 
         boolean mayRetry(RuntimeException failure) {
-            return limitNanos > 0 && Hosts.isTransient(failure) && elapsed(progressNanos) < limitNanos;
+            boolean isInTime = hasTimeLeft || (limitNanos > 0 && elapsed(progressNanos) < limitNanos);
+            hasTimeLeft = false;
+            return isInTime && Hosts.isTransient(failure);
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -162,23 +163,25 @@ final class GroupLookup {
 
     /** Returns whether the group's fleet has confirmed that the group is gone. */
     private boolean isRecordedAsAbsent() {
+        List<Located> confirmed = responses.values().stream()
+                .filter(located -> located.recorded() != null)
+                .toList();
         // Another fleet, whose host has taken a known address, never had the group.
-        boolean isRecorded = responses.values().stream()
-                .anyMatch(located -> located.recorded() != null
-                        && (hasCluster()
-                                ? located.recorded().contains(wanted)
-                                : !located.recorded().isEmpty()));
-        return !isRecorded
-                && responses.values().stream()
-                        .anyMatch(located -> located.recorded() != null
-                                && (hasCluster()
-                                        ? !located.recorded().contains(wanted)
-                                                && (members.isEmpty()
-                                                        || members.stream()
-                                                                .anyMatch(member -> responses.containsKey(member)
-                                                                        || located.otherHosts()
-                                                                                .contains(member)))
-                                        : located.recorded().isEmpty()));
+        return confirmed.stream().noneMatch(this::recordsGroup)
+                && confirmed.stream().anyMatch(this::knowsAMember);
+    }
+
+    private boolean recordsGroup(Located located) {
+        List<ClusterId> recorded = Objects.requireNonNull(located.recorded());
+        return hasCluster() ? recorded.contains(wanted) : !recorded.isEmpty();
+    }
+
+    private boolean knowsAMember(Located located) {
+        return !hasCluster()
+                || members.isEmpty()
+                || members.stream()
+                        .anyMatch(member -> responses.containsKey(member)
+                                || located.otherHosts().contains(member));
     }
 
     private List<String> hostsWith(Predicate<Located> condition) {

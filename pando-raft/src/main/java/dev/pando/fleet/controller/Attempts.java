@@ -9,9 +9,11 @@ import dev.pando.internal.Failures;
 import dev.pando.internal.QueryFailures;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Counts an operation's failures by group, and gives a group up after too many. */
@@ -27,11 +29,27 @@ final class Attempts {
     /** By group, the last failure. */
     private final Map<String, RuntimeException> failures = new LinkedHashMap<>();
 
+    /** By host, its first rejection since it last completed a step. */
+    private final Map<String, String> rejections = new TreeMap<>();
+
+    void completed(Task task) {
+        task.steps().forEach(step -> rejections.remove(step.host()));
+    }
+
+    /** Names the hosts that were passed over, which an operation that succeeds would otherwise hide. */
+    List<String> warnings() {
+        return rejections.entrySet().stream()
+                .map(host ->
+                        "Host " + host.getKey() + " was passed over, because it rejected a step: " + host.getValue())
+                .toList();
+    }
+
     void stepFailed(Task.Step step, RuntimeException failure) {
         if (!Hosts.isTransient(failure)) {
             failedHosts
                     .computeIfAbsent(step.request().group(), group -> new TreeSet<>())
                     .add(step.host());
+            rejections.putIfAbsent(step.host(), Failures.messageOf(failure));
         }
     }
 

@@ -172,9 +172,15 @@ final class OperationRun implements TaskRunner.Owner {
             return completedFuture(false);
         }
         RaftException obstacle = plan.obstacle();
-        return obstacle == null || attempts.failure().isPresent()
-                ? progress.end(attempts.failure().orElse(null), plan.warnings())
-                : block(obstacle, survey, goal);
+        return obstacle == null || attempts.failure().isPresent() ? end(plan) : block(obstacle, survey, goal);
+    }
+
+    private CompletableFuture<Boolean> end(Plan plan) {
+        attempts.warnings().forEach(warning -> mandate.log().warn("{}", warning));
+        return progress.end(
+                attempts.failure().orElse(null),
+                Stream.concat(attempts.warnings().stream(), plan.warnings().stream())
+                        .toList());
     }
 
     /** Returns whether another operation is doing work that this one must see the end of. */
@@ -287,6 +293,7 @@ final class OperationRun implements TaskRunner.Owner {
             transferred.add(task.group());
         }
         backOffNanos = MIN_BACK_OFF_NANOS;
+        attempts.completed(task);
         progress.completed(task);
     }
 

@@ -1,6 +1,7 @@
 package dev.pando.fleet.metadata;
 
 import dev.pando.NotDoneException;
+import dev.pando.OverloadedException;
 import dev.pando.core.membership.ClusterId;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -88,6 +89,16 @@ public record Metadata(
                 .findFirst()
                 .orElseThrow(() -> new NotDoneException(
                         "The fleet has no operation " + reference + ", or has forgotten it. List the operations."));
+    }
+
+    /** @throws OverloadedException if the operation with this token is new, and too many are running */
+    public void requireCapacity(long token) {
+        if (!operations.containsKey(token)
+                && (running().count() >= OperationChanges.MAX_RUNNING
+                        || running().mapToInt(OperationChanges::size).sum() >= OperationChanges.MAX_SIZE)) {
+            throw new OverloadedException(
+                    "The fleet is running too many operations. Retry when some have ended, or cancel some.");
+        }
     }
 
     public boolean isDrained(String host) {

@@ -2,7 +2,6 @@ package dev.pando.fleet.metadata;
 
 import dev.pando.Fleet;
 import dev.pando.NotDoneException;
-import dev.pando.OverloadedException;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,17 +15,13 @@ record OperationChanges(Metadata state, GroupChanges groups) {
     static final int MAX_ENDED = 1_024;
 
     /** Bounds the names and steps of the running operations, and likewise of the ended ones. */
-    private static final int MAX_SIZE = 4 * Goal.MAX_NAMES;
+    static final int MAX_SIZE = 4 * Goal.MAX_NAMES;
 
     void submit(long token, Goal goal) {
         if (state.operations().containsKey(token)) {
             return;
         }
-        if (state.running().count() >= MAX_RUNNING
-                || state.running().mapToInt(OperationChanges::size).sum() >= MAX_SIZE) {
-            throw new OverloadedException(
-                    "The fleet is running too many operations. Retry when some have ended, or cancel some.");
-        }
+        state.requireCapacity(token);
         if (goal.deletes()) {
             delete(token, goal);
             return;
@@ -153,7 +148,7 @@ record OperationChanges(Metadata state, GroupChanges groups) {
         }
     }
 
-    private static int size(OperationRecord operation) {
+    static int size(OperationRecord operation) {
         return operation.goal().names().size()
                 + operation.progress().steps().size()
                 + operation.progress().warnings().size();

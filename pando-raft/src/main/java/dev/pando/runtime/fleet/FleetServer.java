@@ -6,6 +6,7 @@ import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.StaleRosterException;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.metadata.GroupRecord;
 import dev.pando.fleet.metadata.HostRecord;
 import dev.pando.fleet.metadata.Lineage;
@@ -78,7 +79,13 @@ final class FleetServer {
             return group.submit(merge.command()).thenCompose(done -> group.read());
         }
         // Without a quorum, the read fails first, and the caller knows that nothing has changed.
-        return group.read().thenCompose(state -> group.submit(((Request.Commit) request).command()));
+        return group.read().thenCompose(state -> {
+            Command command = ((Request.Commit) request).command();
+            if (command instanceof Command.Submit submit) {
+                state.requireCapacity(submit.token()); // keeps the retries of many callers out of the log
+            }
+            return group.submit(command);
+        });
     }
 
     HostInfo describe() {
