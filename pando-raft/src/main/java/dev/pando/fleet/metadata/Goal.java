@@ -27,6 +27,9 @@ public record Goal(
     static final int MAX_NAMES = 65_536;
     private static final int MAX_PARALLELISM = 32;
 
+    /** More would only keep more new groups awake, and make small hosts look stalled. */
+    private static final int CREATION_PARALLELISM = 16;
+
     /** See {@link dev.pando.Fleet.Operation#kind}. */
     public enum Kind {
         CREATE,
@@ -55,7 +58,8 @@ public record Goal(
 
     /** Returns a goal of the kind CREATE or ENSURE. */
     public static Goal creation(Kind kind, Collection<String> names, int replicas) {
-        return new Goal(kind, new LinkedHashSet<>(names), replicas, Map.of(), Set.of(), List.of(), MAX_PARALLELISM);
+        return new Goal(
+                kind, new LinkedHashSet<>(names), replicas, Map.of(), Set.of(), List.of(), CREATION_PARALLELISM);
     }
 
     public static Goal restore(Map<String, Upload> backups, int replicas) {

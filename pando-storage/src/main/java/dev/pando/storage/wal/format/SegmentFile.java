@@ -177,6 +177,10 @@ public final class SegmentFile implements Disk.File {
         for (long at = from; at < to && chunk.limit() > 0; at += chunk.limit()) {
             read(chunk.clear().limit((int) Math.min(chunk.capacity(), to - at)), at);
             int used = chunk.flip().limit();
+            // Comparing the chunk with itself, shifted by a byte, is fast even before this method is compiled.
+            if (used > 0 && chunk.get(0) == 0 && Arrays.equals(chunk.array(), 0, used - 1, chunk.array(), 1, used)) {
+                continue;
+            }
             while (used >= Long.BYTES && chunk.getLong(used - Long.BYTES) == 0) {
                 used -= Long.BYTES;
             }
