@@ -73,7 +73,8 @@ final class FleetCommands {
             listing.hosts().stream()
                     .filter(removed -> removed.replicas() > 0 && !members.contains(removed.address()))
                     .forEach(removed -> warn(removed.replicas()
-                            + " group(s) still count on a removed host; rebuild their replicas with `pando groups drain "
+                            + " group(s) still count on a removed host; rebuild their replicas with `pando"
+                            + " groups drain "
                             + removed.address() + "`"));
         }
     }

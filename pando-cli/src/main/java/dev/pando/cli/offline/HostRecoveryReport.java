@@ -21,9 +21,9 @@ final class HostRecoveryReport {
         out.println((host.isConfirmed ? "recovered " : "would recover ") + recovered + " group(s); "
                 + host.count(Action.KEEP) + " have a majority and stay as they are");
         if (host.count(Action.SHARED) > 0) {
-            out.println(
-                    "shared: recover each of these on one survivor only. Either give --group instead of --lost"
-                            + " on the one with the highest last term, then last index; or add --include-shared on all of them");
+            out.println("shared: recover each of these on one survivor only. Either give --group instead of --lost"
+                    + " on the one with the highest last term, then last index; or add"
+                    + " --include-shared on all of them");
         }
         if (host.count(Action.ELSEWHERE) > 0) {
             out.println("elsewhere: run the same command on the first of the group's survivors");
@@ -36,8 +36,8 @@ final class HostRecoveryReport {
             out.println(
                     "nothing was changed" + (recovered > 0 ? "; add --yes if the lost hosts will never return" : ""));
         } else if (!host.nextCommands().isEmpty()) {
-            out.println(
-                    "start this host, recover the other survivors, and add hosts with --join if too few remain. Then run:");
+            out.println("start this host, recover the other survivors, and add hosts with --join if too few"
+                    + " remain. Then run:");
             host.nextCommands().forEach(command -> out.println("  " + command));
         }
     }

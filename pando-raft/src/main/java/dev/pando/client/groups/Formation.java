@@ -86,9 +86,9 @@ record Formation(Census census) {
             }
         }
         if (!excusesDead && !census.failures().isEmpty()) {
-            throw new NoLeaderException(
-                    String.join(" ", census.failures().values())
-                            + " A fleet forms only with all its hosts. Start each, or correct the addresses. If one is permanently lost, drain or remove it.");
+            throw new NoLeaderException(String.join(" ", census.failures().values())
+                    + " A fleet forms only with all its hosts. Start each, or correct the addresses."
+                    + " If one is permanently lost, drain or remove it.");
         }
         return census.bootstrap(ClusterId.UNKNOWN);
     }

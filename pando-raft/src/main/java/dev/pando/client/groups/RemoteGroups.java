@@ -126,9 +126,9 @@ public final class RemoteGroups implements Groups {
     @Override
     public boolean delete(String name, ClusterId cluster) {
         if (Objects.requireNonNull(cluster, "cluster").equals(ClusterId.UNKNOWN)) {
-            throw new IllegalArgumentException(
-                    "The id " + cluster
-                            + " stands for an unknown cluster. Resume or replace the replicas that do not know theirs, or delete the whole name.");
+            throw new IllegalArgumentException("The id " + cluster
+                    + " stands for an unknown cluster. Resume or replace the replicas that do not"
+                    + " know theirs, or delete the whole name.");
         }
         return !run(Goal.deletion(name, cluster)).isEmpty();
     }

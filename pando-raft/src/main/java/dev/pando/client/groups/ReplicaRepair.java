@@ -71,9 +71,9 @@ record ReplicaRepair(FleetClient client, String name, String host) {
         if (group.clusters() > 1) {
             throw new NotDoneException(blocked);
         } else if (seat.state() == Seat.State.UNREACHABLE) {
-            throw new NoLeaderException(
-                    "Host " + seat.host()
-                            + " did not respond. Nothing has changed. Retry when it is up, or drain it if it is permanently lost.");
+            throw new NoLeaderException("Host " + seat.host()
+                    + " did not respond. Nothing has changed. Retry when it is up, or drain it if it"
+                    + " is permanently lost.");
         } else if (!seat.isDown() && seat.state() != Seat.State.MISSING) {
             throw new NotDoneException(replica + " is " + seat.state().label()
                     + ". Only one that has failed, is stopped or is missing can be replaced.");

@@ -115,7 +115,8 @@ public record Metadata(
         return awaited.isEmpty()
                 ? ""
                 : "The fleet has not imported the groups of " + String.join(", ", awaited)
-                        + ", so it cannot tell which names are free. Start or upgrade each such host. If one is permanently lost, remove it with removeHost() (pando groups remove-host).";
+                        + ", so it cannot tell which names are free. Start or upgrade each such host. If one"
+                        + " is permanently lost, remove it with removeHost() (pando groups remove-host).";
     }
 
     Metadata copy() {

@@ -109,7 +109,8 @@ public final class RebalancePlan {
                 return new NotDoneException(
                         "Host " + host + " still has a replica of " + left.size() + " group(s), such as "
                                 + describe(left.get(0))
-                                + " If a group has permanently lost its majority, recover it (pando recover) or delete it. Then drain the host again.");
+                                + " If a group has permanently lost its majority, recover it (pando recover)"
+                                + " or delete it. Then drain the host again.");
             }
         }
         return null;
@@ -122,7 +123,8 @@ public final class RebalancePlan {
         goal.hosts().stream()
                 .filter(host -> !known.contains(host))
                 .forEach(host -> warnings.add("Host " + host
-                        + " is not in the fleet, and no group has a replica there. Unless it was removed, check the address."
+                        + " is not in the fleet, and no group has a replica there. Unless it was removed,"
+                        + " check the address."
                         + (dead.isEmpty()
                                 ? ""
                                 : " These hosts have replicas and do not respond: " + String.join(", ", dead) + ".")));

@@ -192,8 +192,8 @@ final class Enrolment {
             return census.bootstrap(ClusterId.UNKNOWN);
         }
         if (discovery == null) {
-            problem =
-                    "The host waits for its peers to form a fleet. All of them need the same list of peers; see their logs.";
+            problem = "The host waits for its peers to form a fleet. All of them need the same list of peers;"
+                    + " see their logs.";
             discovery = PeerDiscovery.forHost(
                     async.loop(),
                     resources.environment(),

@@ -142,9 +142,9 @@ final class Reconciler {
                         return true; // another host has taken the former address
                     }
 
-                    throw new NotDoneException(
-                            "The data directory belongs to host " + other.address()
-                                    + ". If it is a copy, restart this host with an empty one. Otherwise remove that host from the fleet.");
+                    throw new NotDoneException("The data directory belongs to host " + other.address()
+                            + ". If it is a copy, restart this host with an empty one. Otherwise"
+                            + " remove that host from the fleet.");
                 });
             }
         }

@@ -230,9 +230,10 @@ final class Replica {
             EventLoop.Timer timeout = loop.schedule(
                     PURGE_ELECTIONS * host.options.electionTimeoutMs() * 1_000_000L,
                     () -> result.completeExceptionally(
-                            new NotDoneException(
-                                    "The replica of group '" + group + "' at " + host.address
-                                            + " has not stopped; a disk write or its state machine may be hanging. Its files are deleted when it stops, or when the host restarts.")));
+                            new NotDoneException("The replica of group '" + group + "' at " + host.address
+                                    + " has not stopped; a disk write or its state machine may be"
+                                    + " hanging. Its files are deleted when it stops, or when the host"
+                                    + " restarts.")));
             runner.idle().thenRun(() -> {
                 timeout.cancel();
                 deleteStopped(launch, result);
