@@ -157,8 +157,9 @@ public final class HostCluster extends Processes {
         List<String> troubles = new ArrayList<>();
         try (PandoClient client = connect(addresses())) {
             return Await.value(
-                    () -> "the fleet is idle, and every shard has a leader and %d running voters; the first"
-                            + " of %d problem(s) is %s".formatted(REPLICAS, troubles.size(), troubles.get(0)),
+                    () ->
+                            "the fleet is idle, and every shard has a leader and %d running voters; the first of %d problem(s) is %s"
+                                    .formatted(REPLICAS, troubles.size(), troubles.get(0)),
                     limit,
                     () -> {
                         GroupListing listing = client.groups().list();
