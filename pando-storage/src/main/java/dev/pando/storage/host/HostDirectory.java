@@ -63,8 +63,9 @@ public final class HostDirectory implements AutoCloseable {
         this.directory = directory;
         this.lock = lock;
         this.replicas = directory.resolve(HostLayout.REPLICAS);
-        this.id = identify(disk, directory, newHostId);
-        this.fleet = HostIdentityFile.readFleet(disk, directory);
+        HostIdentityFile.Content identity = identify(disk, directory, newHostId);
+        this.id = identity.id();
+        this.fleet = identity.fleet();
         Path records = directory.resolve(HostLayout.CATALOG);
         watched.add(directory);
         for (Path child : List.of(records, replicas)) {
@@ -97,7 +98,8 @@ public final class HostDirectory implements AutoCloseable {
     public static HostDirectory open(Disk disk, Path directory, Supplier<MemberId> newHostId, Notices notices)
             throws IOException {
         try {
-            MemberId unused = HostIdentityFile.read(disk, directory); // rejects a directory before changing it
+            HostIdentityFile.Content unused =
+                    HostIdentityFile.read(disk, directory); // rejects a directory before changing it
             disk.createDirectories(directory);
             Disk.Lock lock = disk.lock(directory.resolve(LockFiles.LOCK));
             try {
@@ -113,15 +115,16 @@ public final class HostDirectory implements AutoCloseable {
         }
     }
 
-    private static MemberId identify(Disk disk, Path directory, Supplier<MemberId> newHostId) throws IOException {
-        MemberId id = HostIdentityFile.read(disk, directory);
-        if (id == null) {
-            id = newHostId.get();
-            HostIdentityFile.write(disk, directory, id);
+    private static HostIdentityFile.Content identify(Disk disk, Path directory, Supplier<MemberId> newHostId)
+            throws IOException {
+        HostIdentityFile.Content identity = HostIdentityFile.read(disk, directory);
+        if (identity == null) {
+            identity = new HostIdentityFile.Content(newHostId.get(), FleetMembership.NONE);
+            HostIdentityFile.write(disk, directory, identity.id());
         } else {
             disk.syncDirectory(directory); // the process that wrote the file may have died before this fsync
         }
-        return id;
+        return identity;
     }
 
     /** Returns whether a directory is a host's; false if it cannot be read. */

@@ -38,14 +38,16 @@ final class HostIdentityFile {
     private static final String REMEDY = " Nothing was changed. Put the file back, or start a host with an empty data"
             + " directory and replace this host's replicas.";
 
+    record Content(MemberId id, FleetMembership fleet) {}
+
     private HostIdentityFile() {}
 
     /**
-     * Returns the ID of the host in a directory; null if the directory is empty or does not exist.
+     * Returns the ID and fleet of the host in a directory; null if the directory is empty or does not exist.
      *
      * @throws StorageException if the directory holds anything else, or the file is corrupt or has a newer format
      */
-    static @Nullable MemberId read(Disk disk, Path directory) throws IOException {
+    static @Nullable Content read(Disk disk, Path directory) throws IOException {
         List<String> names = disk.list(directory);
         Path path = directory.resolve(HostLayout.IDENTITY);
         if (names.contains(HostLayout.IDENTITY)) {
@@ -72,19 +74,6 @@ final class HostIdentityFile {
         DurableFiles.replace(disk, directory, HostLayout.IDENTITY, bytes);
     }
 
-    /** Reads the fleet from a file that {@link #read} has accepted. */
-    static FleetMembership readFleet(Disk disk, Path directory) throws IOException {
-        Path path = directory.resolve(HostLayout.IDENTITY);
-        ChecksummedText text = ChecksummedText.decode(ChecksummedText.read(disk, path), TITLE);
-        if (text == null) {
-            throw new StorageException(path + " is corrupt: its checksum is wrong." + REMEDY);
-        }
-        String fleet = text.optional("fleet");
-        return fleet == null
-                ? FleetMembership.NONE
-                : new FleetMembership(ClusterId.parse(fleet), text.required("address"), text.values("contact"));
-    }
-
     static void writeFleet(Disk disk, Path directory, MemberId id, FleetMembership fleet) throws IOException {
         StringBuilder text = new StringBuilder(
                 TITLE + FLEET_FORMAT + "\nid " + id + "\nfleet " + fleet.id() + "\naddress " + fleet.address() + "\n");
@@ -93,7 +82,7 @@ final class HostIdentityFile {
         DurableFiles.replace(disk, directory, HostLayout.IDENTITY, ChecksummedText.encode(text.toString()));
     }
 
-    private static MemberId decode(byte[] bytes, Path path) throws StorageException {
+    private static Content decode(byte[] bytes, Path path) throws StorageException {
         ChecksummedText text = ChecksummedText.decode(bytes, TITLE);
         if (text == null) {
             throw new StorageException(path + " is corrupt: its checksum is wrong." + REMEDY);
@@ -102,7 +91,13 @@ final class HostIdentityFile {
             throw new UnknownFormatException(path, text.format(), FLEET_FORMAT);
         }
         try {
-            return MemberId.parse(text.required("id"));
+            String fleet = text.optional("fleet");
+            return new Content(
+                    MemberId.parse(text.required("id")),
+                    fleet == null
+                            ? FleetMembership.NONE
+                            : new FleetMembership(
+                                    ClusterId.parse(fleet), text.required("address"), text.values("contact")));
         } catch (IllegalArgumentException e) {
             throw new StorageException(path + " is corrupt: " + Failures.messageOf(e) + REMEDY, e);
         }
