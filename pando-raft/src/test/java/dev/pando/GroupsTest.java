@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,6 +79,7 @@ final class GroupsTest {
     }
 
     @Test
+    @Tag("slow")
     void deletingAlsoRemovesStoppedReplicasAndFreesTheName() {
         List<Host> three = hosts.add(3);
         Groups groups = hosts.groups(three);
@@ -99,6 +101,7 @@ final class GroupsTest {
     }
 
     @Test
+    @Tag("slow")
     void aNameStartedTwiceIsTwoClustersThatAreNeverMixed() {
         List<Host> three = hosts.add(3);
         Groups groups = hosts.groups(three);
@@ -146,6 +149,7 @@ final class GroupsTest {
     }
 
     @Test
+    @Tag("slow")
     void aStoppedReplicaIsResumedOrReplacedButARunningOneIsNot() {
         List<Host> three = hosts.add(3);
         Groups groups = hosts.groups(three);
@@ -186,6 +190,7 @@ final class GroupsTest {
     }
 
     @Test
+    @Tag("slow")
     void aListingContinuesBeyondOnePage() {
         List<String> names =
                 IntStream.range(1_000, 1_260).mapToObj(i -> "g" + i).toList();

@@ -125,6 +125,7 @@ final class PlacementPrioritiesTest {
     }
 
     @Test
+    @Tag("slow")
     void replanningAfterEveryMoveConvergesAndNoMoveLosesAZone() {
         for (int seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);

@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Properties of the planners on random placements, and their results on small ones. */
@@ -26,6 +27,7 @@ final class PlannersTest {
     private static final int SEEDS = 300;
 
     @Test
+    @Tag("slow")
     void replicasEndEvenWithTheFewestPossibleMovesAndThenStay() {
         for (int seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);
@@ -55,6 +57,7 @@ final class PlannersTest {
     }
 
     @Test
+    @Tag("slow")
     void anInterruptedPlanIsFinishedWithoutExtraMoves() {
         for (int seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);
@@ -71,6 +74,7 @@ final class PlannersTest {
     }
 
     @Test
+    @Tag("slow")
     void aDrainMovesExactlyTheDrainedVotersAndARebalanceAlsoEndsEven() {
         for (int seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);
@@ -181,6 +185,7 @@ final class PlannersTest {
     }
 
     @Test
+    @Tag("slow")
     void tenThousandGroupsSpreadFromThreeHostsToTwelve() {
         List<String> hosts = hosts(12);
         List<Placement> before = IntStream.range(0, 10_000)
