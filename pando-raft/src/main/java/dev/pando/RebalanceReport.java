@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param steps in the order in which they completed
  * @param warnings a sentence for each group that was left as it is because of its trouble, for each host that was
- *     passed over because it rejected a step, and for each drained host that is unknown
+ *     passed over, and for each drained host that is unknown
  * @apiNote Application API.
  * @since 0.2
  */

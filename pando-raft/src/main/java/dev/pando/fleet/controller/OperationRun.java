@@ -24,6 +24,7 @@ import dev.pando.fleet.survey.Surveyor;
 import dev.pando.internal.Async;
 import dev.pando.internal.Failures;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,9 +36,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs one operation in rounds of surveying, planning and acting, until nothing is left or an obstacle persists. */
 final class OperationRun implements TaskRunner.Owner {
-    // In election timeouts since the last task: how long elections, joins and leaves may delay a plan; how long a
-    // rebalance
-    // waits before it goes on without a host that it has lost; and how long any operation waits for such a host.
+    // In election timeouts: how long elections, joins and leaves may delay a plan; how long moves wait before they
+    // go on without a host that has failed; and how long an operation waits for one that it cannot do without.
     private static final int SETTLE_ELECTIONS = 5;
     private static final int RESTART_ELECTIONS = 20;
     private static final int OUTAGE_ELECTIONS = 600;
@@ -57,6 +57,9 @@ final class OperationRun implements TaskRunner.Owner {
 
     /** The hosts that have responded to this operation. */
     private final Set<String> seen = new HashSet<>();
+
+    /** When each of the {@link #lostHosts} was first missed. */
+    private final Map<String, Long> lostNanos = new HashMap<>();
 
     /** The groups whose leadership was transferred. Once is the limit, because priorities may move it back. */
     private final Set<String> transferred = new HashSet<>();
@@ -134,11 +137,16 @@ final class OperationRun implements TaskRunner.Owner {
         boolean isChanging = !areVotersSet
                 || survey.groups().stream().anyMatch(group -> group.isChanging() && !runner.isClaimed(group.name()))
                 || survey.hosts().stream().anyMatch(host -> host.condition().equals("enrolling"));
-        if (isChanging && !goal.deletes() && !hasWaited(SETTLE_ELECTIONS)) {
-            return completedFuture(false);
-        }
+
         if (isReplacement && survey.responds(goal.hosts().get(0))) {
             return progress.end(null, List.of());
+        }
+        if (goal.movesReplicas() && awaitsRestart(survey, goal)) {
+            activeNanos = mandate.nowNanos(); // a host that returns needs time to settle
+            return completedFuture(false);
+        }
+        if (isChanging && !goal.deletes() && !hasWaited(SETTLE_ELECTIONS)) {
+            return completedFuture(false);
         }
         Plan plan;
         try {
@@ -173,6 +181,27 @@ final class OperationRun implements TaskRunner.Owner {
         }
         RaftException obstacle = plan.obstacle();
         return obstacle == null || attempts.failure().isPresent() ? end(plan) : block(obstacle, survey, goal);
+    }
+
+    /** Gives a host that has failed during the operation time to return, because it may be the target of a move. */
+    private boolean awaitsRestart(Survey survey, Goal goal) {
+        survey.hosts().stream()
+                .filter(host -> host.condition().equals("ok"))
+                .forEach(host -> lostNanos.remove(host.address()));
+        List<String> lost = lostHosts(survey, goal);
+        lost.forEach(host -> lostNanos.putIfAbsent(host, mandate.nowNanos()));
+        return lostNanos.entrySet().stream()
+                .anyMatch(host -> lost.contains(host.getKey())
+                        && mandate.nowNanos() - host.getValue() < RESTART_ELECTIONS * mandate.electionNanos());
+    }
+
+    /** Returns the impaired hosts that the operation may have counted on. */
+    private List<String> lostHosts(Survey survey, Goal goal) {
+        return survey.impaired().stream()
+                .map(Fleet.HostState::address)
+                .filter(host ->
+                        (isInherited || seen.contains(host)) && !goal.hosts().contains(host))
+                .toList();
     }
 
     private CompletableFuture<Boolean> end(Plan plan) {
@@ -228,7 +257,7 @@ final class OperationRun implements TaskRunner.Owner {
             throw new NoLeaderException("Too many hosts are down to replace any automatically.");
         }
         RebalancePlan plan = new RebalancePlan(goal, survey, attempts.failedHosts());
-        if (!hasBegun || !hasWaited(RESTART_ELECTIONS)) {
+        if (!hasBegun) {
             plan.requireHosts();
         }
         return plan.next(
@@ -241,15 +270,7 @@ final class OperationRun implements TaskRunner.Owner {
 
     /** Waits for an obstacle to pass, for as long as that is likely, and then fails the operation. */
     private CompletableFuture<Boolean> block(RaftException obstacle, Survey survey, Goal goal) {
-        List<Fleet.HostState> impaired = survey.hosts().stream()
-                .filter(host -> !host.isDrained()
-                        && !host.condition().equals("ok")
-                        && !host.condition().equals("full"))
-                .toList();
-        boolean isInterrupted = (hasBegun
-                        && impaired.stream()
-                                .anyMatch(host -> (isInherited || seen.contains(host.address()))
-                                        && !goal.hosts().contains(host.address())))
+        boolean isInterrupted = (hasBegun && !lostHosts(survey, goal).isEmpty())
                 || survey.groups().stream()
                         .anyMatch(group -> group.leader() != null
                                 && group.seats().stream().anyMatch(seat -> seat.state() == Seat.State.STARTING));
@@ -258,7 +279,9 @@ final class OperationRun implements TaskRunner.Owner {
                         survey.named(name).isEmpty() && !survey.reports(name).isEmpty());
         double elections = isInterrupted
                 ? OUTAGE_ELECTIONS
-                : hasLeftovers ? RESTART_ELECTIONS : hasBegun || !impaired.isEmpty() ? SETTLE_ELECTIONS : 0.5;
+                : hasLeftovers
+                        ? RESTART_ELECTIONS
+                        : hasBegun || !survey.impaired().isEmpty() ? SETTLE_ELECTIONS : 0.5;
         long sinceNanos = blockedNanos == null || isInterrupted ? mandate.nowNanos() : blockedNanos;
         blockedNanos = sinceNanos;
         if (hasWaited(elections)

@@ -134,6 +134,12 @@ public final class RebalancePlan {
                         : mobility(group) != Mobility.FREE)
                 .limit(MAX_WARNINGS)
                 .forEach(group -> warnings.add("Skipped " + describe(group)));
+        if (!onlyDrains) {
+            survey.impaired().stream()
+                    .filter(host -> !drained.contains(host.address()))
+                    .forEach(host -> warnings.add(
+                            "Host " + host.address() + " was passed over, because it is " + host.condition() + "."));
+        }
         return warnings;
     }
 
@@ -256,7 +262,7 @@ public final class RebalancePlan {
         for (Seat seat : group.seats()) {
             boolean isDestination = destinations.contains(seat.host());
             boolean isInScope = !onlyDrains || isDestination || drained.contains(seat.host());
-            if (isInScope && isSurplus(group, seat) && !(isDestination && isPrepared(seat))) {
+            if ((isInScope || !moves.isEmpty()) && isSurplus(group, seat) && !(isDestination && isPrepared(seat))) {
                 steps.add(removal(group, seat));
             } else if (isInScope && isLost(group, seat) && !sources.contains(seat.host())) {
                 steps.add(Task.of(

@@ -159,6 +159,13 @@ public final class Survey {
                         .toList();
     }
 
+    /** Returns the hosts that are not drained, and are down, stalled or not enrolled. */
+    public List<Fleet.HostState> impaired() {
+        return hosts().stream()
+                .filter(host -> !host.isDrained() && !List.of("ok", "full").contains(host.condition()))
+                .toList();
+    }
+
     /** Returns where replicas may go. A host that is not the fleet's yet appears only in a client's dry run. */
     public Topology topology(Collection<String> excluded) {
         Map<String, String> zones = new TreeMap<>();

@@ -6,12 +6,15 @@ import static dev.pando.testkit.hosts.FleetScenario.rebalance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.Configuration;
+import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.metadata.Goal;
 import dev.pando.fleet.metadata.OperationRecord;
+import dev.pando.fleet.protocol.Request;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +44,33 @@ final class FleetPlacementTest {
         fleet.create("c");
         fleet.assertIntact("a", "b", "c");
         assertThat(drained.runtime().groups()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rebalanceWaitsForAnEmptyTargetThatFailsOrNamesIt(boolean restarts) {
+        FleetScenario fleet = FleetScenario.formed(4, 1);
+        SimulatedHost target = fleet.othersThan(fleet.controller()).get(0);
+        fleet.run(drain(target));
+        fleet.create("a", "b", "c", "d");
+        fleet.await(fleet.requests().call(target.address(), new Request.Commit(new Command.Undrain(target.address()))));
+        CompletableFuture<Long> submitted = fleet.caller().submit(rebalance());
+        fleet.runUntil(() -> !target.runtime().groups().isEmpty(), 10_000, "the first move to begin");
+
+        target.kill();
+        fleet.runFor(8_000);
+        if (restarts) {
+            fleet.restart(target);
+        }
+
+        List<String> warnings = fleet.awaitEnd(fleet.await(submitted)).warnings();
+        if (restarts) {
+            assertThat(warnings).isEmpty();
+            assertThat(target.runtime().groups()).hasSize(3);
+            fleet.assertIntact("a", "b", "c", "d");
+        } else {
+            assertThat(warnings).contains("Host " + target.address() + " was passed over, because it is unreachable.");
+        }
     }
 
     @Test
