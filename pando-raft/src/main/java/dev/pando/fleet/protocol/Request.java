@@ -36,6 +36,9 @@ public sealed interface Request<T> {
     /** Requests the fleet's state, with at most {@code limit} of the names that sort after one. */
     record Read(String after, int limit) implements Query<Directory> {}
 
+    /** Wakes an idle group, so that its leader dials the members that it has lost. */
+    record Wake(String group) implements Query<Boolean> {}
+
     /** Commits a command. */
     record Commit(Command.OfClient command) implements Request<Boolean> {}
 

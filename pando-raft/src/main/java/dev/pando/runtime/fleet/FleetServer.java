@@ -17,6 +17,7 @@ import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Request;
 import dev.pando.internal.Async;
 import dev.pando.internal.GroupNames;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.HostPacket.Operate;
@@ -64,6 +65,12 @@ final class FleetServer {
             return find(find.group());
         } else if (request instanceof Request.Read read) {
             return read(read);
+        } else if (request instanceof Request.Wake wake) {
+            Optional.ofNullable(host.view(wake.group()))
+                    .map(ReplicaView::member)
+                    .filter(LocalMember::isQuiescent)
+                    .ifPresent(member -> member.sync().barrierAsync());
+            return completedFuture(true);
         } else if (request instanceof Request.Follow follow) {
             return follow(follow);
         } else if (request instanceof Request.Step step) {

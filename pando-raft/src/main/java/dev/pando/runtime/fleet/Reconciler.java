@@ -74,6 +74,7 @@ final class Reconciler {
                 ? host.views()
                 : changed.stream().map(host::view).filter(Objects::nonNull).toList();
         checkedRemovals = -1;
+        changed.stream().map(host::view).filter(Objects::nonNull).forEach(this::wakeGroupIfLeftBehind);
         CompletableFuture<?> reported = isEnrolled()
                 ? report(replicas)
                 : group.read()
@@ -84,6 +85,19 @@ final class Reconciler {
                         .filter(replica -> isObsolete(replica, group.state()))
                         .toList()))
                 .thenRun(() -> checkedRemovals = removals);
+    }
+
+    /** An idle leader waits for a lost member to dial it, which a member that has missed the leader's joining cannot. */
+    private void wakeGroupIfLeftBehind(ReplicaView replica) {
+        LocalMember member = replica.member();
+        GroupRecord known =
+                group.state().find(replica.group(), replica.cluster()).orElse(null);
+        if (member != null
+                && known != null
+                && known.rosterIndex() > member.roster().index()
+                && member.term().leader().isEmpty()) {
+            known.hosts().forEach(address -> hosts.call(address, new Request.Wake(replica.group())));
+        }
     }
 
     private CompletableFuture<Boolean> report(List<ReplicaView> replicas) {

@@ -130,4 +130,20 @@ final class ReturningHostTest {
         assertThat(fleet.state().isDrained(host.address())).isTrue();
         fleet.assertIntact("b");
     }
+
+    @Test
+    void replicaThatKnowsNoneOfItsIdleGroupsOtherVotersCatchesUp() {
+        FleetScenario fleet = FleetScenario.formed(5, 1);
+        fleet.create("a");
+        List<SimulatedHost> voters = fleet.voters("a");
+        voters.get(0).kill();
+        fleet.runFor(15_000);
+        fleet.run(FleetScenario.drain(voters.get(1)));
+        fleet.run(FleetScenario.drain(voters.get(2)));
+        fleet.awaitSilence("a");
+
+        fleet.restart(voters.get(0));
+
+        fleet.assertIntact("a");
+    }
 }
