@@ -125,7 +125,7 @@ public final class RemoteGroups implements Groups {
 
     @Override
     public boolean delete(String name, ClusterId cluster) {
-        GroupNames.check(name);
+        Objects.requireNonNull(name, "name");
         if (Objects.requireNonNull(cluster, "cluster").equals(ClusterId.UNKNOWN)) {
             throw new IllegalArgumentException("The id " + cluster
                     + " stands for an unknown cluster. Resume or replace the replicas that do not"
