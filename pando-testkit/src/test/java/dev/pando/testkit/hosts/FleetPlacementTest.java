@@ -123,7 +123,7 @@ final class FleetPlacementTest {
     }
 
     @Test
-    void nothingMovesWhileHalfOfTheHostsAreUnreachable() {
+    void controllerMovesNoReplicaWhileHalfOfTheHostsAreUnreachable() {
         FleetScenario fleet = selfHealing(6);
         List<SimulatedHost> quorum = fleet.voters(METADATA).subList(0, 3);
         List<Configuration> before = configurations(fleet);
