@@ -102,8 +102,11 @@ public final class LongMap<V> {
         return slot;
     }
 
+    /** With one multiplication, some multipliers would map consecutive keys to consecutive slots. */
     private int hash(long key) {
-        return (int) ((key * multiplier) >>> (Long.SIZE - Integer.numberOfTrailingZeros(values.length)));
+        long mixed = key * multiplier;
+        return (int) (((mixed ^ (mixed >>> Integer.SIZE)) * multiplier)
+                >>> (Long.SIZE - Integer.numberOfTrailingZeros(values.length)));
     }
 
     private int next(int slot) {
