@@ -77,6 +77,14 @@ final class FleetApplicationTest {
     }
 
     @Test
+    void creationFailsIfTheHostsHaveDifferentStateMachines() {
+        Host other = hosts.add("127.0.0.1:0", group -> Raft.options().machine(TYPE, Hanging::new));
+        Groups groups = hosts.groups(List.of(hosts.add("127.0.0.1:0", group -> Raft.options()), other));
+
+        assertThatThrownBy(() -> groups.create("g", 2)).hasMessageContaining("refused the join request");
+    }
+
+    @Test
     void fleetOutlivesAnEphemeralHostThatWasItsOnlyVoter() {
         try (Host a = ephemeral();
                 Host b = ephemeral()) {

@@ -105,7 +105,7 @@ final class Elections {
         requestVotes(state.term(), false, isTransfer);
     }
 
-    /** Bootstraps a cluster: the first member elects itself, with no other voter to ask. */
+    /** Bootstraps a cluster: the first member elects itself, without asking other voters. */
     void bootstrap(long requestId, Configuration initial) {
         roles.becomeCandidate(new Bootstrap(requestId, initial));
     }
@@ -250,8 +250,10 @@ final class Elections {
     }
 
     private void decide(CandidateState candidate) {
-        Configuration configuration =
-                candidate.bootstrap != null ? candidate.bootstrap.initial() : state.configuration();
+        Configuration configuration = candidate.bootstrap == null
+                ? state.configuration()
+                : Configuration.of(
+                        candidate.bootstrap.initial().server(state.self).orElseThrow());
         if (Quorum.isQuorum(configuration, id -> candidate.votes.getOrDefault(id, false))) {
             if (candidate.isPreVote) {
                 campaign(false);

@@ -123,7 +123,8 @@ public sealed interface Event {
      * Bootstraps a cluster by appending the first entry of an empty log. Valid only on a member with no configuration.
      * Answered by {@link Outcome.Reconfiguring} or {@link Outcome.Refused}.
      *
-     * @param initial a configuration with this member as its only voter
+     * @param initial a configuration of voters that includes this member. If it has others, none of them may have
+     *     stored or bootstrapped anything, and this member must never bootstrap again, even after a crash
      * @hidden
      */
     record Found(long requestId, Configuration initial) implements Event {}

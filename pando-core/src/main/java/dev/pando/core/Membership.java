@@ -65,12 +65,16 @@ final class Membership {
                 && state.configuration().isEmpty()
                 && state.role instanceof FollowerState follower
                 && follower.leader == null;
-        boolean isAlone = initial.isVoter(state.self) && initial.servers().size() == 1;
-        if (isUnused && isAlone) {
+        // The others can campaign only once they have this member's first entry, so no other member can lead term 1.
+        boolean isValid = initial.isVoter(state.self)
+                && !initial.isJoint()
+                && initial.servers().size() == initial.voters().size()
+                && (initial.voters().size() == 1 || state.term() == 0);
+        if (isUnused && isValid) {
             elections.bootstrap(event.requestId(), initial);
         } else {
             String detail = isUnused
-                    ? "A cluster must be bootstrapped with this member as its only voter."
+                    ? "A cluster must be bootstrapped with this member as a voter, and with others only in the first term."
                     : "This member already belongs to a cluster.";
             state.reject(event.requestId(), Reason.IMPOSSIBLE, detail);
         }

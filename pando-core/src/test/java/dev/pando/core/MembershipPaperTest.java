@@ -154,8 +154,22 @@ class MembershipPaperTest {
         }
 
         @Test
-        void aClusterIsFoundedByItsOnlyVoter() {
+        void bootstrapWithOtherVotersLeadsAtOnceButCommitsOnlyWithAQuorum() {
             Member member = Member.of(A, HardState.INITIAL, 0);
+            member.found(voters(A, B, C));
+            member.drain();
+            member.persisted();
+            member.drain();
+            member.persisted();
+            member.drain();
+            assertThat(member.core.role()).isEqualTo(Role.LEADER);
+            assertThat(member.core.configuration().configuration()).isEqualTo(voters(A, B, C));
+            assertThat(member.core.commitIndex()).isZero();
+        }
+
+        @Test
+        void bootstrapIsRejectedWithOtherVotersAfterTheFirstTermOrWithoutThisMember() {
+            Member member = Member.of(A, new HardState(1, A), 0);
             member.found(voters(A, B));
             assertThat(refusal(member)).isEqualTo(Reason.IMPOSSIBLE);
             member.found(voters(B));

@@ -1,5 +1,10 @@
 package dev.pando.mutants;
 
+import dev.pando.core.membership.Configuration;
+import dev.pando.core.membership.Server;
+import dev.pando.core.InvariantViolation;
+import dev.pando.core.membership.MemberId;
+import dev.pando.core.HardState;
 import static dev.pando.mutants.SourceModule.CORE;
 
 import java.util.List;
@@ -69,12 +74,8 @@ final class ElectionMutants {
                             "Elections go by the last configuration known to be committed, not by the last in the log.",
                             CORE.edit(
                                     "Elections",
-                                    "Configuration configuration =\n candidate.bootstrap != null ? candidate.bootstrap.initial() : state.configuration();",
-                                    """
-                                    Configuration configuration = candidate.bootstrap != null
-                                            ? candidate.bootstrap.initial()
-                                            : state.log.committedConfiguration().configuration();
-                                    """),
+                                    "? state.configuration()",
+                                    "? state.log.committedConfiguration().configuration()"),
                             CORE.edit("Elections", """
                                     for (Server server : state.configuration().servers()) {
                                         MemberId voter = server.id();

@@ -1,5 +1,6 @@
 package dev.pando.fleet.controller;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import dev.pando.NoLeaderException;
@@ -23,12 +24,19 @@ import java.util.stream.Collectors;
 /** Runs the tasks of all operations: those of one group in order, and a bounded number of groups at a time. */
 final class TaskRunner {
     private static final int MAX_IN_FLIGHT = 64;
+    private static final int BATCH_COMMANDS = 16;
+    private static final long BATCH_NANOS = 500_000_000;
 
     private final Mandate mandate;
     private final Permits permits = new Permits(MAX_IN_FLIGHT);
 
     /** By group, the tasks that an operation has planned and not finished. */
     private final Map<String, List<Task>> claims = new LinkedHashMap<>();
+
+    /** Completes when the commands that wait for it are to be submitted. */
+    private CompletableFuture<Boolean> batch = completedFuture(true);
+
+    private int batched;
 
     /** The operation whose tasks are run. */
     interface Owner {
@@ -99,7 +107,7 @@ final class TaskRunner {
         ClusterId cluster = mandate.state().lineage().issue(mandate.random().getAsLong());
         List<Task.Step> steps =
                 task.steps().stream().map(step -> step.in(cluster)).toList();
-        return mandate.submit(new Command.Bind(
+        return submitInBatch(new Command.Bind(
                         task.group(), cluster, owner.token(), steps.get(0).host()))
                 .thenCompose(bound -> run(steps.get(0), owner))
                 .thenCompose(founded -> {
@@ -117,9 +125,22 @@ final class TaskRunner {
                             .max(Comparator.comparingLong(GroupRecord::rosterIndex))
                             .orElse(founded));
                 })
-                .thenCompose(group -> mandate.submit(new Command.Activate(group)))
+                .thenCompose(group -> submitInBatch(new Command.Activate(group)))
                 .exceptionallyCompose(failure -> Async.succeeds(mandate.submit(new Command.Abandon(cluster)))
                         .thenCompose(done -> failedFuture(failure)));
+    }
+
+    /** Every host reacts to each commit, so a large operation commits its commands together. */
+    private CompletableFuture<Boolean> submitInBatch(Command command) {
+        if (batch.isDone()) {
+            batch = mandate.async().after(BATCH_NANOS);
+            batched = 0;
+        }
+        CompletableFuture<Boolean> result = batch.thenCompose(due -> mandate.submit(command));
+        if (++batched == BATCH_COMMANDS || claims.size() < MAX_IN_FLIGHT) {
+            batch.complete(true);
+        }
+        return result;
     }
 
     /** Fails the joins if the founder is gone, so that they need not time out. */

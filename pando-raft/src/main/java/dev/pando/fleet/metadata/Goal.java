@@ -28,7 +28,7 @@ public record Goal(
     private static final int MAX_PARALLELISM = 32;
 
     /** More would only keep more new groups awake, and make small hosts look stalled. */
-    private static final int CREATION_PARALLELISM = 16;
+    private static final int CREATION_PARALLELISM = 32;
 
     /** See {@link dev.pando.Fleet.Operation#kind}. */
     public enum Kind {

@@ -109,7 +109,7 @@ public final class CreationPlan {
         steps.add(new Task.Step(
                 hosts.get(0),
                 backup == null
-                        ? new Operate(0, Operation.START, name, ClusterId.UNKNOWN, null, List.of())
+                        ? new Operate(0, Operation.START, name, ClusterId.UNKNOWN, null, hosts.subList(1, hosts.size()))
                         : new Operate(
                                 backup.id(),
                                 Operation.RESTORE,

@@ -85,7 +85,8 @@ final class IdentityResolver {
             case START ->
                 new Identity(id, environment.newCluster(), Identity.State.FOUNDING, advertised, Admission.NONE)
                         .withLoneSeed(options.peers().size() > 1);
-            case JOIN ->
+            // After a crash, the others may have the first entry while this member lacks it, so it can only join.
+            case JOIN, START_TOGETHER ->
                 new Identity(
                         id, environment.cluster(), Identity.State.JOINING, advertised, admission(via, Admission.NONE));
         };

@@ -61,6 +61,8 @@ public final class MemberBootstrap {
     public enum Intent {
         /** Bootstraps a new cluster. */
         START,
+        /** Bootstraps a new cluster together with the members that will join from the given addresses. Is ready once they can. */
+        START_TOGETHER,
         /** Joins an existing cluster. */
         JOIN,
         /** Fails: existing data is required. */
@@ -315,6 +317,7 @@ public final class MemberBootstrap {
             RaftNode node, NodeResources resources, ConnectionAcceptor acceptor, Identity identity, Intent intent) {
         boolean empty = resources.store().lastIndex() == 0;
         boolean joining = IdentityResolver.isJoining(identity, resources.store());
+        boolean isTogether = intent == Intent.START_TOGETHER;
         CompletableFuture<Void> participating = new CompletableFuture<>();
         Runnable begin = () -> {
             if (node.isStopped()) {
@@ -324,16 +327,21 @@ public final class MemberBootstrap {
             node.start();
             afterMachinesAreCreated(node, resources, () -> {
                 if (identity.state() == Identity.State.FOUNDING && empty) {
-                    node.bootstrapCluster();
+                    node.components().bootstrap.start(List.of());
+                } else if (isTogether) {
+                    node.components().bootstrap.start(identity.admission().via());
+                    participating.complete(null);
                 } else if (joining) {
                     node.components().lifecycle.join(identity.admission());
                 }
             });
-            participating.complete(null);
+            if (!isTogether) {
+                participating.complete(null);
+            }
         };
         boolean resumed =
                 (identity.state() == Identity.State.ESTABLISHED && !joining) || (joining && intent == Intent.RESUME);
-        if (resumed) {
+        if (resumed || isTogether) {
             CompletableFuture<?> unused = resources.voting().whenComplete((done, failure) -> {
                 if (failure != null) {
                     participating.completeExceptionally(failure);
@@ -355,7 +363,7 @@ public final class MemberBootstrap {
                                                 resources.incarnation(),
                                                 config.electionTimeoutNanos())
                                         .start(begin, node::fail));
-        return resumed ? participating : resources.voting();
+        return resumed || isTogether ? participating : resources.voting();
     }
 
     /** Runs a task on the node's loop, unless a state machine's factory stops the member first. */

@@ -210,13 +210,16 @@ final class FleetServer {
         });
     }
 
-    /** A discard rests on evidence that cannot expire, and must work on a full disk, so it needs no read. */
+    /**
+     * A discard rests on evidence that cannot expire, and must work on a full disk, so it needs no read. Nor does a step in
+     * a cluster that is known to be bound: if it has been abandoned since, its replica stays hidden and is deleted.
+     */
     private CompletableFuture<GroupRecord> step(Request.Step step) {
         requireFleet(step.fleet());
         Operate operation = step.operation();
         String name = GroupNames.check(operation.group());
         Operation kind = operation.operation();
-        return (kind == Operation.DISCARD
+        return (kind == Operation.DISCARD || agent.state().bindings().containsKey(operation.cluster())
                         ? completedFuture(agent.state())
                         : agent.metadata().read())
                 .thenCompose(state -> {

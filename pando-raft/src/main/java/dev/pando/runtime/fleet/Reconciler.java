@@ -131,7 +131,7 @@ final class Reconciler {
     /** Gives the index 0 to a roster that is not known to be committed, so that it is no evidence of a removal. */
     static GroupRecord describe(String name, LocalMember member) {
         Roster roster = member.roster();
-        boolean isCommitted = roster.index() <= member.status().commitIndex() && roster.equals(member.roster());
+        boolean isCommitted = roster.index() <= member.briefStatus().commitIndex() && roster.equals(member.roster());
         return new GroupRecord(
                 name,
                 member.cluster(),

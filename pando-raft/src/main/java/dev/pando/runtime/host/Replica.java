@@ -136,6 +136,17 @@ final class Replica {
         create(cluster, table.optionsOf(group), Intent.START, List.of(), result);
     }
 
+    /** Starts a cluster whose other voters will join from the given hosts. The fleet has issued its id. */
+    void startWith(List<String> others, ClusterId cluster, CompletableFuture<LocalMember> result) throws IOException {
+        checkAbsent();
+        create(
+                cluster,
+                table.optionsOf(group),
+                others.isEmpty() ? Intent.START : Intent.START_TOGETHER,
+                others,
+                result);
+    }
+
     void restore(ClusterId cluster, Restoration backup, CompletableFuture<LocalMember> result) throws IOException {
         checkAbsent();
         RaftOptions options = table.optionsOf(group);

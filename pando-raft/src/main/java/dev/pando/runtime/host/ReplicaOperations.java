@@ -68,7 +68,7 @@ final class ReplicaOperations {
         MemberId replaced = request.member();
         ReplicaTable.Operation<LocalMember> launch;
         switch (request.operation()) {
-            case START -> launch = (replica, result) -> replica.start(cluster, true, result);
+            case START -> launch = (replica, result) -> replica.startWith(request.via(), cluster, result);
             case JOIN ->
                 launch = (replica, result) -> replica.join(
                         cluster,

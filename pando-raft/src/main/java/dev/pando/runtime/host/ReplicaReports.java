@@ -92,7 +92,7 @@ final class ReplicaReports {
                     List.of(),
                     view.launch());
         }
-        Status status = member.status();
+        Status status = member.briefStatus();
         Roster roster = member.roster();
         return new HostPacket.Replica(
                 view.group(),

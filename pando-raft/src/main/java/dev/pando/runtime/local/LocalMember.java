@@ -215,6 +215,11 @@ public final class LocalMember implements Member {
         return result;
     }
 
+    /** Returns the status without its metrics and events, which take much longer than the rest. */
+    public Status briefStatus() {
+        return components.statusPublisher.briefStatus();
+    }
+
     @Override
     public Status status() {
         return components.statusPublisher.status();

@@ -89,7 +89,7 @@ public final class LatencyHistogram {
     private static long percentile(long[] counts, long inAll, double share) {
         long wanted = Math.max(1, (long) Math.ceil(inAll * share));
         long seen = 0;
-        for (int i = 0; i < BUCKETS; i++) {
+        for (int i = 0; i < BUCKETS && inAll > 0; i++) {
             seen += counts[i];
             if (seen >= wanted) {
                 return longest(i);

@@ -66,7 +66,7 @@ public final class LeaderRequestRouter implements LeaderRequests {
         } else if (request instanceof Packet.Join join) {
             if (node.isLeader()) {
                 components.configChanges.join(join, reply);
-            } else {
+            } else if (!components.bootstrap.accept(join, reply)) {
                 broadcastAddress(join);
                 forwardJoin(join, reply);
             }

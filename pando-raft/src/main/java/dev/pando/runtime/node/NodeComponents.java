@@ -26,6 +26,7 @@ import dev.pando.runtime.log.AsyncLogWriter;
 import dev.pando.runtime.log.CatchUpLimiter;
 import dev.pando.runtime.log.EntryDispatcher;
 import dev.pando.runtime.membership.AddressUpdater;
+import dev.pando.runtime.membership.ClusterBootstrap;
 import dev.pando.runtime.membership.ConfigChangeQueue;
 import dev.pando.runtime.membership.MembershipLifecycle;
 import dev.pando.runtime.membership.UnresponsiveMemberRemover;
@@ -73,6 +74,7 @@ public final class NodeComponents {
     public final MemberSession memberSession;
     public final LeaderRequestRouter requests;
     public final MembershipLifecycle lifecycle;
+    public final ClusterBootstrap bootstrap;
     public final LogCompactor compactor;
     public final CompactionRequests compactions;
     public final StatusPublisher statusPublisher;
@@ -188,6 +190,7 @@ public final class NodeComponents {
                 this::awaitResults);
         requests = new LeaderRequestRouter(node, this);
         configChanges = new ConfigChangeQueue(node, level, incarnations, dialer, catalog, voterChecks);
+        bootstrap = new ClusterBootstrap(node, registry, configChanges);
         unresponsiveMembers = new UnresponsiveMemberRemover(
                 node, configChanges, config.removeUnresponsiveMs(), LEARNERS_JOIN_TIMEOUTS * config.joinTimeoutMs());
         lifecycle = new MembershipLifecycle(

@@ -17,8 +17,6 @@ import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
-import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Failures;
@@ -122,20 +120,6 @@ public final class RaftNode implements NodeContext {
         }
         components.stateChanges.notifyChanges();
         components.repairCoordinator.begin();
-    }
-
-    /** Bootstraps a new cluster with this member as its only voter, at the highest level that it supports. */
-    public void bootstrapCluster() {
-        Configuration alone = Configuration.of(new Server(self(), advertised())).atLevel(config().highestLevel());
-        Configuration initial = alone.level() < ProtocolLevel.MACHINE_CATALOG
-                ? alone
-                : alone.withMachines(components.registry.asCatalog());
-        request(id -> new Event.Found(id, initial), outcome -> {
-            if (outcome instanceof Outcome.Refused refused) {
-                fail(new IllegalStateException(
-                        "The Raft core rejected bootstrapping the cluster: " + refused.detail()));
-            }
-        });
     }
 
     // Inputs

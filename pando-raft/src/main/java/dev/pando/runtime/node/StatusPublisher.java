@@ -92,6 +92,11 @@ public final class StatusPublisher {
         return status(true, components.level.current());
     }
 
+    /** Like {@link #status()}, without metrics and events. */
+    public Status briefStatus() {
+        return status(false, components.level.current());
+    }
+
     /** @param isComplete false to leave out the metrics and events, which take much longer than the rest */
     private Status status(boolean isComplete, int level) {
         LoopState seen = loopState;

@@ -9,6 +9,7 @@ import dev.pando.backup.BackupWriter;
 import dev.pando.client.hosts.HostRequests;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.core.membership.Configuration;
 import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.metadata.Goal;
 import dev.pando.fleet.metadata.Metadata;
@@ -42,7 +43,7 @@ final class ControllerFailoverTest {
     @ParameterizedTest
     @EnumSource
     void creationCompletesIfTheControllerIsLostAfterAnyStep(Loss loss) {
-        afterEachStep(loss, 6, fleet -> creation("a"), (fleet, goal) -> {
+        afterEachStep(loss, 4, fleet -> creation("a"), (fleet, goal) -> {
             fleet.writeName("a");
             fleet.assertIntact("a");
         });
@@ -157,11 +158,12 @@ final class ControllerFailoverTest {
         }
         fleet.runUntil(
                 () -> fleet.hosts.latest("a") != null
-                        && fleet.hosts.latest("a").history().committedIndex() > 0,
+                        && (!isDirectStart || fleet.hosts.latest("a").history().committedIndex() > 0),
                 10_000,
                 "the first replica");
         GroupHistory abandoned = fleet.hosts.latest("a");
-        SimulatedHost founder = fleet.holders("a").get(0);
+        SimulatedHost founder =
+                fleet.at(fleet.state().bindings().values().iterator().next().founder());
         founder.crash();
         if (isDirectStart) {
             fleet.run(creation("a"));
@@ -178,6 +180,28 @@ final class ControllerFailoverTest {
         fleet.assertIntact("a");
         assertThat(fleet.group("a")).isNotSameAs(abandoned);
         assertThat(founder.state("a")).isNull();
+    }
+
+    @Test
+    void founderThatCrashesAtAnyTimeDuringTheBootstrapNeverBootstrapsAgain() {
+        for (int delayMs = 0; delayMs < 40; delayMs += 2) {
+            FleetScenario fleet = FleetScenario.formed(3, delayMs);
+            fleet.caller().submit(creation("a"));
+            fleet.runUntil(() -> fleet.hosts.latest("a") != null, 10_000, "the bootstrap");
+            SimulatedHost founder =
+                    fleet.at(fleet.state().bindings().values().iterator().next().founder());
+            fleet.runFor(delayMs);
+            founder.crash();
+            fleet.restart(founder);
+
+            fleet.eventually(() -> fleet.group("a") != null, "the group");
+            fleet.writeName("a");
+            fleet.assertIntact("a");
+            assertThat(Configuration.decode(
+                                    fleet.history("a").committed().get(0).payload())
+                            .voters())
+                    .hasSize(3);
+        }
     }
 
     @Test

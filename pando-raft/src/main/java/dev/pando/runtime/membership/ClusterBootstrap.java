@@ -1,0 +1,95 @@
+package dev.pando.runtime.membership;
+
+import dev.pando.core.Event;
+import dev.pando.core.Outcome;
+import dev.pando.core.membership.Configuration;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.core.membership.Server;
+import dev.pando.runtime.context.MachineRegistry;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.transport.Packet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Bootstraps a cluster at the highest level that this member supports. If its other voters are known in advance, it
+ * waits for their join requests and lists them in the first configuration, which saves two configuration changes and a
+ * health check for each. Runs on the node's event loop.
+ */
+public final class ClusterBootstrap {
+    private final NodeContext node;
+    private final MachineRegistry registry;
+    private final ConfigChangeQueue changes;
+
+    /** The addresses of the other first voters; empty unless this member is waiting for them. */
+    private Set<String> expected = Set.of();
+
+    private final Map<String, Request> requests = new TreeMap<>();
+
+    private record Request(Packet.Join join, Consumer<Packet> reply) {}
+
+    public ClusterBootstrap(NodeContext node, MachineRegistry registry, ConfigChangeQueue changes) {
+        this.node = node;
+        this.registry = registry;
+        this.changes = changes;
+    }
+
+    /** @param others the addresses of the other first voters. See {@link Event.Found} for the conditions if there are any */
+    public void start(List<String> others) {
+        expected = Set.copyOf(others);
+        bootstrapIfComplete();
+    }
+
+    /** Returns whether the request comes from an expected voter, and so is handled here. */
+    public boolean accept(Packet.Join join, Consumer<Packet> reply) {
+        if (!expected.contains(join.server().address())) {
+            return false;
+        }
+        requests.put(join.server().address(), new Request(join, reply));
+        bootstrapIfComplete();
+        return true;
+    }
+
+    private void bootstrapIfComplete() {
+        if (requests.size() < expected.size()) {
+            return;
+        }
+        List<Request> received = List.copyOf(requests.values());
+        requests.clear();
+        expected = Set.of();
+        boolean areAlike = received.stream().map(Request::join).allMatch(this::isLikeThisMember);
+        Configuration initial = configurationWith(areAlike ? received : List.of());
+        node.request(id -> new Event.Found(id, initial), outcome -> {
+            if (outcome instanceof Outcome.Refused refused) {
+                node.fail(new IllegalStateException(
+                        "The Raft core rejected bootstrapping the cluster: " + refused.detail()));
+            } else if (areAlike) {
+                received.forEach(request ->
+                        request.reply.accept(new Packet.Joining(request.join.requestId(), node.cluster(), 1)));
+            } else {
+                received.forEach(request -> changes.join(request.join, request.reply));
+            }
+        });
+    }
+
+    /** Any other member needs the checks of an ordinary join. */
+    private boolean isLikeThisMember(Packet.Join join) {
+        return !join.isReplica()
+                && join.replaced() == null
+                && join.highestLevel() == node.config().highestLevel()
+                && registry.refs().equals(join.machines());
+    }
+
+    private Configuration configurationWith(List<Request> others) {
+        Configuration members = Configuration.of(new Server(node.self(), node.advertised()))
+                .atLevel(node.config().highestLevel());
+        for (Request other : others) {
+            members = members.withLearner(other.join.server())
+                    .withPromoted(other.join.server().id());
+        }
+        return members.level() < ProtocolLevel.MACHINE_CATALOG ? members : members.withMachines(registry.asCatalog());
+    }
+}
