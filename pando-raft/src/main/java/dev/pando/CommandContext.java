@@ -25,4 +25,24 @@ public interface CommandContext {
      * for secrets.
      */
     RandomGenerator random();
+
+    /**
+     * Returns a number that identifies the client or the run of a member that submitted the command, for as long as its
+     * session lasts; 0 if there is no command. A state machine can use it to treat all of a caller's entries alike.
+     */
+    default long session() {
+        return 0;
+    }
+
+    /** Runs the waiting queries with this {@linkplain StateMachine#waitKey key} again, after the current batch of commands. */
+    default void wake(String key) {}
+
+    /**
+     * Like {@link #wake}, for something that only one caller can take. Each member runs its longest-waiting query with
+     * this key. That caller may have failed, so further queries follow every 250 ms until one returns null.
+     */
+    default void wakeOne(String key) {}
+
+    /** Like {@link #wake}, for all keys. */
+    default void wakeAll() {}
 }

@@ -7,7 +7,7 @@ package dev.pando;
  * @apiNote Application API.
  * @since 0.1
  */
-public final class CommandRejectedException extends RaftException {
+public sealed class CommandRejectedException extends RaftException permits QuotaExceededException {
     private static final long serialVersionUID = 1L;
 
     /** @param reason why the command was rejected; must be the same on every member */

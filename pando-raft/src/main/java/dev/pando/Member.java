@@ -3,6 +3,7 @@ package dev.pando;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -143,6 +144,11 @@ public interface Member extends AutoCloseable {
      */
     default int committedProtocolLevel() {
         return 1;
+    }
+
+    /** Returns the {@linkplain StateMachine#usage size and quota} of each state machine that reports them, by name. */
+    default Map<String, Usage> usage() {
+        return Map.of();
     }
 
     /** Returns the name of this member's group if it runs on a {@link Host}; otherwise empty. */

@@ -54,11 +54,12 @@ public interface Queries<Q, A> {
 
     /**
      * Waits until a query returns a result other than null, without writing to the log. The query runs as a
-     * linearizable read, and again whenever the state has changed, so it must be cheap. It may not see every
+     * linearizable read, and again whenever the state has changed or, if it has a {@linkplain StateMachine#waitKey
+     * key}, when that is woken. It may not see every
      * intermediate state. Waiting continues through elections and client failover. Throws like {@link #read(Object)},
      * except that having no leader is a reason to keep waiting.
      *
-     * <p>A member holds up to 4,096 waiting queries for one client. More than that take turns of one second each.
+     * <p>A member holds up to 32,768 waiting queries for one client. More than that take turns of one second each.
      *
      * @param timeout how long to wait. The first run of the query gets at least one second, so zero means "once"
      * @return the result, or empty if there was none within the timeout

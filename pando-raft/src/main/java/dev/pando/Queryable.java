@@ -1,5 +1,6 @@
 package dev.pando;
 
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,4 +18,9 @@ public interface Queryable<Q, A> {
 
     /** Runs a query, under the rules of {@link StateMachine#query}. */
     @Nullable A read(Q query);
+
+    /** Like {@link StateMachine#waitKey}, for the queries of {@link #read}. */
+    default Optional<String> waitKeyOfRead(Q query) {
+        return Optional.empty();
+    }
 }

@@ -52,6 +52,33 @@ public interface StateMachine<C, R> {
     }
 
     /**
+     * Returns the key for which a query waits after it has returned null to {@link Queries#await}. The query then runs
+     * again only if a command passes that key to {@link CommandContext#wake}, or a snapshot replaces the state.
+     *
+     * @return the key, or empty (the default) to run the query again after every change
+     */
+    default Optional<String> waitKey(C query) {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns a command for the member to submit if a query is waiting when its client disconnects or its member closes.
+     * Equal commands are submitted once. The client may still be alive, and a member that crashes submits nothing, so the
+     * command must only speed up a cleanup. Must not modify the state.
+     */
+    default Optional<C> commandIfAbandoned(C query) {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the size and quota of the state for {@link Member#usage}, or empty (the default). It is called after each
+     * batch of commands, so it must be fast. To enforce the quota, throw {@link QuotaExceededException} in {@link #apply}.
+     */
+    default Optional<Usage> usage() {
+        return Optional.empty();
+    }
+
+    /**
      * Returns the earliest {@linkplain CommandContext#timeMs replicated time} at which {@link #onDeadline} must be
      * called, or {@link #NO_DEADLINE} (the default). This is how a state machine sets a timer: it keeps its deadlines
      * in its state, and thus in its snapshots. The method is called before each command, so it must be fast. It must

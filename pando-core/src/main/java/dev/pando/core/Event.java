@@ -150,12 +150,20 @@ public sealed interface Event {
      * @param level the new level; one that is not above the current level succeeds without a change
      * @param knownBy the other members known to support that level
      * @param machines the catalog of state machines from the new level on
+     * @param allowsUnresponsive whether a member of {@code knownBy} may be down
      * @hidden
      */
-    record RaiseLevel(long requestId, int level, Set<MemberId> knownBy, List<CatalogEntry> machines) implements Event {
+    record RaiseLevel(
+            long requestId, int level, Set<MemberId> knownBy, List<CatalogEntry> machines, boolean allowsUnresponsive)
+            implements Event {
         public RaiseLevel {
             knownBy = Set.copyOf(knownBy);
             machines = List.copyOf(machines);
+        }
+
+        /** Raises the level only if all members are responsive. */
+        public RaiseLevel(long requestId, int level, Set<MemberId> knownBy, List<CatalogEntry> machines) {
+            this(requestId, level, knownBy, machines, false);
         }
 
         /** Raises the level of a cluster without state machines. */

@@ -142,7 +142,8 @@ final class Membership {
             return obstacle;
         }
         for (Progress follower : leader.followers.values()) { // includes removed members still being notified
-            if (!event.knownBy().contains(follower.member) || !liveness.isResponsive(follower)) {
+            if (!event.knownBy().contains(follower.member)
+                    || !(event.allowsUnresponsive() || liveness.isResponsive(follower))) {
                 return new Obstacle(
                         Reason.UNREACHABLE,
                         "Member " + follower.member.brief()

@@ -7,6 +7,7 @@ import dev.pando.CommandRejectedException;
 import dev.pando.MachineHaltedException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
+import dev.pando.QuotaExceededException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * @param isNotDone whether the cluster rejected the command before it entered the log, rather than the state machine
  */
 public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection, boolean isNotDone) {
+    /** Begins a rejection for a quota. It is part of the format, and is text so that older clients can decode it. */
+    public static final String QUOTA_MARK = "Quota exceeded. ";
+
     private static final byte RESULT = 0;
     private static final byte REJECTED = 1;
 
@@ -144,6 +148,9 @@ public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection, b
         R result = value;
         if (result == null) {
             String reason = String.valueOf(rejection);
+            if (reason.startsWith(QUOTA_MARK)) {
+                throw new QuotaExceededException(reason.substring(QUOTA_MARK.length()));
+            }
             throw isNotDone ? new NotDoneException(reason) : new CommandRejectedException(reason);
         }
         return result;

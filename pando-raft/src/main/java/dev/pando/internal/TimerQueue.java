@@ -11,9 +11,15 @@ final class TimerQueue {
     /** More than a century, yet short enough that the difference of two due times does not overflow. */
     private static final long MAX_DELAY_NANOS = Long.MAX_VALUE / 2;
 
+    /** Removing a timer searches the queue, so a longer queue drops its cancelled timers in batches. */
+    private static final int MAX_SEARCH = 64;
+
     private final Lock lock;
     private final PriorityQueue<ScheduledTask> timers = new PriorityQueue<>(1);
     private long nextOrder;
+
+    /** At least as many as the cancelled timers that are still queued. */
+    private int cancellations;
 
     TimerQueue(Lock lock) {
         this.lock = lock;
@@ -75,7 +81,12 @@ final class TimerQueue {
             cancelled = true;
             lock.lock();
             try {
-                timers.remove(this);
+                if (timers.size() <= MAX_SEARCH && cancellations == 0) {
+                    timers.remove(this);
+                } else if (++cancellations > timers.size() / 4) {
+                    timers.removeIf(timer -> timer.cancelled);
+                    cancellations = 0;
+                }
             } finally {
                 lock.unlock();
             }

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
     }
 
     private final ValueFormat<V> format;
+    private final ToLongBiFunction<String, V> weigher;
 
     /** Never empty. Small neighbours are merged, which bounds the unused space. */
     private final List<Bucket<V>> buckets = new ArrayList<>();
@@ -57,8 +59,11 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
     private long generation;
 
     private int size;
+    private long bytes;
 
-    ExpiringTable(ValueFormat<V> format) {
+    /** @param weigher returns the heap charged for a name and its value */
+    ExpiringTable(ValueFormat<V> format, ToLongBiFunction<String, V> weigher) {
+        this.weigher = weigher;
         this.format = format;
         clear();
     }
@@ -68,6 +73,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
         lowerBounds.clear();
         deadlines.clear();
         size = 0;
+        bytes = 0;
         buckets.add(new Bucket<>(generation));
         lowerBounds.add("");
     }
@@ -108,6 +114,10 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
         return size;
     }
 
+    long bytes() {
+        return bytes;
+    }
+
     /** Sets a name's value, and returns the previous one. */
     @Nullable V put(String name, V value) {
         int position = bucketOf(name);
@@ -117,6 +127,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
         if (slot >= 0) {
             before = bucket.value(slot);
             bucket.values[slot] = value;
+            bytes -= weigher.applyAsLong(name, before);
             deadlines.remove(before.expiresAtMs(), name);
         } else {
             bucket.insert(bucket.ceiling(name), name, value);
@@ -125,6 +136,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
                 split(position);
             }
         }
+        bytes += weigher.applyAsLong(name, value);
         deadlines.add(value.expiresAtMs(), name);
         return before;
     }
@@ -145,6 +157,7 @@ final class ExpiringTable<V extends ExpiringTable.Expiring> {
         if (slot >= 0) {
             Bucket<V> bucket = changeable(position);
             deadlines.remove(bucket.value(slot).expiresAtMs(), name);
+            bytes -= weigher.applyAsLong(name, bucket.value(slot));
             bucket.delete(slot);
             size--;
             mergeWithNextIfSmall(position);

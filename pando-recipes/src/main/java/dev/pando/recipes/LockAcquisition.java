@@ -2,6 +2,7 @@ package dev.pando.recipes;
 
 import dev.pando.InterruptedOperationException;
 import dev.pando.Machine;
+import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import java.time.Duration;
 import java.util.Objects;
@@ -61,7 +62,7 @@ final class LockAcquisition {
                 onFailure);
         deadlineNanos = timer.nanoTime() + Durations.toNanos(request.timeoutMs());
 
-        Attempt first = send(Objects.requireNonNull(claims.open()), request);
+        Attempt first = send(Objects.requireNonNull(claims.open()), request, 0);
         result = first.response.newIncompleteFuture();
         CompletableFuture<?> unused = result.whenComplete((handle, failure) -> {
             if (failure != null || handle.isEmpty()) {
@@ -90,13 +91,21 @@ final class LockAcquisition {
         return deadlineNanos - timer.nanoTime();
     }
 
-    private Attempt send(LockClaims.Claim claim, LockCommand.Acquire command) {
+    /** Falls back on a place without a session, for a cluster that cannot reach protocol level 3. */
+    private Attempt send(LockClaims.Claim claim, LockCommand.Acquire command, long formerToken) {
         long sentNanos = timer.nanoTime();
-        CompletableFuture<LockCommand.Result> response = Calls.start(() -> machine.submitAsync(command));
+        CompletableFuture<LockCommand.Result> response = submit(new LockCommand.SessionAcquire(command, formerToken))
+                .exceptionallyCompose(failure -> Calls.cause(failure) instanceof NotDoneException
+                        ? submit(command)
+                        : CompletableFuture.failedFuture(failure));
         release.onRequest(response);
         CompletableFuture<?> unused =
                 response.whenComplete((joined, failure) -> claim.onResponse(joined == null ? null : joined.holder()));
         return new Attempt(claim, sentNanos, response);
+    }
+
+    private CompletableFuture<LockCommand.Result> submit(LockCommand command) {
+        return Calls.start(() -> machine.submitAsync(command));
     }
 
     private void follow(Attempt attempt) {
@@ -121,7 +130,8 @@ final class LockAcquisition {
             if (granted != null) {
                 onGranted(attempt, place, granted);
             } else if (turn.isPresent()) {
-                rejoin(attempt);
+                attempt.claim.lapse();
+                rejoin(place.token());
             } else {
                 result.complete(Optional.empty());
             }
@@ -156,21 +166,23 @@ final class LockAcquisition {
                     if (renewed.done() && elapsedNanos < usableNanos) {
                         hold(token, sentNanos + usableNanos, LeaseRenewer.intervalNanos(leaseNanos) - elapsedNanos);
                     } else {
-                        rejoin(attempt);
+                        attempt.claim.release();
+                        rejoin(0);
                     }
                 });
     }
 
-    /** Goes to the end of the line after missing a turn, for example during a pause. */
-    private void rejoin(Attempt missed) {
-        missed.claim.release();
+    /** Joins the line again after losing a place or missing a turn, for example during a pause. */
+    private void rejoin(long formerToken) {
         long remainingMs = TimeUnit.NANOSECONDS.toMillis(remainingNanos());
         LockClaims.Claim claim = remainingMs > 0 ? claims.open() : null;
         if (claim == null) {
             result.complete(Optional.empty());
         } else {
             follow(send(
-                    claim, new LockCommand.Acquire(request.name(), request.owner(), request.leaseMs(), remainingMs)));
+                    claim,
+                    new LockCommand.Acquire(request.name(), request.owner(), request.leaseMs(), remainingMs),
+                    formerToken));
         }
     }
 

@@ -94,6 +94,13 @@ final class LockClaims {
             }
         }
 
+        /** Ends a claim whose place is gone. It sends no release, because the next attempt may get the same token. */
+        void lapse() {
+            if (!isReleasing.getAndSet(true)) {
+                settle();
+            }
+        }
+
         private void unlock(long acquired, long beginNanos) {
             CompletableFuture<?> unused = Calls.start(() -> locks.unlockAsync(name, acquired))
                     .whenComplete((wasHeld, failure) -> {

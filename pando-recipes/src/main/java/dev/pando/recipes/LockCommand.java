@@ -9,7 +9,12 @@ import org.jspecify.annotations.Nullable;
 sealed interface LockCommand {
     CompactCodec<LockCommand> CODEC = new Format();
 
-    String name();
+    record SetQuota(QuotaChange change) implements LockCommand {}
+
+    /** Returns the lock's name; empty if the command concerns no single lock. */
+    default String name() {
+        return "";
+    }
 
     record TryLock(String name, String owner, long leaseMs) implements LockCommand {}
 
@@ -34,6 +39,16 @@ sealed interface LockCommand {
             return Math.max(1, Math.min(leaseMs, MAX_GRANT_MS));
         }
     }
+
+    /**
+     * An {@link Acquire} whose place belongs to the caller's session. Needs protocol level 3.
+     *
+     * @param formerToken the place to take again if no later one has been served, or 0
+     */
+    record SessionAcquire(Acquire request, long formerToken) implements LockCommand {}
+
+    /** Gives up all places of a session, but none of its locks. Needs protocol level 3. */
+    record LeaveLines(long session) implements LockCommand {}
 
     /**
      * Queries a waiter's turn. The result is null while the waiter is in line, and has a holder only if that is the
@@ -71,12 +86,17 @@ sealed interface LockCommand {
 
         @Override
         public int requiredProtocolLevel(LockCommand command) {
+            if (command instanceof SetQuota || command instanceof SessionAcquire || command instanceof LeaveLines) {
+                return QuotaChange.LEVEL;
+            }
             return command instanceof Acquire || command instanceof Turn ? 2 : 1;
         }
 
         @Override
         void write(LockCommand command, DataOutput out) throws IOException {
-            if (command instanceof TryLock lock) {
+            if (command instanceof SetQuota quota) {
+                quota.change().write(out);
+            } else if (command instanceof TryLock lock) {
                 out.writeByte('t');
                 Wire.writeText(out, lock.name());
                 Wire.writeText(out, lock.owner());
@@ -92,10 +112,14 @@ sealed interface LockCommand {
                 Wire.writeNumber(out, unlock.token());
             } else if (command instanceof Acquire acquire) {
                 out.writeByte('a');
-                Wire.writeText(out, acquire.name());
-                Wire.writeText(out, acquire.owner());
-                Wire.writeNumber(out, acquire.leaseMs());
-                Wire.writeNumber(out, acquire.timeoutMs());
+                writeFields(acquire, out);
+            } else if (command instanceof SessionAcquire acquire) {
+                out.writeByte('A');
+                writeFields(acquire.request(), out);
+                Wire.writeNumber(out, acquire.formerToken());
+            } else if (command instanceof LeaveLines leave) {
+                out.writeByte('x');
+                out.writeLong(leave.session());
             } else if (command instanceof Turn turn) {
                 out.writeByte('w');
                 Wire.writeText(out, turn.name());
@@ -106,15 +130,29 @@ sealed interface LockCommand {
             }
         }
 
+        private static void writeFields(Acquire acquire, DataOutput out) throws IOException {
+            Wire.writeText(out, acquire.name());
+            Wire.writeText(out, acquire.owner());
+            Wire.writeNumber(out, acquire.leaseMs());
+            Wire.writeNumber(out, acquire.timeoutMs());
+        }
+
+        private static Acquire readAcquire(DataInput in) throws IOException {
+            return new Acquire(Wire.readText(in), Wire.readText(in), Wire.readNumber(in), Wire.readNumber(in));
+        }
+
         @Override
         LockCommand read(DataInput in) throws IOException {
             int kind = in.readByte();
             return switch (kind) {
+                case QuotaChange.TYPE -> new SetQuota(QuotaChange.read(in));
                 case 't' -> new TryLock(Wire.readText(in), Wire.readText(in), Wire.readNumber(in));
                 case 'r' -> new Renew(Wire.readText(in), Wire.readNumber(in), Wire.readNumber(in));
                 case 'u' -> new Unlock(Wire.readText(in), Wire.readNumber(in));
                 case 'l' -> new Lookup(Wire.readText(in));
-                case 'a' -> new Acquire(Wire.readText(in), Wire.readText(in), Wire.readNumber(in), Wire.readNumber(in));
+                case 'a' -> readAcquire(in);
+                case 'A' -> new SessionAcquire(readAcquire(in), Wire.readNumber(in));
+                case 'x' -> new LeaveLines(in.readLong());
                 case 'w' -> new Turn(Wire.readText(in), Wire.readNumber(in));
                 default -> throw new IOException("Unknown lock command type " + kind + ".");
             };

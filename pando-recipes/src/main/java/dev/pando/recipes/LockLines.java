@@ -3,16 +3,25 @@ package dev.pando.recipes;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The callers that wait for each lock, in the order of their tokens. Part of {@link LockMachine}; not thread-safe. */
 final class LockLines {
+    static final long NO_SESSION = 0;
+
     /** The waiters by lock and token. No line is empty. */
     private final Map<String, NavigableMap<Long, Waiter>> lines = new TreeMap<>();
+
+    /** The waiters that have a session. No set is empty, and its order affects no result. */
+    private final Map<Long, Set<Waiter>> bySession = new TreeMap<>();
+
+    private long bytes;
 
     /**
      * @param token the log index at which the waiter joined, and its future fencing token
@@ -20,34 +29,72 @@ final class LockLines {
      * @param givesUpAtMs when the waiter's timeout ends. This is not a state machine deadline, because a pending
      *     deadline makes the leader write to the log
      */
-    record Waiter(String lock, String owner, long token, long grantMs, long givesUpAtMs) {}
+    record Waiter(String lock, String owner, long token, long grantMs, long givesUpAtMs, long session) {
+        void write(DataOutput out, boolean withSession) throws IOException {
+            Wire.writeText(out, lock);
+            Wire.writeText(out, owner);
+            Wire.writeNumber(out, token);
+            Wire.writeNumber(out, grantMs);
+            Wire.writeNumber(out, givesUpAtMs);
+            if (withSession) {
+                out.writeLong(session);
+            }
+        }
+
+        static Waiter read(DataInput in, boolean withSession) throws IOException {
+            return new Waiter(
+                    Wire.readText(in),
+                    Wire.readText(in),
+                    Wire.readNumber(in),
+                    Wire.readNumber(in),
+                    Wire.readNumber(in),
+                    withSession ? in.readLong() : NO_SESSION);
+        }
+    }
+
+    /** Returns the heap charged for a waiter or a holder. They count the same, so that a grant needs no capacity. */
+    static long sizeOf(String lock, String owner) {
+        return 2L * (LimitedMachine.ENTRY_BYTES + lock.length() + owner.length());
+    }
+
+    long bytes() {
+        return bytes;
+    }
 
     void add(Waiter waiter) {
         lines.computeIfAbsent(waiter.lock, lock -> new TreeMap<>()).put(waiter.token, waiter);
-    }
-
-    boolean contains(String lock, long token) {
-        NavigableMap<Long, Waiter> line = lines.get(lock);
-        return line != null && line.containsKey(token);
-    }
-
-    void remove(String lock, long token) {
-        NavigableMap<Long, Waiter> line = lines.get(lock);
-        if (line != null && line.remove(token) != null && line.isEmpty()) {
-            lines.remove(lock);
+        bytes += sizeOf(waiter.lock, waiter.owner);
+        if (waiter.session != NO_SESSION) {
+            bySession
+                    .computeIfAbsent(waiter.session, session -> new LinkedHashSet<>())
+                    .add(waiter);
         }
     }
 
-    /** Removes and returns the first waiter that has not given up, and removes those before it. */
-    @Nullable Waiter next(String lock, long nowMs) {
-        for (NavigableMap<Long, Waiter> line = lines.get(lock); line != null; line = lines.get(lock)) {
-            Waiter first = line.firstEntry().getValue();
-            remove(lock, first.token);
-            if (first.givesUpAtMs > nowMs) {
-                return first;
-            }
-        }
-        return null;
+    @Nullable Waiter find(String lock, long token) {
+        NavigableMap<Long, Waiter> line = lines.get(lock);
+        return line == null ? null : line.get(token);
+    }
+
+    @Nullable Waiter first(String lock) {
+        NavigableMap<Long, Waiter> line = lines.get(lock);
+        return line == null ? null : line.firstEntry().getValue();
+    }
+
+    List<Waiter> of(long session) {
+        return List.copyOf(bySession.getOrDefault(session, Set.of()));
+    }
+
+    boolean hasSessions() {
+        return !bySession.isEmpty();
+    }
+
+    /** Removes a waiter that is in line. */
+    void remove(Waiter waiter) {
+        bytes -= sizeOf(waiter.lock, waiter.owner);
+        lines.computeIfPresent(
+                waiter.lock, (lock, line) -> line.remove(waiter.token, waiter) && line.isEmpty() ? null : line);
+        bySession.computeIfPresent(waiter.session, (session, own) -> own.remove(waiter) && own.isEmpty() ? null : own);
     }
 
     /** Returns a copy of all waiters, ordered by lock and token. */
@@ -57,28 +104,7 @@ final class LockLines {
 
     void clear() {
         lines.clear();
-    }
-
-    static void write(List<Waiter> waiters, DataOutput out) throws IOException {
-        Wire.writeNumber(out, waiters.size());
-        for (Waiter waiter : waiters) {
-            Wire.writeText(out, waiter.lock);
-            Wire.writeText(out, waiter.owner);
-            Wire.writeNumber(out, waiter.token);
-            Wire.writeNumber(out, waiter.grantMs);
-            Wire.writeNumber(out, waiter.givesUpAtMs);
-        }
-    }
-
-    /** Adds the waiters that {@link #write} wrote. */
-    void read(DataInput in) throws IOException {
-        for (long left = Wire.readNumber(in); left > 0; left--) {
-            add(new Waiter(
-                    Wire.readText(in),
-                    Wire.readText(in),
-                    Wire.readNumber(in),
-                    Wire.readNumber(in),
-                    Wire.readNumber(in)));
-        }
+        bySession.clear();
+        bytes = 0;
     }
 }

@@ -1,36 +1,59 @@
 package dev.pando.recipes;
 
 import dev.pando.CommandContext;
-import dev.pando.StateMachine;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.PushbackInputStream;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine behind {@link ReplicatedLock}. A fencing token is the log index of the command that asked for the
  * lock. A lock passes straight to the first waiter, so a lock with waiters is never free and its tokens only increase.
+ *
+ * <p>A session loses all its places when its client disconnects, or when it lets one of its leases expire. A caller that
+ * is still alive then takes its place again.
  */
-final class LockMachine implements StateMachine<LockCommand, LockCommand.Result> {
+final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> {
     /** The snapshot format that has waiters. Without any, the snapshot is just the table, which has format 1. */
     private static final int FORMAT_WITH_WAITERS = 2;
 
-    private final ExpiringTable<LockHolder> holders = new ExpiringTable<>(LockHolder.FORMAT);
+    /** Marks the content of a format 3 snapshot in which waiters and holders have sessions. */
+    private static final int WITH_SESSIONS = 3;
+
+    private final ExpiringTable<LockHolder> holders =
+            new ExpiringTable<>(LockHolder.FORMAT, (name, holder) -> LockLines.sizeOf(name, holder.owner()));
     private final LockLines lines = new LockLines();
+
+    /** By lock, the session of a holder that has one. */
+    private final SortedMap<String, Long> holderSessions = new TreeMap<>();
+
+    LockMachine() {
+        super("lock table");
+    }
 
     @Override
     public LockCommand.Result apply(CommandContext context, LockCommand command) {
         onDeadline(context); // results must not depend on whether the runtime has called it
+        if (command instanceof LockCommand.Acquire acquire) {
+            return acquire(context, acquire, LockLines.NO_SESSION, 0);
+        } else if (command instanceof LockCommand.SessionAcquire acquire) {
+            return acquire(context, acquire.request(), context.session(), acquire.formerToken());
+        } else if (command instanceof LockCommand.LeaveLines leave) {
+            leaveLines(context, leave.session());
+        } else if (command instanceof LockCommand.SetQuota quota) {
+            change(quota.change());
+        }
         LockHolder before = holders.find(command.name());
-        if (command instanceof LockCommand.TryLock lock) {
-            return before == null
-                    ? hold(context, lock.name(), lock.owner(), context.index(), lock.leaseMs())
-                    : new LockCommand.Result(false, before);
+        if (command instanceof LockCommand.TryLock lock && before == null) {
+            requireCapacity(LockLines.sizeOf(lock.name(), lock.owner()));
+            return hold(context, lock.name(), lock.owner(), context.index(), lock.leaseMs());
         }
         if (command instanceof LockCommand.Renew renew && before != null && before.token() == renew.token()) {
             return hold(context, renew.name(), before.owner(), before.token(), renew.leaseMs());
@@ -40,34 +63,61 @@ final class LockMachine implements StateMachine<LockCommand, LockCommand.Result>
                 holders.remove(unlock.name());
                 return new LockCommand.Result(true, grantToNext(context, unlock.name()));
             }
-            lines.remove(unlock.name(), unlock.token());
-        }
-        if (command instanceof LockCommand.Acquire acquire) {
-            return before == null
-                    ? hold(context, acquire.name(), acquire.owner(), context.index(), acquire.grantMs())
-                    : join(context, acquire);
+            Optional.ofNullable(lines.find(unlock.name(), unlock.token())).ifPresent(waiter -> leave(context, waiter));
         }
         return new LockCommand.Result(false, before);
     }
 
-    private LockCommand.Result join(CommandContext context, LockCommand.Acquire acquire) {
-        if (acquire.timeoutMs() <= 0) {
+    private LockCommand.Result acquire(
+            CommandContext context, LockCommand.Acquire request, long session, long formerToken) {
+        String name = request.name();
+        LockHolder holder = holders.find(name);
+        if (holder != null && request.timeoutMs() <= 0) {
             return new LockCommand.Result(false, null);
         }
-        long givesUpAtMs = Deadlines.after(context.timeMs(), acquire.timeoutMs());
-        lines.add(
-                new LockLines.Waiter(acquire.name(), acquire.owner(), context.index(), acquire.grantMs(), givesUpAtMs));
-        long expiresAtMs = Deadlines.after(context.timeMs(), acquire.grantMs());
-        return new LockCommand.Result(false, new LockHolder(acquire.owner(), context.index(), expiresAtMs));
+        requireCapacity(LockLines.sizeOf(name, request.owner()));
+        boolean isResumed = holder != null
+                && holder.token() < formerToken
+                && formerToken < context.index()
+                && lines.find(name, formerToken) == null;
+        long token = isResumed ? formerToken : context.index();
+        long givesUpAtMs = Deadlines.after(context.timeMs(), request.timeoutMs());
+        LockLines.Waiter waiter =
+                new LockLines.Waiter(name, request.owner(), token, request.grantMs(), givesUpAtMs, session);
+        if (holder == null) {
+            return grant(context, waiter);
+        }
+        lines.add(waiter);
+        long expiresAtMs = Deadlines.after(context.timeMs(), request.grantMs());
+        return new LockCommand.Result(false, new LockHolder(request.owner(), token, expiresAtMs));
     }
 
-    /** Grants a free lock to its first waiter, if any, and returns the new holder. */
+    /** Grants a free lock to its first waiter that has not given up, if any, and returns the new holder. */
     private @Nullable LockHolder grantToNext(CommandContext context, String name) {
-        LockLines.Waiter next = lines.next(name, context.timeMs());
-        return next == null
-                ? null
-                : hold(context, name, next.owner(), next.token(), next.grantMs())
-                        .holder();
+        holderSessions.remove(name);
+        for (LockLines.Waiter next = lines.first(name); next != null; next = lines.first(name)) {
+            leave(context, next);
+            if (next.givesUpAtMs() > context.timeMs()) {
+                return grant(context, next).holder();
+            }
+        }
+        return null;
+    }
+
+    private LockCommand.Result grant(CommandContext context, LockLines.Waiter waiter) {
+        if (waiter.session() != LockLines.NO_SESSION) {
+            holderSessions.put(waiter.lock(), waiter.session());
+        }
+        return hold(context, waiter.lock(), waiter.owner(), waiter.token(), waiter.grantMs());
+    }
+
+    private void leaveLines(CommandContext context, long session) {
+        lines.of(session).forEach(waiter -> leave(context, waiter));
+    }
+
+    private void leave(CommandContext context, LockLines.Waiter waiter) {
+        lines.remove(waiter);
+        context.wake(Long.toString(waiter.token()));
     }
 
     private LockCommand.Result hold(CommandContext context, String name, String owner, long token, long leaseMs) {
@@ -81,9 +131,31 @@ final class LockMachine implements StateMachine<LockCommand, LockCommand.Result>
     public LockCommand.@Nullable Result query(LockCommand query) {
         LockHolder holder = holders.find(query.name());
         if (query instanceof LockCommand.Turn turn && (holder == null || holder.token() != turn.token())) {
-            return lines.contains(turn.name(), turn.token()) ? null : new LockCommand.Result(false, null);
+            return lines.find(turn.name(), turn.token()) != null ? null : new LockCommand.Result(false, null);
         }
         return new LockCommand.Result(holder != null, holder);
+    }
+
+    @Override
+    public Optional<String> waitKey(LockCommand query) {
+        return waiterOf(query).map(waiter -> Long.toString(waiter.token()));
+    }
+
+    @Override
+    public Optional<LockCommand> commandIfAbandoned(LockCommand query) {
+        return waiterOf(query)
+                .filter(waiter -> waiter.session() != LockLines.NO_SESSION)
+                .map(waiter -> new LockCommand.LeaveLines(waiter.session()));
+    }
+
+    private Optional<LockLines.Waiter> waiterOf(LockCommand query) {
+        return Optional.ofNullable(
+                query instanceof LockCommand.Turn turn ? lines.find(turn.name(), turn.token()) : null);
+    }
+
+    @Override
+    long bytes() {
+        return holders.bytes() + lines.bytes();
     }
 
     @Override
@@ -93,45 +165,56 @@ final class LockMachine implements StateMachine<LockCommand, LockCommand.Result>
 
     @Override
     public void onDeadline(CommandContext context) {
-        holders.expire(context.timeMs(), (name, holder) -> grantToNext(context, name));
+        holders.expire(context.timeMs(), (name, holder) -> {
+            leaveLines(context, holderSessions.getOrDefault(name, LockLines.NO_SESSION));
+            grantToNext(context, name);
+        });
     }
 
     @Override
-    public void snapshot(OutputStream out) throws IOException {
-        currentView().writeTo(out);
+    boolean needsFormatThree() {
+        return lines.hasSessions() || !holderSessions.isEmpty();
     }
 
     @Override
-    public Optional<View> view() {
-        return Optional.of(currentView());
-    }
-
-    private View currentView() {
+    View contentView() {
         View table = holders.view()::writeTo;
         List<LockLines.Waiter> waiters = lines.all();
+        boolean withSessions = needsFormatThree();
+        List<Map.Entry<String, Long>> sessions =
+                holderSessions.entrySet().stream().map(Map.Entry::copyOf).toList();
         return out -> {
-            if (!waiters.isEmpty()) {
-                out.write(FORMAT_WITH_WAITERS);
-                LockLines.write(waiters, new DataOutputStream(out));
+            DataOutputStream data = new DataOutputStream(out);
+            if (withSessions || !waiters.isEmpty()) {
+                data.write(withSessions ? WITH_SESSIONS : FORMAT_WITH_WAITERS);
+                Wire.writeList(data, waiters, (waiter, target) -> waiter.write(target, withSessions));
+            }
+            if (withSessions) {
+                Wire.writeList(data, sessions, (holder, target) -> {
+                    Wire.writeText(target, holder.getKey());
+                    target.writeLong(holder.getValue());
+                });
             }
             table.writeTo(out);
         };
     }
 
     @Override
-    public void restore(InputStream in) throws IOException {
+    void restoreContent(InputStream in) throws IOException {
         PushbackInputStream source = new PushbackInputStream(in);
         DataInputStream data = new DataInputStream(source);
         int format = data.readUnsignedByte();
-        if (format < 1 || format > FORMAT_WITH_WAITERS) {
-            throw new IOException("The snapshot of a lock or election has format " + format
-                    + ", but this version of Pando reads only formats 1 and " + FORMAT_WITH_WAITERS + ".");
-        }
+        boolean withSessions = format == WITH_SESSIONS;
         lines.clear();
-        if (format == FORMAT_WITH_WAITERS) {
-            lines.read(data);
+        holderSessions.clear();
+        if (withSessions || format == FORMAT_WITH_WAITERS) {
+            Wire.readList(data, each -> LockLines.Waiter.read(each, withSessions))
+                    .forEach(lines::add);
         } else {
             source.unread(format);
+        }
+        for (long left = withSessions ? Wire.readNumber(data) : 0; left > 0; left--) {
+            holderSessions.put(Wire.readText(data), data.readLong());
         }
         holders.restore(source);
     }

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 sealed interface MapCommand {
     CompactCodec<MapCommand> CODEC = new Format();
 
+    record SetQuota(QuotaChange change) implements MapCommand {}
+
     /** The expected version that matches any state of the key. */
     long ANY = -1;
 
@@ -169,6 +171,9 @@ sealed interface MapCommand {
 
         @Override
         public int requiredProtocolLevel(MapCommand command) {
+            if (command instanceof SetQuota) {
+                return QuotaChange.LEVEL;
+            }
             return command instanceof Put
                             || command instanceof Remove
                             || command instanceof Lookup
@@ -179,7 +184,9 @@ sealed interface MapCommand {
 
         @Override
         void write(MapCommand command, DataOutput out) throws IOException {
-            if (command instanceof Put put) {
+            if (command instanceof SetQuota quota) {
+                quota.change().write(out);
+            } else if (command instanceof Put put) {
                 out.writeByte('p');
                 Wire.writeText(out, put.key());
                 Wire.writeBytes(out, put.value());
@@ -228,6 +235,7 @@ sealed interface MapCommand {
         MapCommand read(DataInput in) throws IOException {
             int kind = in.readByte();
             return switch (kind) {
+                case QuotaChange.TYPE -> new SetQuota(QuotaChange.read(in));
                 case 'g' -> new Guarded(readChange(in.readByte(), in), VersionCondition.read(in), in.readLong());
                 case 't', 'T' ->
                     new Transaction(

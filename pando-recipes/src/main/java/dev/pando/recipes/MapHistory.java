@@ -1,147 +1,149 @@
 package dev.pando.recipes;
 
-import java.io.DataInput;
-import java.io.DataOutput;
+import dev.pando.CommandContext;
+import dev.pando.CompactedException;
+import dev.pando.StateMachine;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A map's version and its recent changes, from which members serve watches and the later pages of a listing. Runs on
- * the state machine thread.
+ * the state machine thread. The logs are guarded by this, because a {@link HistoryBudget} trims them from any thread.
  *
- * <p>Members' histories differ in length, depending on the snapshot that each started from, so only queries may read
- * them. After {@link #persist}, snapshots include the version and the latest changes, which are the same on all
- * members. That takes a command because older members cannot read such snapshots, and a command proves that the cluster
- * has none.
+ * <p>A reader is served from its range's own log. That log starts from the recent changes of all keys. If those do not
+ * reach back far enough, the table and a {@link RemovalSummary} may still prove that none of the missing ones matter.
+ *
+ * <p>Members' histories differ in length, so only queries may read them. After {@link #persist}, snapshots include the
+ * version and the latest changes. That takes a command because older members cannot read such snapshots, and a command
+ * proves that the cluster has none.
  */
 final class MapHistory {
-    /** The size of the changes kept, besides those of the latest version. */
-    static final long MAX_BYTES = 16 << 20;
-
-    /** The size of the changes that a snapshot includes. */
+    /** The size of the changes that a snapshot includes, and that a map keeps until it is first watched. */
     static final long SNAPSHOT_BYTES = 2 << 20;
 
-    /** The memory charged for a change, apart from its key and values. */
-    private static final int OVERHEAD_BYTES = 128;
-
-    private static final int FIRST_CAPACITY = 16;
     private static final long NONE = -1;
 
-    /** A ring buffer in log order, whose length is a power of two. */
-    private Change[] ring = new Change[FIRST_CAPACITY];
+    /** Begins the summary that follows the table in a snapshot. Version 0.2 stops reading before it. */
+    private static final int SUMMARY_MARK = 1;
 
-    private int head;
-    private int size;
-    private long bytes;
+    private final ExpiringTable<MapValue> values;
+    private final HistoryBudget readBudget;
+    private final HistoryBudget unreadBudget;
+    private final RangeLogs ranges = new RangeLogs();
+
+    /** The changes of all keys. */
+    private ChangeLog recent = new ChangeLog(0, this::onEvicted);
+
+    private RemovalSummary removals = new RemovalSummary(0);
+
+    /** The same from {@link #persist} on, and so equal on all members; null before. */
+    private @Nullable RemovalSummary persistentRemovals;
 
     /** The index of the latest command or expiry; {@link #NONE} between a snapshot of format 1 and the next one. */
     private long version;
 
-    /** The history holds exactly the changes after this version. */
-    private long oldestVersion;
-
-    /** The version after which changes may be written to snapshots, or {@link #NONE}. */
-    private long persistentAfter = NONE;
+    private int changesInVersion;
 
     /** The last index that a restore skipped, or 0. A reader at an older version may have seen lost changes. */
     private long restoredAt;
 
-    /** A change of a key. A null value means that the key is absent. */
-    record Change(
-            long version,
-            String key,
-            @Nullable MapValue before,
-            @Nullable MapValue after,
-            boolean isExpiry) {
-        long bytes() {
-            return (long) OVERHEAD_BYTES
-                    + key.length()
-                    + (before == null ? 0 : before.length())
-                    + (after == null ? 0 : after.length());
-        }
-
-        private void write(DataOutput out) throws IOException {
-            Wire.writeNumber(out, version);
-            Wire.writeText(out, key);
-            MapValue.writeNullable(before, out);
-            MapValue.writeNullable(after, out);
-            out.writeBoolean(isExpiry);
-        }
-
-        private static Change read(DataInput in) throws IOException {
-            return new Change(
-                    Wire.readNumber(in),
-                    Wire.readText(in),
-                    MapValue.readNullable(in),
-                    MapValue.readNullable(in),
-                    in.readBoolean());
-        }
+    MapHistory(ExpiringTable<MapValue> values, HistoryBudget readBudget, HistoryBudget unreadBudget) {
+        this.values = values;
+        this.readBudget = readBudget;
+        this.unreadBudget = unreadBudget;
+        readBudget.register(this);
+        unreadBudget.register(this);
     }
 
     /** Sets the version of the changes that follow. */
     void advanceTo(long index) {
         if (version == NONE) {
-            oldestVersion = index - 1; // the map has not changed since the snapshot, whose index is lower
+            reset(index - 1); // the map has not changed since the snapshot, whose index is lower
         }
+        changesInVersion = index == version ? changesInVersion : 0;
         version = index;
     }
 
-    void add(String key, @Nullable MapValue before, @Nullable MapValue after, boolean isExpiry) {
-        if (bytes > MAX_BYTES && get(size - 1).version() != version) {
-            evict();
+    void add(
+            CommandContext context, String key, @Nullable MapValue before, @Nullable MapValue after, boolean isExpiry) {
+        MapChange change = new MapChange(version, changesInVersion++, key, before, after, isExpiry);
+        long rangeBytes;
+        synchronized (this) {
+            recent.add(change, isPersistent() ? RangeLogs.MAX_BYTES : SNAPSHOT_BYTES);
+            ranges.expire(context.timeMs());
+            rangeBytes = ranges.add(context, change);
         }
-        append(new Change(version, key, before, after, isExpiry));
+        budgetOfRecent().charge(change.bytes());
+        readBudget.charge(rangeBytes);
     }
 
-    /** Drops the oldest versions, each as a whole. */
-    @SuppressWarnings("NullAway") // unused slots are null
-    private void evict() {
-        while (bytes > MAX_BYTES || (size > 0 && get(0).version() == oldestVersion)) {
-            Change oldest = get(0);
-            oldestVersion = oldest.version();
-            bytes -= oldest.bytes();
-            ring[head] = null;
-            head = (head + 1) & (ring.length - 1);
-            size--;
+    private void onEvicted(MapChange change) {
+        removals.add(change);
+        if (persistentRemovals != null) {
+            persistentRemovals.add(change);
         }
     }
 
-    private void append(Change change) {
-        if (size == ring.length) {
-            Change[] larger = new Change[2 * size];
-            System.arraycopy(ring, head, larger, 0, size - head);
-            System.arraycopy(ring, 0, larger, size - head, head);
-            ring = larger;
-            head = 0;
+    /**
+     * Passes a range's changes after a version to a reader, and keeps its later changes.
+     *
+     * @param onLost creates the exception for a history that starts after the given version
+     */
+    <T> T read(
+            KeyRange range, long after, Function<List<MapChange>, T> reader, LongFunction<CompactedException> onLost) {
+        long addedBytes = 0;
+        T result;
+        synchronized (this) {
+            ChangeLog own = ranges.read(range);
+            if (own == null || own.oldestVersion() > after) {
+                ChangeLog source =
+                        ranges.covering(range, Math.min(after, version)).orElse(recent);
+                if (source.oldestVersion() > after && !areEvictedChangesOutside(range, after)) {
+                    throw onLost.apply(recent.oldestVersion());
+                }
+                addedBytes = ranges.start(range, Math.min(after, version), source);
+            }
+            result = reader.apply(Objects.requireNonNull(ranges.read(range)).after(after));
         }
-        ring[(head + size++) & (ring.length - 1)] = change;
-        bytes += change.bytes();
+        readBudget.charge(addedBytes);
+        return result;
     }
 
-    int size() {
-        return size;
-    }
-
-    /** Returns a change by position; 0 is the oldest. */
-    Change get(int position) {
-        return ring[(head + position) & (ring.length - 1)];
-    }
-
-    /** Returns the position of the first change after a version, or the size if there is none. */
-    int firstAfter(long after) {
-        int low = 0;
-        int high = size;
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (get(middle).version() <= after) {
-                low = middle + 1;
-            } else {
-                high = middle;
+    /** An evicted change either set a value that the range had at the start of {@link #recent}, or led to a removal. */
+    private boolean areEvictedChangesOutside(KeyRange range, long after) {
+        long start = recent.oldestVersion();
+        LongSummaryStatistics versions = new LongSummaryStatistics();
+        Consumer<MapValue> atStart = value -> {
+            if (value.version() <= start) {
+                versions.accept(value.version());
+            }
+        };
+        values.scan(range.key(), (key, value) -> {
+            if (range.contains(key)) {
+                atStart.accept(value);
+            }
+            return range.contains(key);
+        });
+        for (MapChange change : recent.after(start)) {
+            MapValue before = change.before();
+            if (before != null && range.contains(change.key())) {
+                atStart.accept(before);
             }
         }
-        return low;
+        boolean isSinglePresentKey = range.kind() == KeyRange.Kind.KEY_WATCH && versions.getCount() > 0;
+        return versions.getMax() <= after
+                && (isSinglePresentKey
+                        ? versions.getMax() == after || after >= restoredAt
+                        : !removals.mayHave(range, after));
     }
 
     boolean isVersionKnown() {
@@ -152,83 +154,113 @@ final class MapHistory {
         return version;
     }
 
-    long oldestVersion() {
-        return oldestVersion;
+    private HistoryBudget budgetOfRecent() {
+        return isPersistent() ? readBudget : unreadBudget;
     }
 
-    long restoredAt() {
-        return restoredAt;
+    /** Returns the sizes of the logs that count against a budget. */
+    synchronized long[] sizes(HistoryBudget budget) {
+        return LongStream.concat(
+                        budget == budgetOfRecent() ? LongStream.of(recent.bytes()) : LongStream.empty(),
+                        budget == readBudget ? ranges.sizes() : LongStream.empty())
+                .toArray();
     }
 
-    /** Starts an empty, persistent history after the indexes that a restore has skipped. */
-    void restartAt(long index) {
-        forget();
-        version = index;
-        oldestVersion = index;
-        persistentAfter = index;
-        restoredAt = index;
-    }
-
-    /** Includes the changes after the current version in all later snapshots. */
-    void persist() {
-        if (!isPersistent()) {
-            persistentAfter = version;
+    synchronized void trimEachTo(HistoryBudget budget, long maxBytes) {
+        if (budget == budgetOfRecent()) {
+            recent.trimTo(maxBytes);
+        }
+        if (budget == readBudget) {
+            ranges.trimEachTo(maxBytes);
         }
     }
 
-    boolean isPersistent() {
-        return persistentAfter != NONE;
-    }
-
-    /** Returns whether a reader at this version needs changes from before {@link #persist}, which no snapshot has. */
-    boolean predatesPersistence(long readerVersion) {
-        return readerVersion < persistentAfter;
-    }
-
-    /** Returns the part of a persistent history that belongs in a snapshot. */
-    View view() {
-        long after = Math.max(oldestVersion, persistentAfter);
-        long total = 0;
-        for (int i = size - 1; i >= 0 && get(i).version() > after; i--) {
-            total += get(i).bytes();
-            if (total > SNAPSHOT_BYTES) {
-                after = get(i).version();
-            }
-        }
-        List<Change> changes = new ArrayList<>();
-        for (int i = firstAfter(after); i < size; i++) {
-            changes.add(get(i));
-        }
-        return new View(version, after, changes);
-    }
-
-    /** A point-in-time view that any thread may use. */
-    record View(long version, long oldestVersion, List<Change> changes) {
-        void write(DataOutput out) throws IOException {
-            Wire.writeNumber(out, version);
-            Wire.writeNumber(out, oldestVersion);
-            Wire.writeList(out, changes, Change::write);
-        }
-    }
-
-    /** Replaces the history with what a view wrote. */
-    void restore(DataInput in, long restoredAt) throws IOException {
-        forget();
-        this.restoredAt = restoredAt;
-        version = Wire.readNumber(in);
-        oldestVersion = Wire.readNumber(in);
-        persistentAfter = oldestVersion;
-        Wire.readList(in, Change::read).forEach(this::append);
+    /** Starts an empty history that is not persistent. */
+    private synchronized void reset(long after) {
+        recent = new ChangeLog(after, this::onEvicted);
+        ranges.trimEachTo(0);
+        removals = new RemovalSummary(after);
+        persistentRemovals = null;
+        version = after;
+        restoredAt = 0;
     }
 
     /** Clears the history and the version, when a snapshot that has neither replaces the map. */
     void forget() {
-        ring = new Change[FIRST_CAPACITY];
-        head = 0;
-        size = 0;
-        bytes = 0;
-        version = NONE;
-        persistentAfter = NONE;
-        restoredAt = 0;
+        reset(NONE);
+    }
+
+    /** Starts an empty, persistent history after the indexes that a restore has skipped. */
+    void restartAt(long index) {
+        reset(index);
+        restoredAt = index;
+        persist();
+    }
+
+    /** Includes the changes after the current version in all later snapshots. */
+    void persist() {
+        long bytes;
+        synchronized (this) {
+            persistentRemovals = new RemovalSummary(version);
+            bytes = recent.bytes();
+        }
+        readBudget.charge(bytes);
+    }
+
+    boolean isPersistent() {
+        return persistentRemovals != null;
+    }
+
+    /** Returns whether a reader at this version needs changes from before {@link #persist}, which no snapshot covers. */
+    boolean predatesPersistence(long readerVersion) {
+        return persistentRemovals != null && readerVersion < persistentRemovals.floor();
+    }
+
+    /** Returns a view of a persistent history and its table. */
+    synchronized StateMachine.View view() {
+        RemovalSummary summary = Objects.requireNonNull(persistentRemovals).copy();
+        ChangeLog kept = new ChangeLog(Math.max(recent.oldestVersion(), summary.floor()), summary::add);
+
+        ExpiringTable.View<MapValue> table = values.view();
+        long[] header = {restoredAt, version};
+        recent.after(summary.floor()).forEach(change -> kept.add(change, SNAPSHOT_BYTES));
+        kept.trimTo(SNAPSHOT_BYTES);
+        return out -> {
+            DataOutputStream data = new DataOutputStream(out);
+            for (long number : header) {
+                Wire.writeNumber(data, number);
+            }
+            Wire.writeNumber(data, kept.oldestVersion());
+            Wire.writeList(data, kept.after(NONE), MapChange::write);
+            table.writeTo(out);
+            if (summary.floor() < kept.oldestVersion()) {
+                data.write(SUMMARY_MARK);
+                summary.write(data);
+            }
+        };
+    }
+
+    /** Replaces the history and the table with what a view wrote. */
+    void restore(DataInputStream in) throws IOException {
+        long skippedIndex = Wire.readNumber(in);
+        long latest = Wire.readNumber(in);
+        ChangeLog restored = new ChangeLog(Wire.readNumber(in), this::onEvicted);
+        MapChange last = null;
+        for (long left = Wire.readNumber(in); left > 0; left--) {
+            last = MapChange.read(in, last);
+            restored.add(last, Long.MAX_VALUE);
+        }
+        values.restore(in);
+        RemovalSummary summary =
+                in.read() == SUMMARY_MARK ? RemovalSummary.read(in) : new RemovalSummary(restored.oldestVersion());
+        long bytes = restored.bytes();
+        synchronized (this) {
+            reset(latest);
+            restoredAt = skippedIndex;
+            recent = restored;
+            removals = summary.copy();
+            persistentRemovals = summary;
+        }
+        readBudget.charge(bytes);
     }
 }

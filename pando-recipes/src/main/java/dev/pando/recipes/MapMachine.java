@@ -1,33 +1,38 @@
 package dev.pando.recipes;
 
 import dev.pando.CommandContext;
-import dev.pando.StateMachine;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.PushbackInputStream;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine behind {@link ReplicatedMap}. */
-final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
+final class MapMachine extends LimitedMachine<MapCommand, MapCommand.Result> {
     /** The snapshot format in which the recent history precedes the table. Format 1 is the table alone. */
     private static final int FORMAT_WITH_HISTORY = 2;
 
     private static final MapCommand.Result DONE = new MapCommand.Result(true, 0, null);
     private static final MapCommand.Result NOT_DONE = new MapCommand.Result(false, 0, null);
 
-    private final ExpiringTable<MapValue> values = new ExpiringTable<>(MapValue.FORMAT);
-    private final MapHistory history = new MapHistory();
-    private final MapQueries queries = new MapQueries(values, history);
+    private final ExpiringTable<MapValue> values =
+            new ExpiringTable<>(MapValue.FORMAT, (key, value) -> sizeOf(key, value.length()));
+    private final MapHistory history;
+    private final MapQueries queries;
     private final MapWatch watch;
 
     /** @param watch notified of each change as it is applied; must not modify the map or throw */
     MapMachine(MapWatch watch) {
+        this(watch, HistoryBudget.READ, HistoryBudget.UNREAD);
+    }
+
+    MapMachine(MapWatch watch, HistoryBudget readBudget, HistoryBudget unreadBudget) {
+        super("map");
         this.watch = watch;
+        this.history = new MapHistory(values, readBudget, unreadBudget);
+        this.queries = new MapQueries(values, history);
     }
 
     @Override
@@ -38,15 +43,21 @@ final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
 
     private MapCommand.Result execute(CommandContext context, MapCommand command) {
         if (command instanceof MapCommand.Put put) {
-            return put(context, put);
+            return put(context, put, /* isChecked= */ false);
         } else if (command instanceof MapCommand.Remove remove) {
-            return remove(remove);
+            return remove(context, remove);
         } else if (command instanceof MapCommand.Guarded guarded) {
             return guarded(context, guarded);
         } else if (command instanceof MapCommand.Transaction transaction) {
             return transaction(context, transaction);
         } else if (command instanceof MapCommand.PersistHistory) {
-            history.persist();
+            if (!history.isPersistent()) {
+                history.persist();
+                context.wakeAll();
+            }
+            return DONE;
+        } else if (command instanceof MapCommand.SetQuota quota) {
+            change(quota.change());
             return DONE;
         }
         return read(command); // never from the history, whose length differs between members
@@ -69,37 +80,68 @@ final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
                 return new MapCommand.Result(false, i, null, transaction.fingerprint());
             }
         }
+        requireCapacity(growthOf(transaction.changes()));
         for (MapCommand change : transaction.changes()) {
-            execute(context, change);
+            if (change instanceof MapCommand.Put put) {
+                put(context, put, /* isChecked= */ true);
+            } else {
+                execute(context, change);
+            }
         }
         return new MapCommand.Result(true, context.index(), null, transaction.fingerprint());
     }
 
-    private MapCommand.Result put(CommandContext context, MapCommand.Put put) {
+    private static long sizeOf(String key, int valueBytes) {
+        return ENTRY_BYTES + 2L * key.length() + valueBytes;
+    }
+
+    /** Returns by how much puts and removals of distinct keys grow the map. */
+    private long growthOf(List<MapCommand> changes) {
+        long bytes = 0;
+        for (MapCommand change : changes) {
+            String key = MapCommand.changedKey(change);
+            MapValue before = values.find(key);
+            bytes += change instanceof MapCommand.Put put ? sizeOf(key, put.value().length) : 0;
+            bytes -= before == null ? 0 : sizeOf(key, before.length());
+        }
+        return bytes;
+    }
+
+    @Override
+    long bytes() {
+        return values.bytes();
+    }
+
+    /** @param isChecked whether the quota is known to allow the put */
+    private MapCommand.Result put(CommandContext context, MapCommand.Put put, boolean isChecked) {
         if (put.expected() != MapCommand.ANY) {
             long version = MapValue.versionOf(values.find(put.key()));
             if (version != put.expected()) {
                 return new MapCommand.Result(false, version, null);
             }
         }
+        if (!isChecked && !hasCapacity(sizeOf(put.key(), put.value().length))) {
+            requireCapacity(growthOf(List.of(put)));
+        }
         long expiresAtMs = put.ttlMs() == 0 ? Deadlines.NEVER : Deadlines.after(context.timeMs(), put.ttlMs());
         MapValue value = new MapValue(put.value(), context.index(), expiresAtMs);
-        changed(put.key(), values.put(put.key(), value), value, false);
+        changed(context, put.key(), values.put(put.key(), value), value, false);
         return new MapCommand.Result(true, value.version(), null);
     }
 
-    private MapCommand.Result remove(MapCommand.Remove remove) {
+    private MapCommand.Result remove(CommandContext context, MapCommand.Remove remove) {
         MapValue before = values.find(remove.key());
         if (before == null || (remove.expected() != MapCommand.ANY && remove.expected() != before.version())) {
             return new MapCommand.Result(false, MapValue.versionOf(before), null);
         }
         values.remove(remove.key());
-        changed(remove.key(), before, null, false);
+        changed(context, remove.key(), before, null, false);
         return new MapCommand.Result(true, MapCommand.ABSENT, null);
     }
 
-    private void changed(String key, @Nullable MapValue before, @Nullable MapValue after, boolean isExpiry) {
-        history.add(key, before, after, isExpiry);
+    private void changed(
+            CommandContext context, String key, @Nullable MapValue before, @Nullable MapValue after, boolean isExpiry) {
+        history.add(context, key, before, after, isExpiry);
         watch.changed(key, Optional.ofNullable(after));
     }
 
@@ -121,6 +163,11 @@ final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
         return batch == null ? null : new MapCommand.Result(batch);
     }
 
+    @Override
+    public Optional<String> waitKey(MapCommand query) {
+        return Optional.of(KeyRange.of((MapCommand.Changes) query).waitKey());
+    }
+
     private MapCommand.Result read(MapCommand query) {
         if (query instanceof MapCommand.Lookup lookup) {
             MapValue value = values.find(lookup.key());
@@ -137,7 +184,7 @@ final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
     @Override
     public void onDeadline(CommandContext context) {
         history.advanceTo(context.index());
-        values.expire(context.timeMs(), (key, value) -> changed(key, value, null, true));
+        values.expire(context.timeMs(), (key, value) -> changed(context, key, value, null, true));
     }
 
     @Override
@@ -146,46 +193,29 @@ final class MapMachine implements StateMachine<MapCommand, MapCommand.Result> {
     }
 
     @Override
-    public void snapshot(OutputStream out) throws IOException {
-        currentView().writeTo(out);
-    }
-
-    @Override
-    public Optional<View> view() {
-        return Optional.of(currentView());
-    }
-
-    private View currentView() {
-        ExpiringTable.View<MapValue> table = values.view();
+    View contentView() {
         if (!history.isPersistent()) {
-            return table::writeTo;
+            return values.view()::writeTo;
         }
-        MapHistory.View recent = history.view();
-        long restoredAt = history.restoredAt();
+        View withHistory = history.view();
         return out -> {
-            DataOutputStream data = new DataOutputStream(out);
-            data.write(FORMAT_WITH_HISTORY);
-            Wire.writeNumber(data, restoredAt);
-            recent.write(data);
-            table.writeTo(out);
+            out.write(FORMAT_WITH_HISTORY);
+            withHistory.writeTo(out);
         };
     }
 
     @Override
-    public void restore(InputStream in) throws IOException {
+    void restoreContent(InputStream in) throws IOException {
         PushbackInputStream peeking = new PushbackInputStream(in);
         DataInputStream data = new DataInputStream(peeking);
         int format = data.readUnsignedByte();
-        if (format > FORMAT_WITH_HISTORY) {
-            throw new IOException("The snapshot of a map has format " + format
-                    + ", but this version of Pando reads only formats up to " + FORMAT_WITH_HISTORY + ".");
-        } else if (format == FORMAT_WITH_HISTORY) {
-            history.restore(data, Wire.readNumber(data));
+        if (format == FORMAT_WITH_HISTORY) {
+            history.restore(data);
         } else {
             peeking.unread(format);
             history.forget();
+            values.restore(peeking);
         }
-        values.restore(peeking);
         watch.replaced();
     }
 }

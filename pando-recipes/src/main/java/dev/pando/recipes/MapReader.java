@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a map's queries for pages and changes. Thread-safe.
@@ -26,6 +27,9 @@ final class MapReader {
 
     private final Machine<MapCommand, MapCommand.Result> machine;
     private final boolean maySubmit;
+
+    /** The latest request to persist the history, which all watches of the handle share. Guarded by this. */
+    private @Nullable CompletableFuture<?> persistence;
 
     /** @param maySubmit false if the caller assigns the sequence numbers, which an extra command would shift */
     MapReader(Machine<MapCommand, MapCommand.Result> machine, boolean maySubmit) {
@@ -124,10 +128,13 @@ final class MapReader {
     }
 
     /** Asks the map to include its history in snapshots. This fails below protocol level 2, which a watch tolerates. */
-    CompletableFuture<?> persistHistory() {
-        return maySubmit
-                ? Calls.start(() -> machine.submitAsync(new MapCommand.PersistHistory()))
-                : CompletableFuture.completedFuture(null);
+    synchronized CompletableFuture<?> persistHistory() {
+        if (persistence == null || persistence.isCompletedExceptionally()) {
+            persistence = maySubmit
+                    ? Calls.start(() -> machine.submitAsync(new MapCommand.PersistHistory()))
+                    : CompletableFuture.completedFuture(null);
+        }
+        return persistence;
     }
 
     private void checkRetry(int retries) {

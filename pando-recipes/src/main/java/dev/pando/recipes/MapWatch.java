@@ -21,7 +21,8 @@ public interface MapWatch {
     void changed(String key, Optional<MapValue> value);
 
     /**
-     * Called when a snapshot has replaced the whole map, at start-up or because the member was far behind. Reread the
+     * Called when a snapshot has replaced the whole map, at start-up or because the member was far behind. Also
+     * called in place of changes while the waiting calls of a slow watch take 1/64 of the heap. Reread the
      * keys that you need; even a {@link dev.pando.Consistency#LOCAL} read is at least as new as that snapshot.
      */
     void replaced();

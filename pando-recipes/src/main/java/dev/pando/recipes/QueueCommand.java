@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 sealed interface QueueCommand {
     CompactCodec<QueueCommand> CODEC = new Format();
 
+    record SetQuota(QuotaChange change) implements QueueCommand {}
+
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Offer(byte[] bytes) implements QueueCommand {}
 
@@ -116,12 +118,17 @@ sealed interface QueueCommand {
 
         @Override
         public int requiredProtocolLevel(QueueCommand command) {
+            if (command instanceof SetQuota) {
+                return QuotaChange.LEVEL;
+            }
             return command instanceof Level2 ? 2 : 1;
         }
 
         @Override
         void write(QueueCommand command, DataOutput out) throws IOException {
-            if (command instanceof Offer offer) {
+            if (command instanceof SetQuota quota) {
+                quota.change().write(out);
+            } else if (command instanceof Offer offer) {
                 out.writeByte('o');
                 Wire.writeBytes(out, offer.bytes());
             } else if (command instanceof Take take) {
@@ -161,6 +168,7 @@ sealed interface QueueCommand {
         QueueCommand read(DataInput in) throws IOException {
             int kind = in.readByte();
             return switch (kind) {
+                case QuotaChange.TYPE -> new SetQuota(QuotaChange.read(in));
                 case 'o' -> new Offer(Wire.readBytes(in));
                 case 't' -> new Take(Wire.readNumber(in));
                 case 'r' -> new Renew(Wire.readNumber(in), Wire.readNumber(in));

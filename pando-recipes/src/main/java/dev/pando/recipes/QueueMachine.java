@@ -1,7 +1,6 @@
 package dev.pando.recipes;
 
 import dev.pando.CommandContext;
-import dev.pando.StateMachine;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -17,13 +16,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine behind {@link ReplicatedQueue}. Item ids and lease tokens are Raft log indexes. A point-in-time
  * view for a snapshot costs one reference per item.
  */
-final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Result> {
+final class QueueMachine extends LimitedMachine<QueueCommand, QueueCommand.Result> {
     /** The snapshot format of a queue that has no delivery limit, dead letters or delays. */
     private static final int PLAIN_FORMAT = 1;
 
@@ -32,6 +32,7 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
     /** A page of dead letters ends before it exceeds this size, unless it would be empty. */
     private static final int MAX_PAGE_BYTES = 1 << 20;
 
+    private static final String AVAILABLE = "available";
     private static final QueueCommand.Result YES = new QueueCommand.Result(true, 0, null);
     private static final QueueCommand.Result NO = new QueueCommand.Result(false, 0, null);
 
@@ -43,6 +44,9 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
 
     /** How often an item may be taken, or 0 for no limit. */
     private long maxDeliveries;
+
+    /** The size of the items and dead letters. */
+    private long bytes;
 
     // Indexes derived from the items.
 
@@ -70,10 +74,54 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
         }
     }
 
+    QueueMachine() {
+        super("queue");
+    }
+
     @Override
     public QueueCommand.Result apply(CommandContext context, QueueCommand command) {
         onDeadline(context); // results must not depend on whether the runtime has called it
+        int before = waiting.size();
+        QueueCommand.Result result = execute(context, command);
+        wakeTakers(context, before);
+        return result;
+    }
+
+    /** Wakes one taker for each item that has become available. */
+    private void wakeTakers(CommandContext context, int availableBefore) {
+        for (int i = availableBefore; i < waiting.size(); i++) {
+            context.wakeOne(AVAILABLE);
+        }
+    }
+
+    @Override
+    public Optional<String> waitKey(QueueCommand query) {
+        return Optional.of(AVAILABLE);
+    }
+
+    @Override
+    long bytes() {
+        return bytes;
+    }
+
+    private static long sizeOf(byte[] item) {
+        return (long) ENTRY_BYTES + item.length;
+    }
+
+    /** Stops counting an item that has left the queue, if there is one. */
+    private QueueCommand.Result forget(@Nullable Item item) {
+        bytes -= item == null ? 0 : sizeOf(item.bytes());
+        return item == null ? NO : YES;
+    }
+
+    private QueueCommand.Result execute(CommandContext context, QueueCommand command) {
+        if (command instanceof QueueCommand.SetQuota quota) {
+            change(quota.change());
+            return YES;
+        }
         if (command instanceof QueueCommand.Offer offer) {
+            requireCapacity(sizeOf(offer.bytes()));
+            bytes += sizeOf(offer.bytes());
             put(context.index(), new Item(offer.bytes(), 0, 0, 0));
             return new QueueCommand.Result(true, context.index(), null);
         }
@@ -84,7 +132,7 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
             return renew(context, renew);
         }
         if (command instanceof QueueCommand.Done done) {
-            return removed(done.token()) == null ? NO : YES;
+            return forget(removed(done.token()));
         }
         if (command instanceof QueueCommand.GiveBack back) {
             return giveBack(back.token(), 0);
@@ -103,7 +151,7 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
             return requeue(requeue.id());
         }
         if (command instanceof QueueCommand.Discard discard) {
-            return deadLetters.remove(discard.id()) == null ? NO : YES;
+            return forget(deadLetters.remove(discard.id()));
         }
         return size();
     }
@@ -201,12 +249,12 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
 
     private QueueCommand.Result page(QueueCommand.DeadLetters query) {
         List<QueueItem> page = new ArrayList<>();
-        long bytes = 0;
+        long pageBytes = 0;
         for (Map.Entry<Long, Item> entry :
                 deadLetters.tailMap(query.afterId(), false).entrySet()) {
             Item item = entry.getValue();
-            bytes += item.bytes().length;
-            if (page.size() >= query.limit() || (bytes > MAX_PAGE_BYTES && !page.isEmpty())) {
+            pageBytes += item.bytes().length;
+            if (page.size() >= query.limit() || (pageBytes > MAX_PAGE_BYTES && !page.isEmpty())) {
                 break;
             }
             page.add(new QueueItem(entry.getKey(), 0, item.takes(), item.bytes()));
@@ -222,6 +270,7 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
     @Override
     public void onDeadline(CommandContext context) {
         long nowMs = context.timeMs();
+        int before = waiting.size();
         for (Long token = deadlines.firstDue(nowMs); token != null; token = deadlines.firstDue(nowMs)) {
             giveBack(token, 0);
         }
@@ -230,16 +279,12 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
             delays.remove(item.expiresAtMs(), id);
             put(id, new Item(item.bytes(), item.takes(), 0, 0));
         }
+        wakeTakers(context, before);
     }
 
     @Override
-    public void snapshot(OutputStream out) throws IOException {
-        new State(items, maxDeliveries, deadLetters).writeTo(out);
-    }
-
-    @Override
-    public Optional<View> view() {
-        return Optional.of(new State(new TreeMap<>(items), maxDeliveries, new TreeMap<>(deadLetters)));
+    View contentView() {
+        return new State(new TreeMap<>(items), maxDeliveries, new TreeMap<>(deadLetters));
     }
 
     private record State(SortedMap<Long, Item> items, long maxDeliveries, SortedMap<Long, Item> deadLetters)
@@ -272,7 +317,7 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
     }
 
     @Override
-    public void restore(InputStream in) throws IOException {
+    void restoreContent(InputStream in) throws IOException {
         DataInputStream data = new DataInputStream(in);
         int written = data.readUnsignedByte();
         if (written != PLAIN_FORMAT && written != FORMAT) {
@@ -291,6 +336,9 @@ final class QueueMachine implements StateMachine<QueueCommand, QueueCommand.Resu
             maxDeliveries = Wire.readNumber(data);
             read(data, deadLetters::put);
         }
+        bytes = Stream.concat(items.values().stream(), deadLetters.values().stream())
+                .mapToLong(item -> sizeOf(item.bytes()))
+                .sum();
     }
 
     private static void read(DataInputStream data, BiConsumer<Long, Item> target) throws IOException {

@@ -76,9 +76,10 @@ public final class ReplicatedLock {
      * in which their requests were committed. Locks are not reentrant: each call waits for all others, even on the same
      * thread. Joining and leaving the line are one command each; waiting writes nothing to the log.
      *
-     * <p>A call that times out, is interrupted or fails leaves the line. A waiter that dies delays the next one by its
-     * lease or 5 s, whichever is shorter, and not at all once its timeout has passed. A waiter that misses its turn
-     * for that long goes to the end of the line.
+     * <p>A call that times out, is interrupted or fails leaves the line. All waiters of a client or member leave at once
+     * when it closes, or when the client's process dies. Those of a member that crashes or a process that hangs together
+     * delay the next one by one lease or 5 s, whichever is shorter; below protocol level 3, each does. A waiter that
+     * misses its turn goes to the end of the line.
      *
      * @param owner a label for the caller, reported in {@link LockHolder}; it is never compared
      * @param lease how long others wait after the holder disappears. Must be at least 100 ms, and should be at least
@@ -207,6 +208,11 @@ public final class ReplicatedLock {
 
     String describe() {
         return TimedMachine.describe(machine);
+    }
+
+    /** Returns the quota of these locks. A holder or waiter counts 320 bytes, and two per character of its names. */
+    public Quota quota() {
+        return new Quota(machine, LockCommand.SetQuota::new);
     }
 
     @Override

@@ -27,9 +27,9 @@ import java.util.function.BiFunction;
  * <p>Keys must not contain unpaired surrogates ({@link IllegalArgumentException}). A time to live is at least 1 ms, in
  * replicated time.
  *
- * <p>The map as a whole has a version too: the log index of its latest command or expiry. Each member keeps a history
- * of the latest 16 MiB of changes, counting 128 bytes, the key, and the old and new value for each. A listing or watch
- * that falls further behind fails with {@link CompactedException}.
+ * <p>The map as a whole has a version too: the log index of its latest command or expiry. For each key or prefix
+ * that is being listed or watched, a member keeps up to 16 MiB of its changes, within an eighth of the heap for the whole
+ * process. A listing or watch that falls further behind fails with {@link CompactedException}.
  *
  * @apiNote Application API.
  * @since 0.1
@@ -74,7 +74,8 @@ public final class ReplicatedMap {
      * Returns options that register a map, with a watch for the changes that this member applies.
      *
      * @param executor calls the watch, in order and one call at a time, even if it has several threads. Notifications
-     *     queue up behind a slow watch, and are lost if the executor rejects them. An executor that runs the watch
+     *     queue up behind a slow watch (see {@link MapWatch#replaced}), and are lost if the executor rejects them.
+     *     An executor that runs the watch
      *     inline, on the member's thread, blocks all of the member's state machines during the call
      */
     public static RaftOptions register(RaftOptions options, String name, MapWatch watch, Executor executor) {
@@ -386,6 +387,11 @@ public final class ReplicatedMap {
 
     String describe() {
         return TimedMachine.describe(machine);
+    }
+
+    /** Returns this map's quota. A key counts 160 bytes, two bytes per character, and its value. */
+    public Quota quota() {
+        return new Quota(machine, MapCommand.SetQuota::new);
     }
 
     @Override

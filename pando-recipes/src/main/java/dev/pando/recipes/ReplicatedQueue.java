@@ -329,6 +329,11 @@ public final class ReplicatedQueue {
         return Optional.ofNullable(result.item());
     }
 
+    /** Returns this queue's quota. An item or dead letter counts 160 bytes more than its length. */
+    public Quota quota() {
+        return new Quota(machine, QueueCommand.SetQuota::new);
+    }
+
     @Override
     public String toString() {
         return "ReplicatedQueue[" + TimedMachine.describe(machine) + "]";

@@ -3,6 +3,8 @@ package dev.pando.recipes;
 import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.MachineType;
+import dev.pando.Queries;
+import dev.pando.QueryType;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +24,18 @@ final class TimedMachine<C, R> implements Machine<C, R> {
     static String describe(Machine<?, ?> machine) {
         return machine.type().name()
                 + (machine instanceof TimedMachine<?, ?> timed ? ", timeout=" + timed.defaultTimeout : "");
+    }
+
+    /** Runs a query of a separate type, with the handle's timeout if it has its own. */
+    static <Q, A> A read(Machine<?, ?> machine, QueryType<Q, A> type, Q query) {
+        return machine instanceof TimedMachine<?, ?> timed
+                ? machine.queries(type).read(query, timed.defaultTimeout)
+                : machine.queries(type).read(query);
+    }
+
+    @Override
+    public <Q, A> Queries<Q, A> queries(QueryType<Q, A> type) {
+        return machine.queries(type);
     }
 
     @Override

@@ -35,7 +35,7 @@ final class ExpiringTableTest {
         }
     }
 
-    private final ExpiringTable<Value> table = new ExpiringTable<>(Value.FORMAT);
+    private final ExpiringTable<Value> table = new ExpiringTable<>(Value.FORMAT, (name, value) -> 0);
 
     private static byte[] bytes(ExpiringTable.View<Value> view) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -44,7 +44,7 @@ final class ExpiringTableTest {
     }
 
     private static ExpiringTable<Value> of(Map<String, Value> values) {
-        ExpiringTable<Value> table = new ExpiringTable<>(Value.FORMAT);
+        ExpiringTable<Value> table = new ExpiringTable<>(Value.FORMAT, (name, value) -> 0);
         values.forEach(table::put);
         return table;
     }
@@ -95,17 +95,17 @@ final class ExpiringTableTest {
         names.forEach(name -> table.put(name, Value.of(name.length())));
         byte[] all = bytes(table.view());
         Collections.shuffle(names, new Random(2));
-        ExpiringTable<Value> other = new ExpiringTable<>(Value.FORMAT);
+        ExpiringTable<Value> other = new ExpiringTable<>(Value.FORMAT, (name, value) -> 0);
         names.forEach(name -> other.put(name, Value.of(name.length())));
         assertThat(bytes(other.view())).isEqualTo(all);
 
-        ExpiringTable<Value> restored = new ExpiringTable<>(Value.FORMAT);
+        ExpiringTable<Value> restored = new ExpiringTable<>(Value.FORMAT, (name, value) -> 0);
         restored.put("something else", Value.of(1));
         restored.restore(new ByteArrayInputStream(all));
         assertThat(bytes(restored.view())).isEqualTo(all);
 
         names.subList(500, names.size()).forEach(table::remove);
-        ExpiringTable<Value> few = new ExpiringTable<>(Value.FORMAT);
+        ExpiringTable<Value> few = new ExpiringTable<>(Value.FORMAT, (name, value) -> 0);
         names.subList(0, 500).forEach(name -> few.put(name, Value.of(name.length())));
         assertThat(bytes(table.view())).isEqualTo(bytes(few.view()));
     }

@@ -22,8 +22,14 @@ public final class ProtocolLevel {
     /** The level from which a leader marks the append requests that cannot grant it a read lease. */
     public static final int LEASE_FREE_REQUESTS = 2;
 
+    /** The level of a connection from which a client can withdraw or replace a waiting query. */
+    public static final int LONG_WAITS = 3;
+
+    /** The highest level that a cluster reaches by itself. It rises further only for a command that needs that. */
+    public static final int AUTOMATIC = 2;
+
     /** The highest level that this release supports. */
-    public static final int HIGHEST = 2;
+    public static final int HIGHEST = 3;
 
     /** The highest level that can be encoded. */
     static final int MAX = 0xffff;

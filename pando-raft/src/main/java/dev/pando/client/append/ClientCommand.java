@@ -1,6 +1,7 @@
 package dev.pando.client.append;
 
 import dev.pando.MachineType;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.CommandOutcome;
 import dev.pando.internal.Commands;
@@ -55,7 +56,8 @@ public final class ClientCommand<R> extends ClientAppend {
             CompletableFuture<R> result) {
         super(Commands.encode(target.type, command), isPrivate);
         this.target = target;
-        this.requiredLevel = target.type.commands().requiredProtocolLevel(command);
+        // The leader decides on higher levels, because it raises them on demand.
+        this.requiredLevel = Math.min(target.type.commands().requiredProtocolLevel(command), ProtocolLevel.AUTOMATIC);
         this.decoder = decoder;
         this.result = result;
     }

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingQueries {
     private static final int MAX_IN_FLIGHT = 4096;
+    private static final int MAX_LONG_WAITS = 32_768;
     private static final long MAX_READ_BYTES = 8 << 20;
     private static final long MAX_WAIT_BYTES = 2 << 20;
 
@@ -44,10 +45,13 @@ final class PendingQueries {
     private static final long HALT_MEMORY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /**
-     * The longest time that a member holds an awaited query. The client then asks again, which shows that the member is
-     * still current. Shorter than the timeout of {@link QueryWatchdog}.
+     * How often the client repeats an awaited query, which shows that the member is still current. Shorter than the
+     * timeout of {@link QueryWatchdog}.
      */
-    private static final int MAX_WAIT_MS = 1000;
+    private static final int CHECK_MS = 1000;
+
+    /** The longest wait at a member that can withdraw queries. Only one query at a time is then repeated. */
+    private static final int LONG_WAIT_MS = 60_000;
 
     private final Request.Context context;
     private final EventLoop loop;
@@ -59,8 +63,13 @@ final class PendingQueries {
     /** The queries that the member answers without waiting for a change. */
     private final Window reads = new Window(MAX_READ_BYTES);
 
-    /** The queries that the member may hold for {@link #MAX_WAIT_MS}. */
+    /** The queries that the member may hold. */
     private final Window waits = new Window(MAX_WAIT_BYTES);
+
+    /** The queries that were sent with a long wait, oldest first. */
+    private final Set<QueryRequest> held = new LinkedHashSet<>();
+
+    private boolean isCheckScheduled;
 
     /** By state machine id, the latest halt that every reachable member has reported. */
     private final Map<Integer, ClusterHalt> clusterHalts = new HashMap<>();
@@ -84,7 +93,7 @@ final class PendingQueries {
         // The first run of an awaited query must not queue behind other waits, since its timeout may be short.
         Window window = query.isAwaited() && waits.queued.isEmpty() && waits.hasCapacity() ? waits : reads;
         QueryRequest request = new QueryRequest(query, window, result);
-        CompletableFuture<?> unused = result.whenComplete((value, failure) -> loop.execute(request::remove));
+        CompletableFuture<?> unused = result.whenComplete((value, failure) -> loop.execute(request::withdraw));
         watchdog.onQueryAdded();
         window.queued.add(request);
         request.start(query.isAwaited() ? Math.max(query.timeoutNanos(), Reads.FIRST_RUN_NANOS) : query.timeoutNanos());
@@ -98,6 +107,23 @@ final class PendingQueries {
 
     void close() {
         watchdog.close();
+    }
+
+    private boolean hasLongWaits() {
+        FailoverConnection.Peer peer = connection.peer();
+        return peer != null && peer.level() >= ProtocolLevel.LONG_WAITS;
+    }
+
+    /** Ends the oldest long wait, and one more for each query that needs a place. */
+    private void scheduleCheck() {
+        if (!isCheckScheduled && !held.isEmpty()) {
+            isCheckScheduled = true;
+            loop.schedule(TimeUnit.MILLISECONDS.toNanos(CHECK_MS), () -> {
+                isCheckScheduled = false;
+                held.stream().limit(1L + waits.queued.size()).toList().forEach(request -> request.send(1));
+                scheduleCheck();
+            });
+        }
     }
 
     /** Limits the number and size of the queries in flight. */
@@ -115,7 +141,8 @@ final class PendingQueries {
         }
 
         boolean hasCapacity() {
-            return inFlight < MAX_IN_FLIGHT && inFlightBytes < maxBytes;
+            return inFlight < (this == waits && hasLongWaits() ? MAX_LONG_WAITS : MAX_IN_FLIGHT)
+                    && inFlightBytes < maxBytes;
         }
 
         void fill() {
@@ -176,6 +203,12 @@ final class PendingQueries {
 
         @Override
         void send() {
+            send(hasLongWaits() ? LONG_WAIT_MS : CHECK_MS);
+        }
+
+        /** A member that holds this query replaces it. */
+        private void send(int maxWaitMs) {
+            held.remove(this);
             FailoverConnection.Peer peer = connection.peer();
             if (peer == null) {
                 return;
@@ -186,11 +219,11 @@ final class PendingQueries {
                         + " bytes, which exceeds the limit of " + maxBytes + " bytes (maxEntryBytes plus 4 MiB). It"
                         + " was not sent. Use a smaller query."));
             } else if (connection.isUp() && !window.queued.contains(this)) {
-                sendTo(peer);
+                sendTo(peer, window == waits ? Math.min(maxWaitMs, waitMs()) : 0);
             }
         }
 
-        private void sendTo(FailoverConnection.Peer peer) {
+        private void sendTo(FailoverConnection.Peer peer, int waitMs) {
             if (halt != null && haltedMembers.containsKey(peer.address())) {
                 failHalted(halt); // the failovers have come full circle, so the other members are unreachable
                 return;
@@ -202,16 +235,27 @@ final class PendingQueries {
                 fail(new NotDoneException("The member at " + peer.address()
                         + " supports only protocol level 1, which has no "
                         + (call.isTyped() ? "separate query types" : "waiting queries") + ". Upgrade all members."));
-            } else if (!connection.send(new Packet.Query(
-                    id, machine.id(), freshness, query, target, call.isTyped(), window == waits ? waitMs() : 0))) {
+            } else if (!connection.send(
+                    new Packet.Query(id, machine.id(), freshness, query, target, call.isTyped(), waitMs))) {
                 retryOrFail(null); // the send queue is full
+            } else if (waitMs > CHECK_MS) {
+                held.add(this);
+                scheduleCheck();
             }
+        }
+
+        /** Called when the result is complete, which the caller may have caused. */
+        void withdraw() {
+            if (held.contains(this) && connection.isUp()) {
+                connection.send(new Packet.TailCancel(id));
+            }
+            remove();
         }
 
         /** Returns how long the member may hold this query; 0 once the timeout has passed. */
         private int waitMs() {
             long leftNanos = call.isAwaited() ? call.timeoutNanos() - (loop.nanoTime() - startNanos) : 0;
-            return leftNanos <= 0 ? 0 : (int) Math.min(MAX_WAIT_MS, TimeUnit.NANOSECONDS.toMillis(leftNanos) + 1);
+            return leftNanos <= 0 ? 0 : (int) Math.min(LONG_WAIT_MS, TimeUnit.NANOSECONDS.toMillis(leftNanos) + 1);
         }
 
         @Override
@@ -225,6 +269,7 @@ final class PendingQueries {
 
         @Override
         void onResponse(Packet response) {
+            held.remove(this);
             watchdog.onResponse();
             if (response instanceof Packet.QueryReply reply) {
                 complete(QueryOutcome.of(reply.result()));
@@ -270,11 +315,13 @@ final class PendingQueries {
 
         @Override
         void onDisconnected() {
+            held.remove(this);
             partial = null;
         }
 
         @Override
         void onRejection(Refusal rejection) {
+            held.remove(this);
             lastError = " " + rejection.detail();
             if (rejection.code() == Refusal.Code.HALTED) {
                 onHalted(new MachineHaltedException(rejection.detail(), 0)); // protocol level 1 carries no index
@@ -345,6 +392,7 @@ final class PendingQueries {
             if (!super.remove()) {
                 return false;
             }
+            held.remove(this);
             watchdog.onQueryRemoved();
             window.remove(this);
             return true;

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 final class AppendAdmission {
     private static final long MAX_WAITING_BYTES = 16 << 20;
     private static final Refusal NOT_READY = busy("The leader is changing or has just changed; retry.");
+    private static final Refusal RAISING = busy("The leader is raising the protocol level; retry.");
     static final Refusal OVERLOADED = busy("The leader has too many entries in flight; retry.");
 
     private final NodeContext node;
@@ -179,9 +180,15 @@ final class AppendAdmission {
                     ? unusable.detail()
                     : validator.checkPayload(
                             append.machine(), fresh.get(i), node.configuration().level());
+            boolean isRaising =
+                    problem != null && unusable == null && validator.raiseLevelFor(append.machine(), fresh.get(i));
+            if (isRaising) {
+                problem = validator.checkPayload(
+                        append.machine(), fresh.get(i), node.configuration().level());
+            }
             if (problem != null) {
                 failure = appendAll(session, append.machine(), fresh.subList(valid, i));
-                failure = failure != null ? failure : replace(session, append, problem);
+                failure = failure != null ? failure : isRaising ? RAISING : replace(session, append, problem);
                 valid = i + 1;
             }
         }

@@ -19,8 +19,10 @@ import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,7 @@ public final class CommandValidator {
     private final LogUsage usage;
     private final HaltLimit haltLimit;
     private final SkipCheck skipCheck;
+    private final IntPredicate levelRaiser;
 
     /** The catalog that {@link #byId} indexes. */
     private List<CatalogEntry> indexed = List.of();
@@ -49,7 +52,9 @@ public final class CommandValidator {
             MachineRegistry registry,
             MemberRegistrations members,
             LogUsage usage,
-            ClusterHealth health) {
+            ClusterHealth health,
+            IntPredicate levelRaiser) {
+        this.levelRaiser = levelRaiser;
         this.skipCheck = new SkipCheck(node, health);
         this.haltLimit = new HaltLimit(node, health, skipCheck);
         this.node = node;
@@ -211,6 +216,13 @@ public final class CommandValidator {
         } catch (Exception | Error e) { // decoding changes no state, so even an Error fails only this command
             return "State machine '" + type.name() + "' cannot decode the command, so it was not submitted: " + e;
         }
+    }
+
+    /** Raises the protocol level if a payload lacks nothing else, and all members support it. Returns whether they do. */
+    public boolean raiseLevelFor(int machine, byte[] payload) {
+        return checkPayload(machine, payload, ProtocolLevel.HIGHEST) == null
+                && levelRaiser.test(requiredLevel(
+                        Objects.requireNonNull(registry.type(machine)).commands(), payload));
     }
 
     private static <C> int requiredLevel(Codec<C> codec, byte[] payload) {

@@ -1,5 +1,7 @@
 package dev.pando.runtime.local;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import dev.pando.ClientSession;
 import dev.pando.Compaction;
 import dev.pando.EntryTooLargeException;
@@ -19,6 +21,7 @@ import dev.pando.Roster;
 import dev.pando.Status;
 import dev.pando.Sync;
 import dev.pando.Term;
+import dev.pando.Usage;
 import dev.pando.admin.AdminOperation;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
@@ -45,6 +48,7 @@ import dev.pando.status.StatusPackets;
 import dev.pando.transport.Packet;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -92,6 +96,9 @@ public final class LocalMember implements Member {
         this.timeoutMs = node.config().joinTimeoutMs();
         this.closed = ReadOnlyFuture.of(closed, loops.snapshotsGuard);
         this.waiters = PendingCalls.until(this.closed);
+        if (components.machines != null) {
+            components.machines.reader().submitThrough(this);
+        }
     }
 
     /** Fails pending and future appends and barriers. Called on the node's event loop when the node has stopped. */
@@ -103,6 +110,11 @@ public final class LocalMember implements Member {
     @Override
     public Peer self() {
         return self;
+    }
+
+    @Override
+    public Map<String, Usage> usage() {
+        return components.machines == null ? Map.of() : components.machines.usage();
     }
 
     @Override
@@ -474,7 +486,7 @@ public final class LocalMember implements Member {
         if ((options.leavesOnClose() || options.isEphemeral()) && !closed.isDone()) {
             tryToLeave(options.leavesOnClose() ? timeoutMs : 2L * node.config().electionTimeoutMs());
         }
-        node.loop().execute(components.lifecycle::stopGracefully);
+        afterAbandoningWaits(components.lifecycle::stopGracefully);
         awaitStop();
         loops.notifier.awaitLastNotifications();
     }
@@ -503,8 +515,23 @@ public final class LocalMember implements Member {
             node.loop().schedule(TimeUnit.MILLISECONDS.toNanos(limitMs), components.lifecycle::stopGracefully);
             leaveAsync().whenComplete((left, failure) -> node.loop().execute(components.lifecycle::stopGracefully));
         } else {
-            node.loop().execute(components.lifecycle::stopGracefully);
+            afterAbandoningWaits(components.lifecycle::stopGracefully);
         }
+    }
+
+    /** Runs a task on the node's loop once this member's waiting callers are cleaned up, or after an election timeout. */
+    private void afterAbandoningWaits(Runnable task) {
+        CompletableFuture<?> done = abandonWaits();
+        if (!done.isDone()) {
+            node.loop().schedule(node.config().electionTimeoutNanos(), () -> done.cancel(false));
+        }
+        done.whenComplete((result, failure) -> node.loop().execute(task));
+    }
+
+    private CompletableFuture<?> abandonWaits() {
+        return components.machines == null
+                ? completedFuture(true)
+                : components.machines.reader().abandonLocalWaits();
     }
 
     /** Stops the member if no other server may belong to its cluster. The future tells whether it did. */

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Bootstraps a cluster at the highest level that this member supports. If its other voters are known in advance, it
+ * Bootstraps a cluster at the highest automatic level that this member supports. If its other voters are known in advance, it
  * waits for their join requests and lists them in the first configuration, which saves two configuration changes and a
  * health check for each. Runs on the node's event loop.
  */
@@ -79,17 +79,21 @@ public final class ClusterBootstrap {
     private boolean isLikeThisMember(Packet.Join join) {
         return !join.isReplica()
                 && join.replaced() == null
-                && join.highestLevel() == node.config().highestLevel()
+                && join.highestLevel() >= level()
                 && registry.refs().equals(join.machines());
     }
 
     private Configuration configurationWith(List<Request> others) {
-        Configuration members = Configuration.of(new Server(node.self(), node.advertised()))
-                .atLevel(node.config().highestLevel());
+        Configuration members =
+                Configuration.of(new Server(node.self(), node.advertised())).atLevel(level());
         for (Request other : others) {
             members = members.withLearner(other.join.server())
                     .withPromoted(other.join.server().id());
         }
         return members.level() < ProtocolLevel.MACHINE_CATALOG ? members : members.withMachines(registry.asCatalog());
+    }
+
+    private int level() {
+        return Math.min(node.config().highestLevel(), ProtocolLevel.AUTOMATIC);
     }
 }

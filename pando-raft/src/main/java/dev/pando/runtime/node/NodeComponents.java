@@ -166,8 +166,8 @@ public final class NodeComponents {
         health = new ClusterHealth(node, poller, this::machines, () -> writer.diskFull() != null);
         voterChecks = new VoterChecks(node, health);
         readiness = new ReadinessCheck(node, this);
-        validator = new CommandValidator(node, registry, registrations, usage, health);
         level = new ProtocolLevelManager(node, peers, config.highestLevel());
+        validator = new CommandValidator(node, registry, registrations, usage, health, level::demand);
         dialer = new PeerDialer(node, resources, level);
         repairCoordinator = new RepairCoordinator(node, resources, monitor, dialer, pipeline, this::machines);
         applier = new Applier(
@@ -244,6 +244,7 @@ public final class NodeComponents {
     }
 
     private void reconnected(MemberId member) {
+        level.connected(member);
         poller.reconnected(member);
         if (divergence != null) {
             divergence.connected(member);

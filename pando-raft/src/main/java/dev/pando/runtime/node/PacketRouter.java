@@ -146,6 +146,7 @@ final class PacketRouter {
             tails.credit(connection, credit);
         } else if (packet instanceof Packet.TailCancel cancel) {
             tails.cancel(connection, cancel);
+            queries.withdraw(connection, cancel.requestId());
         } else if (components.exports.received(connection, shareOf(connection), packet)) {
             return;
         } else if (packet instanceof Packet.Query query) {

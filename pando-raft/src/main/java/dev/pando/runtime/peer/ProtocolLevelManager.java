@@ -5,16 +5,20 @@ import dev.pando.core.Event;
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.context.NodeContext;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the cluster's protocol level: the version of the messages and log entries that members may use. On the leader,
- * it raises the level once all members support a higher one. It disconnects members that do not support the current
+ * it raises the level once all members support a higher one; beyond {@link ProtocolLevel#AUTOMATIC}, only on demand.
+ * It disconnects members that do not support the current
  * level. Runs on the node's loop, except where a method says otherwise.
  */
 public final class ProtocolLevelManager {
@@ -24,6 +28,9 @@ public final class ProtocolLevelManager {
 
     private volatile int current;
     private volatile int committed;
+
+    /** The level of the last connection to each member. */
+    private final Map<MemberId, Integer> lastLevels = new TreeMap<>();
 
     /** @param highest the highest level that this member supports, capped by {@code maxProtocolLevel} */
     public ProtocolLevelManager(NodeContext node, PeerConnections peers, int highest) {
@@ -68,14 +75,44 @@ public final class ProtocolLevelManager {
 
     /** @param catalog supplies the state machines for the next level, or null while the level must not rise */
     public void tick(Supplier<@Nullable List<CatalogEntry>> catalog) {
-        if (current < highest && node.isLeader()) {
+        if (current < Math.min(highest, ProtocolLevel.AUTOMATIC) && node.isLeader()) {
             raise(catalog);
         }
     }
 
+    public void connected(MemberId member) {
+        lastLevels.keySet().removeIf(other -> !node.configuration().contains(other));
+        lastLevels.put(member, peers.level(member));
+    }
+
+    /**
+     * Raises the level for a command, at once unless another change is in progress. A member that is down counts with the
+     * level that it last had, because a quota may be needed most during an outage. Called on the leader.
+     *
+     * @return whether all members support the level
+     */
+    public boolean demand(int level) {
+        Set<MemberId> others = new TreeSet<>();
+        int common = current < ProtocolLevel.AUTOMATIC ? current : highest;
+        for (FollowerStatus follower : node.core().followers()) {
+            others.add(follower.member());
+            int connected = peers.level(follower.member());
+            common = Math.min(common, connected != 0 ? connected : lastLevels.getOrDefault(follower.member(), 0));
+        }
+        if (common >= level) {
+            node.request(
+                    id -> new Event.RaiseLevel(
+                            id, level, others, node.configuration().machines(), true),
+                    outcome -> {
+                        // If the core rejects the change, the command's sender retries.
+                    });
+        }
+        return common >= level;
+    }
+
     private void raise(Supplier<@Nullable List<CatalogEntry>> catalog) {
         Set<MemberId> others = new TreeSet<>();
-        int common = highest;
+        int common = Math.min(highest, ProtocolLevel.AUTOMATIC);
         for (FollowerStatus follower : node.core().followers()) {
             others.add(follower.member());
             common = Math.min(common, peers.level(follower.member()));

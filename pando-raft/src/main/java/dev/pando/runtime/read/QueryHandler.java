@@ -70,15 +70,29 @@ public final class QueryHandler {
         }
     }
 
+    public void withdraw(Connection connection, long requestId) {
+        QueryResponder responder = responders.get(connection);
+        if (responder != null) {
+            responder.withdraw(requestId);
+        }
+    }
+
     public void connectionClosed(Connection connection) {
         QueryResponder responder = responders.remove(connection);
         if (responder != null) {
+            List<Packet.Query> abandoned = responder.waitingQueries();
             responder.close();
+            if (machines != null && !abandoned.isEmpty()) {
+                machines.reader()
+                        .abandon(abandoned.stream()
+                                .map(query -> toMachineQuery(query, OptionalLong.empty()))
+                                .toList());
+            }
         }
     }
 
     private void read(StateMachineRunner machines, QueryResponder.Slot slot, Packet.Query query, long index) {
-        CompletableFuture<QueryOutcome> result = new CompletableFuture<>();
+        CompletableFuture<QueryOutcome> result = slot.newResult();
         result.whenComplete((outcome, failure) -> { // on the state machine loop
             if (result.isCancelled()) {
                 slot.defer(() -> read(machines, slot, query, index));
@@ -92,8 +106,10 @@ public final class QueryHandler {
         OptionalLong waitUntilNanos = query.waitMs() == 0
                 ? OptionalLong.empty()
                 : OptionalLong.of(reader.nanoTime() + TimeUnit.MILLISECONDS.toNanos(query.waitMs()));
-        MachineQuery<byte[]> encoded =
-                new MachineQuery<>(query.machine(), query.isTyped(), query.query(), waitUntilNanos);
-        reader.readEncoded(encoded, index, slot::hasCapacity, result);
+        reader.readEncoded(toMachineQuery(query, waitUntilNanos), index, slot::hasCapacity, result);
+    }
+
+    private static MachineQuery<byte[]> toMachineQuery(Packet.Query query, OptionalLong waitUntilNanos) {
+        return new MachineQuery<>(query.machine(), query.isTyped(), query.query(), waitUntilNanos);
     }
 }

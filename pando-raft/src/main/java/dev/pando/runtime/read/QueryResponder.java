@@ -1,14 +1,18 @@
 package dev.pando.runtime.read;
 
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.QueryOutcome;
 import dev.pando.mux.ClientShare;
 import dev.pando.mux.ClientShare.Resource;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +48,9 @@ final class QueryResponder {
     /** The queries that wait for capacity, by order of arrival. */
     private final TreeMap<Long, Deferred> deferred = new TreeMap<>();
 
+    /** The unanswered queries that may wait for a change, by request id. */
+    private final Map<Long, Slot> waits = new LinkedHashMap<>();
+
     /** The size of the responses that the connection has not taken yet, counted from when they are built. */
     private final AtomicLong unsentBytes = new AtomicLong();
 
@@ -66,8 +73,12 @@ final class QueryResponder {
 
     /** Admits a query. If too many are unanswered, tells the client to retry and returns null. */
     @Nullable Slot admit(Packet.Query query) {
+        withdraw(query.requestId());
         if (queryBytes < MAX_QUERY_BYTES && share.hasCapacity(Resource.QUERY_BYTES)) {
-            Slot slot = new Slot(++arrivals, OVERHEAD_BYTES + query.query().length);
+            Slot slot = new Slot(++arrivals, query);
+            if (query.waitMs() > 0) {
+                waits.put(query.requestId(), slot);
+            }
             countQueries(slot.bytes);
             return slot;
         }
@@ -81,8 +92,22 @@ final class QueryResponder {
         return null;
     }
 
+    /** Ends a waiting query, if there is one with this id. It needs no response. */
+    void withdraw(long requestId) {
+        Slot slot = waits.remove(requestId);
+        if (slot != null) {
+            slot.isWithdrawn = true;
+            slot.result.cancel(false);
+        }
+    }
+
+    List<Packet.Query> waitingQueries() {
+        return waits.values().stream().map(slot -> slot.request).toList();
+    }
+
     void close() {
         isClosed = true;
+        List.copyOf(waits.keySet()).forEach(this::withdraw);
         unsent.forEach(this::release);
         unsent.clear();
         deferred.values().forEach(waiting -> countQueries(-waiting.queryBytes()));
@@ -149,9 +174,22 @@ final class QueryResponder {
         private final long arrival;
         private final long bytes;
 
-        private Slot(long arrival, long bytes) {
+        private final Packet.Query request;
+        private volatile boolean isWithdrawn;
+
+        /** The result of the latest run. */
+        private CompletableFuture<QueryOutcome> result = new CompletableFuture<>();
+
+        private Slot(long arrival, Packet.Query request) {
             this.arrival = arrival;
-            this.bytes = bytes;
+            this.request = request;
+            this.bytes = (long) OVERHEAD_BYTES + request.query().length;
+        }
+
+        /** Returns the future for a run of the query, which is cancelled if the query is withdrawn. */
+        CompletableFuture<QueryOutcome> newResult() {
+            result = new CompletableFuture<>();
+            return result;
         }
 
         /** Starts the query now, or behind the queries that wait for capacity. */
@@ -165,13 +203,13 @@ final class QueryResponder {
 
         /** Returns whether the query may produce its result now. Called by any thread. */
         boolean hasCapacity() {
-            return !isClosed && hasResponseCapacity();
+            return !isClosed && !isWithdrawn && hasResponseCapacity();
         }
 
         /** Starts the query again once there is capacity. Called by any thread. */
         void defer(Runnable query) {
             loop.execute(() -> {
-                if (isClosed) {
+                if (isClosed || isWithdrawn) {
                     countQueries(-bytes);
                 } else {
                     deferred.put(arrival, new Deferred(query, bytes));
@@ -184,6 +222,7 @@ final class QueryResponder {
         void respond(List<Packet> response) {
             response.forEach(packet -> countResponses(size(packet)));
             loop.execute(() -> {
+                waits.remove(request.requestId(), this);
                 for (int i = 0; i < response.size(); i++) {
                     unsent.add(new Unsent(response.get(i), i == response.size() - 1 ? bytes : 0));
                 }

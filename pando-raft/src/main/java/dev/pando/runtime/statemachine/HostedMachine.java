@@ -4,17 +4,22 @@ import dev.pando.Codec;
 import dev.pando.CommandContext;
 import dev.pando.CommandRejectedException;
 import dev.pando.MachineType;
+import dev.pando.Member;
 import dev.pando.NotDoneException;
 import dev.pando.Queryable;
 import dev.pando.StateMachine;
+import dev.pando.Usage;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.internal.Async;
 import dev.pando.internal.CommandOutcome;
 import dev.pando.runtime.divergence.ResultChecksums;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +42,9 @@ final class HostedMachine<C, R> {
 
     /** The number of calls that may have changed the state. */
     private long changes;
+
+    /** Read by any thread. */
+    private volatile Optional<Usage> usage = Optional.empty();
 
     HostedMachine(MachineType<C, R> type, StateMachine<C, R> machine) {
         this.type = type;
@@ -129,6 +137,42 @@ final class HostedMachine<C, R> {
         return deadlineMs;
     }
 
+    /** Called by any thread. */
+    Optional<Usage> usage() {
+        return usage;
+    }
+
+    void publishUsage() {
+        try {
+            usage = Objects.requireNonNull(machine.usage());
+        } catch (RuntimeException e) {
+            usage = Optional.empty(); // a metric must not halt the state machine
+        }
+    }
+
+    /** Sets the queries that the state machine's commands wake. */
+    void setWaiters(WaitLines waiters) {
+        context.waiters = waiters;
+    }
+
+    /** Returns what the caller of a waiting query leaves to be submitted, if anything. */
+    @SuppressWarnings("unchecked") // a local query has the command type
+    Optional<Cleanup<C>> cleanupOf(Object query, boolean isEncoded) {
+        try {
+            return machine.commandIfAbandoned(isEncoded ? type.commands().decode((byte[]) query) : (C) query)
+                    .map(command -> new Cleanup<>(type, command));
+        } catch (RuntimeException e) {
+            return Optional.empty(); // a cleanup is optional, and its caller is gone
+        }
+    }
+
+    /** See {@link StateMachine#commandIfAbandoned}. */
+    record Cleanup<C>(MachineType<C, ?> type, C command) {
+        CompletableFuture<?> submitTo(Member member) {
+            return Async.start(() -> member.machine(type).submitAsync(command));
+        }
+    }
+
     long changes() {
         return changes;
     }
@@ -156,7 +200,7 @@ final class HostedMachine<C, R> {
      */
     QueryTarget<?, ?> queries(boolean isTyped) {
         if (!isTyped) {
-            return new QueryTarget<>(type, type.commands(), type.results(), machine::query);
+            return new QueryTarget<>(type, type.commands(), type.results(), machine::query, machine::waitKey);
         }
         if (machine instanceof Queryable<?, ?> queryable) {
             return QueryTarget.of(type, queryable);
@@ -182,11 +226,14 @@ final class HostedMachine<C, R> {
         private long term;
         private long timeMs;
         private @Nullable RandomGenerator random;
+        private long session;
+        private @Nullable WaitLines waiters;
 
         void moveTo(long next, LogEntry first) {
             index = next;
             term = first.term();
             timeMs = first.timeMs();
+            session = first.session();
             random = null;
         }
 
@@ -198,6 +245,32 @@ final class HostedMachine<C, R> {
         @Override
         public long timeMs() {
             return timeMs;
+        }
+
+        @Override
+        public long session() {
+            return session;
+        }
+
+        @Override
+        public void wake(String key) {
+            if (waiters != null) {
+                waiters.wake(key);
+            }
+        }
+
+        @Override
+        public void wakeOne(String key) {
+            if (waiters != null) {
+                waiters.wakeOne(key);
+            }
+        }
+
+        @Override
+        public void wakeAll() {
+            if (waiters != null) {
+                waiters.wakeAll();
+            }
         }
 
         @Override

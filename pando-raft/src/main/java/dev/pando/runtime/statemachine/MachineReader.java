@@ -1,5 +1,9 @@
 package dev.pando.runtime.statemachine;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.pando.ClosedException;
+import dev.pando.Member;
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
 import dev.pando.internal.EventLoop;
@@ -11,10 +15,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,13 +40,22 @@ public final class MachineReader {
 
     private final AtomicLong readIds = new AtomicLong();
 
+    /** The pending reads that may wait, by their key in {@link #pending}. Guarded by that map. */
+    private final Map<Long, MachineQuery<?>> localWaits = new LinkedHashMap<>();
+
+    private volatile @Nullable Member member;
+
     MachineReader(NodeResources resources, HostedMachines machines, HaltController halts, AppliedIndexWaiters waiters) {
         this.loop = resources.loops().machines;
         this.callbackLoop = resources.loops().callbacks;
         this.machines = machines;
         this.halts = halts;
         this.waiters = waiters;
-        this.waiting = new WaitingQueries(loop, machines, id -> obstacle(id, waiters.highestApplied()) != null);
+        this.waiting = new WaitingQueries(
+                loop,
+                machines,
+                id -> obstacle(id, waiters.highestApplied()) != null,
+                task -> waiters.await(0, task, stopped -> {}));
     }
 
     /** Returns the clock of {@link MachineQuery#waitUntilNanos}. */
@@ -54,6 +69,9 @@ public final class MachineReader {
         synchronized (pending) {
             if (!machines.isStopped()) {
                 pending.put(id, result);
+                if (query.waitUntilNanos().isPresent()) {
+                    localWaits.put(id, query);
+                }
             }
         }
         RaftException reason = machines.stopReason();
@@ -64,22 +82,29 @@ public final class MachineReader {
         result.whenComplete((value, failure) -> {
             synchronized (pending) {
                 pending.remove(id);
+                localWaits.remove(id);
             }
         });
-        start(query, index, result, failure -> fail(result, failure), (machine, isLast) -> {
-            R value;
-            try {
-                value = cast(machine.queries(query.isTyped()).run(query.query()));
-            } catch (Throwable thrown) {
-                fail(result, QueryFailures.ofQuery(machine.type(), thrown));
-                return true;
-            }
-            if (value == null && !isLast) {
-                return false;
-            }
-            callbackLoop.executeHere(() -> result.complete(value));
-            return true;
-        });
+        start(
+                query,
+                /* isEncoded= */ false,
+                index,
+                result,
+                failure -> fail(result, failure),
+                (machine, isLast) -> {
+                    R value;
+                    try {
+                        value = cast(machine.queries(query.isTyped()).run(query.query()));
+                    } catch (Throwable thrown) {
+                        fail(result, QueryFailures.ofQuery(machine.type(), thrown));
+                        return true;
+                    }
+                    if (value == null && !isLast) {
+                        return false;
+                    }
+                    callbackLoop.executeHere(() -> result.complete(value));
+                    return true;
+                });
     }
 
     /**
@@ -92,23 +117,78 @@ public final class MachineReader {
             long index,
             BooleanSupplier hasCapacity,
             CompletableFuture<QueryOutcome> result) {
-        start(query, index, result, result::completeExceptionally, (machine, isLast) -> {
-            if (!hasCapacity.getAsBoolean()) {
-                result.cancel(false);
-                return true;
-            }
-            QueryOutcome outcome;
-            try {
-                outcome = machine.queries(query.isTyped()).runEncoded(query.query());
-            } catch (Throwable thrown) { // a query changes nothing, so even an Error is only its outcome
-                outcome = QueryOutcome.failed(QueryFailures.ofQuery(machine.type(), thrown));
-            }
-            if (outcome.equals(QueryOutcome.NULL) && !isLast) {
-                return false;
-            }
-            result.complete(outcome);
-            return true;
+        start(
+                query,
+                /* isEncoded= */ true,
+                index,
+                result,
+                result::completeExceptionally,
+                (machine, isLast) -> {
+                    if (!hasCapacity.getAsBoolean()) {
+                        result.cancel(false);
+                        return true;
+                    }
+                    QueryOutcome outcome;
+                    try {
+                        outcome = machine.queries(query.isTyped()).runEncoded(query.query());
+                    } catch (Throwable thrown) { // a query changes nothing, so even an Error is only its outcome
+                        outcome = QueryOutcome.failed(QueryFailures.ofQuery(machine.type(), thrown));
+                    }
+                    if (outcome.equals(QueryOutcome.NULL) && !isLast) {
+                        return false;
+                    }
+                    result.complete(outcome);
+                    return true;
+                });
+    }
+
+    /** Sets the member that submits the commands of abandoned queries. */
+    public void submitThrough(Member local) {
+        member = local;
+    }
+
+    /** Cleans up after the waiting queries of a client that has disconnected. */
+    public void abandon(List<MachineQuery<byte[]>> queries) {
+        loop.execute(() -> submit(queries.stream().flatMap(query -> cleanupOf(query, true).stream())));
+    }
+
+    /** Fails the local waits that need a cleanup, because the member is closing. Completes after the cleanup. */
+    public CompletableFuture<?> abandonLocalWaits() {
+        Map<CompletableFuture<?>, MachineQuery<?>> waits = new LinkedHashMap<>();
+        synchronized (pending) {
+            localWaits.forEach((id, query) -> waits.put(Objects.requireNonNull(pending.get(id)), query));
+        }
+        if (waits.isEmpty()) {
+            return completedFuture(true);
+        }
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        loop.execute(() -> {
+            Stream.Builder<HostedMachine.Cleanup<?>> cleanups = Stream.builder();
+            waits.forEach((result, query) -> cleanupOf(query, false).ifPresent(cleanup -> {
+                cleanups.add(cleanup);
+                fail(result, new ClosedException("The member is closed."));
+            }));
+            submit(cleanups.build()).whenComplete((result, failure) -> done.complete(true));
         });
+        return done;
+    }
+
+    private Optional<? extends HostedMachine.Cleanup<?>> cleanupOf(MachineQuery<?> query, boolean isEncoded) {
+        HostedMachine<?, ?> machine = machines.get(query.machine());
+        return machine == null || query.isTyped() || machines.isStopped()
+                ? Optional.empty()
+                : machine.cleanupOf(query.query(), isEncoded);
+    }
+
+    private CompletableFuture<?> submit(Stream<HostedMachine.Cleanup<?>> cleanups) {
+        return CompletableFuture.allOf(cleanups.distinct()
+                .map(cleanup -> cleanup.submitTo(Objects.requireNonNull(member)))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Runs on the state machine loop. */
+    void onRestore() {
+        waiting.detach();
     }
 
     /** Runs the waiting queries whose state machine has changed. Runs on the state machine loop. */
@@ -118,11 +198,12 @@ public final class MachineReader {
 
     private void start(
             MachineQuery<?> query,
+            boolean isEncoded,
             long index,
             CompletableFuture<?> result,
             Consumer<RaftException> onFailure,
             Attempt attempt) {
-        Read read = new Read(query, result, onFailure, attempt);
+        Read read = new Read(query, isEncoded, result, onFailure, attempt);
         loop.execute(() -> read.whenApplied(index, () -> read.begin(index)));
     }
 
@@ -137,8 +218,9 @@ public final class MachineReader {
     }
 
     /** A read, from its first run to its outcome. Runs on the state machine loop. */
-    private final class Read {
+    private final class Read extends WaitLines.Waiter {
         private final MachineQuery<?> query;
+        private final boolean isEncoded;
         private final CompletableFuture<?> result;
         private final Consumer<RaftException> onFailure;
         private final Attempt attempt;
@@ -146,8 +228,14 @@ public final class MachineReader {
         /** Set when the outcome is reported, which may complete {@link #result} later and on another loop. */
         private boolean isReported;
 
-        Read(MachineQuery<?> query, CompletableFuture<?> result, Consumer<RaftException> onFailure, Attempt attempt) {
+        Read(
+                MachineQuery<?> query,
+                boolean isEncoded,
+                CompletableFuture<?> result,
+                Consumer<RaftException> onFailure,
+                Attempt attempt) {
             this.query = query;
+            this.isEncoded = isEncoded;
             this.result = result;
             this.onFailure = onFailure;
             this.attempt = attempt;
@@ -169,10 +257,27 @@ public final class MachineReader {
             if (!isReported && !result.isDone()) {
                 waiting.add(
                         query.machine(),
-                        () -> run(waiters.highestApplied(), false),
+                        this,
                         waitNanos,
                         () -> whenApplied(0, () -> run(waiters.highestApplied(), true)),
                         result);
+            }
+        }
+
+        @Override
+        boolean retry() {
+            run(waiters.highestApplied(), false);
+            return !isReported && !result.isDone();
+        }
+
+        @Override
+        Optional<String> key() {
+            try {
+                return Objects.requireNonNull(machines.get(query.machine()))
+                        .queries(query.isTyped())
+                        .waitKey(query.query(), isEncoded);
+            } catch (RuntimeException e) {
+                return Optional.empty(); // waiting for any change is always correct
             }
         }
 

@@ -4,7 +4,9 @@ import dev.pando.CompactedException;
 import dev.pando.MachinesStatus;
 import dev.pando.RaftException;
 import dev.pando.StateMachine;
+import dev.pando.Usage;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.fleet.metadata.Progress;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.internal.MachineIds;
@@ -27,6 +29,7 @@ import dev.pando.transport.Packet;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -251,6 +254,14 @@ public final class StateMachineRunner
     }
 
     /** Called by any thread. */
+    public Map<String, Usage> usage() {
+        Map<String, Usage> byName = new TreeMap<>();
+        machines.all().forEach(machine -> machine.usage()
+                .ifPresent(usage -> byName.put(machine.type().name(), usage)));
+        return Collections.unmodifiableMap(byName);
+    }
+
+    /** Called by any thread. */
     public MachineReader reader() {
         return reader;
     }
@@ -315,6 +326,7 @@ public final class StateMachineRunner
             return;
         }
         isRestoring = true;
+        reader.onRestore();
         closeFeed();
         try {
             if (machines.recover()) {
@@ -380,6 +392,7 @@ public final class StateMachineRunner
      * Notifies the callers that wait for the applied entries, once no state machine is being rebuilt or catching up.
      */
     private void progressed(AppliedState state) {
+        machines.all().forEach(HostedMachine::publishUsage);
         indexWaiters.setHighestApplied(state.index()); // before any caller is notified
         isRestoring = !machines.isCaughtUp();
         if (machines.isCaughtUp()) {

@@ -7,12 +7,12 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Simulates rolling upgrades between an older version and one that supports one more protocol level. Members first
+ * Simulates rolling upgrades between an older version and one that supports higher protocol levels. Members first
  * start with the older version. Each later start may use either, until the run ends by upgrading all of them or by
  * leaving the remaining older ones as they are.
  */
 final class Versions {
-    private static final int OLDER = ProtocolLevel.HIGHEST - 1;
+    private static final int OLDER = ProtocolLevel.AUTOMATIC - 1;
     private static final int NEWER = ProtocolLevel.HIGHEST;
 
     private final int olderPerMille;

@@ -106,7 +106,7 @@ public final class LogData {
 
     private void extend() {
         try (Member member = options(StoredData.dataDirectory(directory)).resume(LISTEN)) {
-            while (member.status().protocolLevel() < ProtocolLevel.HIGHEST) {
+            while (member.status().protocolLevel() < ProtocolLevel.AUTOMATIC) {
                 append(member, 1);
             }
             append(member, 1);

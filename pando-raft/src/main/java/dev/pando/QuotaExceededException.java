@@ -1,0 +1,19 @@
+package dev.pando;
+
+import dev.pando.internal.CommandOutcome;
+
+/**
+ * A command was rejected because it would grow a state machine's state beyond its quota. Nothing has changed. Delete
+ * data or raise the quota, then retry. Clients of version 0.2 and earlier receive the superclass.
+ *
+ * @apiNote Application API.
+ * @since 0.3
+ */
+public final class QuotaExceededException extends CommandRejectedException {
+    private static final long serialVersionUID = 1L;
+
+    /** @param reason the sizes involved, and the remedy; must be the same on every member */
+    public QuotaExceededException(String reason) {
+        super(CommandOutcome.QUOTA_MARK + reason);
+    }
+}

@@ -1,0 +1,65 @@
+package dev.pando.recipes;
+
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
+
+/**
+ * Bounds the change logs of many maps together. Beyond the limit, the largest logs are trimmed to one size, even if their
+ * maps are idle. Thread-safe; its lock is taken before a history's.
+ */
+final class HistoryBudget {
+    /** For the process's ranges that are listed or watched, and its maps that have ever been watched. */
+    static final HistoryBudget READ = new HistoryBudget(Runtime.getRuntime().maxMemory() / 8);
+
+    /** For the process's other changes, which let a first watch start from a version that its caller has just read. */
+    static final HistoryBudget UNREAD = new HistoryBudget(4 << 20);
+
+    private final long maxBytes;
+
+    /** Weak, because a state machine is not told when it is discarded. Guarded by this. */
+    private final Set<MapHistory> histories = Collections.newSetFromMap(new WeakHashMap<>());
+
+    /** The size at the last count, plus all that was added since. */
+    private final AtomicLong upperBound = new AtomicLong();
+
+    HistoryBudget(long maxBytes) {
+        this.maxBytes = maxBytes;
+    }
+
+    synchronized void register(MapHistory history) {
+        histories.add(history);
+    }
+
+    void charge(long bytes) {
+        if (bytes > 0 && upperBound.addAndGet(bytes) > maxBytes) {
+            trim();
+        }
+    }
+
+    /** Leaves an eighth free, so that the logs are not counted for each change. */
+    private synchronized void trim() {
+        long before = upperBound.get();
+        if (before <= maxBytes) {
+            return;
+        }
+        long[] sizes = histories.stream()
+                .flatMapToLong(history -> LongStream.of(history.sizes(this)))
+                .sorted()
+                .toArray();
+        long targetBytes = maxBytes - maxBytes / 8;
+        long keptBytes = 0;
+        for (int i = 0; i < sizes.length; i++) {
+            long share = (targetBytes - keptBytes) / (sizes.length - i);
+            if (sizes[i] > share) {
+                histories.forEach(history -> history.trimEachTo(this, share));
+                keptBytes = targetBytes;
+                break;
+            }
+            keptBytes += sizes[i];
+        }
+        upperBound.addAndGet(keptBytes - before);
+    }
+}

@@ -1,0 +1,144 @@
+package dev.pando.recipes;
+
+import dev.pando.Codec;
+import dev.pando.QueryType;
+import dev.pando.Queryable;
+import dev.pando.QuotaExceededException;
+import dev.pando.StateMachine;
+import dev.pando.Usage;
+import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PushbackInputStream;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/**
+ * A recipe's state machine whose size has a replicated quota. The sizes decide results, so they are part of the format.
+ * While a quota is set, a snapshot has format 3: the quotas, followed by the content with its own format number.
+ */
+abstract class LimitedMachine<C, R> implements StateMachine<C, R>, Queryable<String, Usage> {
+    static final QueryType<String, Usage> USAGE = new QueryType<>(Codec.strings(), new CompactCodec<>() {
+        @Override
+        void write(Usage usage, DataOutput out) throws IOException {
+            out.writeLong(usage.bytes());
+            out.writeLong(usage.quotaBytes());
+            out.writeBoolean(usage.isDefaultQuota());
+        }
+
+        @Override
+        Usage read(DataInput in) throws IOException {
+            return new Usage(in.readLong(), in.readLong(), in.readBoolean());
+        }
+    });
+
+    /** The heap charged for a key or item, apart from its text and value. */
+    static final int ENTRY_BYTES = 160;
+
+    private static final int FORMAT_WITH_QUOTA = 3;
+
+    private final String noun;
+    private long explicitBytes = QuotaChange.UNSET;
+    private long defaultBytes = QuotaChange.UNSET;
+
+    /** @param noun what error messages call the recipe */
+    LimitedMachine(String noun) {
+        this.noun = noun;
+    }
+
+    /** Returns the size of the state, in constant time. */
+    abstract long bytes();
+
+    /** Returns a view of the state without its quotas. */
+    abstract View contentView();
+
+    abstract void restoreContent(InputStream in) throws IOException;
+
+    /** Returns whether the content alone needs format 3. */
+    boolean needsFormatThree() {
+        return false;
+    }
+
+    final void change(QuotaChange change) {
+        if (change.isDefault()) {
+            defaultBytes = change.bytes();
+        } else {
+            explicitBytes = change.bytes();
+        }
+    }
+
+    private long quotaBytes() {
+        return explicitBytes >= 0 ? explicitBytes : defaultBytes >= 0 ? defaultBytes : Usage.UNLIMITED;
+    }
+
+    final boolean hasCapacity(long growthBytes) {
+        return growthBytes <= 0 || bytes() + growthBytes <= quotaBytes();
+    }
+
+    final void requireCapacity(long growthBytes) {
+        if (!hasCapacity(growthBytes)) {
+            throw new QuotaExceededException("The " + noun + " takes " + bytes() + " bytes, and this write needs "
+                    + growthBytes + " more, but its " + (explicitBytes < 0 ? "default " : "") + "quota is "
+                    + quotaBytes() + " bytes. Nothing has changed. Remove data, or raise the quota.");
+        }
+    }
+
+    @Override
+    public final Optional<Usage> usage() {
+        return Optional.of(read(""));
+    }
+
+    @Override
+    public final QueryType<String, Usage> queryType() {
+        return USAGE;
+    }
+
+    @Override
+    public final Usage read(String unused) {
+        return new Usage(bytes(), quotaBytes(), explicitBytes < 0);
+    }
+
+    @Override
+    public final void snapshot(OutputStream out) throws IOException {
+        view().orElseThrow().writeTo(out);
+    }
+
+    @Override
+    public final Optional<View> view() {
+        View content = contentView();
+        if (explicitBytes < 0 && defaultBytes < 0 && !needsFormatThree()) {
+            return Optional.of(content);
+        }
+        byte[] quotas = ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(explicitBytes)
+                .putLong(defaultBytes)
+                .array();
+        return Optional.of(out -> {
+            out.write(FORMAT_WITH_QUOTA);
+            out.write(quotas);
+            content.writeTo(out);
+        });
+    }
+
+    @Override
+    public final void restore(InputStream in) throws IOException {
+        PushbackInputStream peeking = new PushbackInputStream(in);
+        DataInputStream data = new DataInputStream(peeking);
+        int format = data.readUnsignedByte();
+        if (format > FORMAT_WITH_QUOTA) {
+            throw new IOException("The snapshot of a " + noun + " has format " + format
+                    + ", but this version of Pando reads only formats up to " + FORMAT_WITH_QUOTA + ".");
+        } else if (format == FORMAT_WITH_QUOTA) {
+            explicitBytes = data.readLong();
+            defaultBytes = data.readLong();
+        } else {
+            explicitBytes = QuotaChange.UNSET;
+            defaultBytes = QuotaChange.UNSET;
+            peeking.unread(format);
+        }
+        restoreContent(peeking);
+    }
+}

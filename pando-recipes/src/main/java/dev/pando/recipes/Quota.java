@@ -1,0 +1,118 @@
+package dev.pando.recipes;
+
+import dev.pando.Consistency;
+import dev.pando.Machine;
+import dev.pando.NotDoneException;
+import dev.pando.Usage;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The size limit of a map, queue or lock table. It is replicated, so every member decides alike. A write that would
+ * grow the state beyond it fails with {@link dev.pando.QuotaExceededException}; all other calls and expiry go on. A
+ * quota below the present size deletes nothing.
+ *
+ * <p>A change needs protocol level 3, and fails with {@link NotDoneException} unless all members support that. Each
+ * method returns the usage after its change. This class is thread-safe.
+ *
+ * @apiNote Application API.
+ * @since 0.3
+ */
+public final class Quota {
+    private final Machine<?, ?> machine;
+    private final Function<QuotaChange, ?> submit;
+    private final Function<QuotaChange, CompletableFuture<?>> submitAsync;
+
+    <C> Quota(Machine<C, ?> machine, Function<QuotaChange, C> commands) {
+        this.machine = machine;
+        this.submit = commands.andThen(machine::submit);
+        this.submitAsync = commands.andThen(machine::submitAsync);
+    }
+
+    /** Returns the size and the quota, using a linearizable read. */
+    public Usage usage() {
+        return explaining(() -> TimedMachine.read(machine, LimitedMachine.USAGE, ""));
+    }
+
+    /** Asynchronous form of {@link #usage}, with no timeout. */
+    public CompletableFuture<Usage> usageAsync(Consistency consistency) {
+        return explaining(
+                machine.queries(LimitedMachine.USAGE).readAsync("", Arguments.required(consistency, "consistency")));
+    }
+
+    /**
+     * Sets the quota, which then overrides the default.
+     *
+     * @param bytes at least 0, or {@link Usage#UNLIMITED}
+     */
+    public Usage set(long bytes) {
+        return change(new QuotaChange(false, checked(bytes)));
+    }
+
+    /** Asynchronous form of {@link #set}. */
+    public CompletableFuture<Usage> setAsync(long bytes) {
+        return changeAsync(new QuotaChange(false, checked(bytes)));
+    }
+
+    /** Undoes {@link #set}, so that the default applies. */
+    public Usage reset() {
+        return change(new QuotaChange(false, QuotaChange.UNSET));
+    }
+
+    /** Asynchronous form of {@link #reset}. */
+    public CompletableFuture<Usage> resetAsync() {
+        return changeAsync(new QuotaChange(false, QuotaChange.UNSET));
+    }
+
+    /** Sets the quota that applies unless {@link #set} overrides it, as an application may at each start. At first there is none. */
+    public CompletableFuture<Usage> setDefaultAsync(long bytes) {
+        return changeAsync(new QuotaChange(true, checked(bytes)));
+    }
+
+    private Usage change(QuotaChange change) {
+        explaining(() -> submit.apply(change));
+        return usage();
+    }
+
+    private CompletableFuture<Usage> changeAsync(QuotaChange change) {
+        return explaining(submitAsync.apply(change)).thenCompose(done -> usageAsync(Consistency.LINEARIZABLE));
+    }
+
+    private static long checked(long bytes) {
+        if (bytes < 0) {
+            throw new IllegalArgumentException(
+                    "A quota must be at least 0 bytes, but was " + bytes + ". For no limit, use Usage.UNLIMITED.");
+        }
+        return bytes;
+    }
+
+    private static <T> T explaining(Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (NotDoneException e) {
+            throw explained(e);
+        }
+    }
+
+    private static <T> CompletableFuture<T> explaining(CompletableFuture<T> call) {
+        CompletableFuture<T> result = call.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                Calls.cause(failure) instanceof NotDoneException e ? explained(e) : failure));
+        CompletableFuture<?> unused = result.whenComplete((value, failure) -> call.cancel(false));
+        return result;
+    }
+
+    /** Rewords the rejections of version 0.2, which have no type of their own. */
+    private static NotDoneException explained(NotDoneException failure) {
+        String message = String.valueOf(failure.getMessage());
+        return message.contains("cannot decode the command") || message.contains("has no separate query type")
+                ? new NotDoneException(
+                        "A member runs a version of Pando that has no quotas. Upgrade all members.", failure)
+                : failure;
+    }
+
+    @Override
+    public String toString() {
+        return "Quota[" + TimedMachine.describe(machine) + "]";
+    }
+}
