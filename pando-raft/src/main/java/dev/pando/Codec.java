@@ -67,6 +67,18 @@ public interface Codec<T> {
     }
 
     /**
+     * Returns whether a command must not wait for other traffic, like the renewal or release of a lease; false by default.
+     * An urgent command is admitted when its client or member has reached the limit on pending commands, and is sent
+     * before the unsent commands of other threads. It never overtakes a command of its own thread. It fails with
+     * {@link OverloadedException} only if thousands of asynchronous urgent commands are pending as well.
+     *
+     * @since 0.3
+     */
+    default boolean isUrgent(T command) {
+        return false;
+    }
+
+    /**
      * Returns a codec that exposes the bytes in the log without copying them, for state machines that read only the
      * parts of a command that they need. A state machine may keep the buffer, but that retains the memory of all
      * entries that arrived with it; a copy does not. A submitted buffer that spans a whole array is not copied either,

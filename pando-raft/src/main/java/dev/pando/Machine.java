@@ -46,6 +46,18 @@ public interface Machine<C, R> extends Queries<C, R> {
      */
     CompletableFuture<R> submitAsync(C command);
 
+    /**
+     * Returns a handle whose {@link #submitAsync} queues a command when the limit on pending commands is reached. Use it
+     * for the steps of a waiting call, which can neither block nor fail because of other traffic. All such handles of a
+     * client or member share a reserve for thousands of small commands, beyond which they too fail with
+     * {@link OverloadedException}.
+     *
+     * @since 0.3
+     */
+    default Machine<C, R> withReserve() {
+        return this;
+    }
+
     @Override
     R read(C query);
 

@@ -153,7 +153,7 @@ final class ClientEngine implements FailoverConnection.Owner {
     boolean withdraw(ClientAppend append) {
         boolean isWithdrawn = append.withdraw();
         if (isWithdrawn) {
-            limiter.release(append.payload().length);
+            append.releaseFrom(limiter);
             loop.execute(() -> appender.forget(append));
         }
         return isWithdrawn;
@@ -438,7 +438,7 @@ final class ClientEngine implements FailoverConnection.Owner {
 
     private void failUnsent(ClientAppend append, ClosedException why) {
         if (append.withdraw()) {
-            limiter.release(append.payload().length);
+            append.releaseFrom(limiter);
             append.fail(why);
         }
     }

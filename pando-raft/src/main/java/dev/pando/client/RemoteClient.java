@@ -31,6 +31,7 @@ import dev.pando.client.tail.RemoteReplay;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
+import dev.pando.internal.CommandReserves;
 import dev.pando.internal.CompactionIndex;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Interrupts;
@@ -71,6 +72,7 @@ public final class RemoteClient implements PandoClient {
     private final EventLoop loop;
     private final Executor callbacks;
     private final ClientAppendLimiter limiter = new ClientAppendLimiter(MAX_PENDING, MAX_PENDING_BYTES);
+    private final CommandReserves reserves = new CommandReserves();
     private final ClientEngine engine;
     private final ClientGuards guards;
     private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -153,7 +155,7 @@ public final class RemoteClient implements PandoClient {
     @Override
     public <C, R> Machine<C, R> machine(MachineType<C, R> type) {
         Objects.requireNonNull(type, "type");
-        return new RemoteMachine<>(type, this);
+        return new RemoteMachine<>(type, this, false);
     }
 
     /** Submits a command and waits for its encoded {@code CommandOutcome}. */
@@ -166,14 +168,16 @@ public final class RemoteClient implements PandoClient {
      * Submits a command asynchronously. The future completes on the callback thread; cancelling it withdraws the
      * command if it has not been sent.
      */
-    <R> CompletableFuture<R> submitAsync(ClientCommand<R> pending) {
+    <R> CompletableFuture<R> submitAsync(ClientCommand<R> pending, boolean hasReserve) {
         try {
             checkOpen();
             checkSize(pending);
         } catch (RaftException rejected) {
             return CompletableFuture.failedFuture(rejected);
         }
-        if (!limiter.tryAcquire(pending.payload().length)) {
+        if (reserves.tryHold(pending, hasReserve, pending.result())) {
+            pending.bypassLimiter();
+        } else if (!limiter.tryAcquire(pending.payload().length)) {
             return CompletableFuture.failedFuture(
                     isClosed.get()
                             ? closed()
@@ -400,6 +404,10 @@ public final class RemoteClient implements PandoClient {
         checkOpen();
         checkSize(append);
         int size = append.payload().length;
+        if (append.isUrgent()) {
+            append.bypassLimiter(); // the number of blocked threads bounds these commands
+            return;
+        }
         if (resources.isCallbackThread()) {
             // Pending appends complete on this thread, so waiting for capacity here would deadlock.
             limiter.forceAcquire(size);

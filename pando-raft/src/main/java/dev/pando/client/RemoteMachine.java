@@ -7,6 +7,7 @@ import dev.pando.QueryType;
 import dev.pando.client.append.ClientCommand;
 import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.Timeouts;
+import dev.pando.mux.Channel;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -18,8 +19,9 @@ final class RemoteMachine<C, R> extends RemoteQueries<C, R> implements Machine<C
     private final MachineType<C, R> type;
     private final ClientCommand.Target<C, R> target;
     private final RemoteClient client;
+    private final boolean hasReserve;
 
-    RemoteMachine(MachineType<C, R> type, RemoteClient client) {
+    RemoteMachine(MachineType<C, R> type, RemoteClient client, boolean hasReserve) {
         super(
                 type,
                 false,
@@ -32,6 +34,7 @@ final class RemoteMachine<C, R> extends RemoteQueries<C, R> implements Machine<C
         this.type = type;
         this.target = new ClientCommand.Target<>(type);
         this.client = client;
+        this.hasReserve = hasReserve;
     }
 
     @Override
@@ -55,7 +58,12 @@ final class RemoteMachine<C, R> extends RemoteQueries<C, R> implements Machine<C
 
     @Override
     public CompletableFuture<R> submitAsync(C command) {
-        return client.submitAsync(target.shared(command, client.guards().machineFutures));
+        return client.submitAsync(target.shared(command, client.guards().machineFutures), hasReserve);
+    }
+
+    @Override
+    public Machine<C, R> withReserve() {
+        return new RemoteMachine<>(type, client, true);
     }
 
     @Override

@@ -47,6 +47,16 @@ public final class InflightWindow<T extends InflightWindow.Item> {
             return null;
         }
 
+        /** See {@link dev.pando.Codec#isUrgent}. */
+        default boolean isUrgent() {
+            return false;
+        }
+
+        /** Identifies the thread that submitted the command. Two threads may have the same value. */
+        default int caller() {
+            return 0;
+        }
+
         /** Marks the append as sent. Returns false if it was withdrawn and must not get a sequence number. */
         boolean markSent();
     }

@@ -82,6 +82,6 @@ public final class AppendCompleter {
 
     /** Must precede the completion of the future, because a dependent action may append again. */
     private void release(ClientAppend append) {
-        limiter.release(append.payload().length);
+        append.releaseFrom(limiter);
     }
 }

@@ -16,6 +16,9 @@ public abstract sealed class ClientAppend implements InflightWindow.Item permits
     /** How many transmissions in the current session were not rejected. Accessed only on the client's event loop. */
     private int openTransmissions;
 
+    /** Written before the append is shared with another thread. */
+    private boolean bypassesLimiter;
+
     /** The append's progress. The caller's withdrawal races with the loop's send; the first one wins. */
     private enum State {
         /** Not sent, and has no sequence number. */
@@ -42,6 +45,18 @@ public abstract sealed class ClientAppend implements InflightWindow.Item permits
     }
 
     public abstract CompletableFuture<?> result();
+
+    /** Records that the append was admitted without capacity from the limiter. */
+    public final void bypassLimiter() {
+        bypassesLimiter = true;
+    }
+
+    /** Returns the append's capacity, if it holds any. */
+    public final void releaseFrom(ClientAppendLimiter limiter) {
+        if (!bypassesLimiter) {
+            limiter.release(payload.length);
+        }
+    }
 
     public final void fail(RaftException why) {
         result().completeExceptionally(why);

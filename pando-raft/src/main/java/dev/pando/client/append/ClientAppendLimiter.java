@@ -23,6 +23,7 @@ public final class ClientAppendLimiter {
     private int count;
     private long bytes;
     private boolean closed;
+    private boolean isCallerWaiting;
 
     public ClientAppendLimiter(int maxCount, long maxBytes) {
         this.maxCount = maxCount;
@@ -39,6 +40,7 @@ public final class ClientAppendLimiter {
             lock.lockInterruptibly();
             try {
                 while (!closed && !fits(size)) {
+                    isCallerWaiting = true;
                     if (changed.awaitNanos(deadline - System.nanoTime()) <= 0) {
                         throw new TimeoutException();
                     }
@@ -46,6 +48,7 @@ public final class ClientAppendLimiter {
                 add(size);
                 return !closed;
             } finally {
+                isCallerWaiting = false;
                 lock.unlock();
             }
         } finally {
@@ -53,11 +56,11 @@ public final class ClientAppendLimiter {
         }
     }
 
-    /** Acquires capacity if it is available now and the limiter is open. */
+    /** Acquires capacity if it is available now, no caller waits for it, and the limiter is open. */
     public boolean tryAcquire(long size) {
         lock.lock();
         try {
-            boolean isTaken = !closed && fits(size);
+            boolean isTaken = !closed && !isCallerWaiting && fits(size);
             if (isTaken) {
                 add(size);
             }

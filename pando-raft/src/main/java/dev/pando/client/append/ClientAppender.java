@@ -13,6 +13,7 @@ import dev.pando.internal.Commands;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.InflightWindow;
 import dev.pando.internal.ResultChunks;
+import dev.pando.internal.SendQueue;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.util.ArrayDeque;
@@ -58,8 +59,8 @@ public final class ClientAppender {
     private final CommandLimit commands = new CommandLimit();
     private final ResultChunks chunks = new ResultChunks();
 
-    /** Appends that have no sequence number yet, in call order. */
-    private final ArrayDeque<ClientAppend> waiting = new ArrayDeque<>();
+    /** Appends that have no sequence number yet. */
+    private final SendQueue<ClientAppend> waiting = new SendQueue<>();
 
     private final InflightWindow<ClientAppend> window = new InflightWindow<>(MAX_PACKET_BYTES, this::hasCapacity);
     private final RejectedSession rejections = new RejectedSession(window);
@@ -129,7 +130,7 @@ public final class ClientAppender {
         return !isIdle() || keepAlive.isDue();
     }
 
-    /** Queues an append behind all earlier ones. {@link #proceed} sends it. */
+    /** Queues an append. {@link #proceed} sends it. */
     public void add(ClientAppend append) {
         if (append.isWithdrawn()) {
             return; // forget() may already have run

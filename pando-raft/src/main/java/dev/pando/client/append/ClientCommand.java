@@ -13,6 +13,8 @@ import java.util.function.Function;
 public final class ClientCommand<R> extends ClientAppend {
     private final Target<?, ?> target;
     private final int requiredLevel;
+    private final boolean isUrgent;
+    private final int caller = (int) Thread.currentThread().getId();
     private final Function<byte[], R> decoder;
     private final CompletableFuture<R> result;
 
@@ -58,6 +60,7 @@ public final class ClientCommand<R> extends ClientAppend {
         this.target = target;
         // The leader decides on higher levels, because it raises them on demand.
         this.requiredLevel = Math.min(target.type.commands().requiredProtocolLevel(command), ProtocolLevel.AUTOMATIC);
+        this.isUrgent = target.type.commands().isUrgent(command);
         this.decoder = decoder;
         this.result = result;
     }
@@ -70,6 +73,16 @@ public final class ClientCommand<R> extends ClientAppend {
     @Override
     public int machine() {
         return target.id;
+    }
+
+    @Override
+    public boolean isUrgent() {
+        return isUrgent;
+    }
+
+    @Override
+    public int caller() {
+        return caller;
     }
 
     /** The protocol level from which all members can decode the command. */

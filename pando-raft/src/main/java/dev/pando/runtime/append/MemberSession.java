@@ -13,11 +13,11 @@ import dev.pando.internal.AppendBatcher;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.internal.InflightWindow;
+import dev.pando.internal.SendQueue;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.transport.Packet;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -49,7 +49,7 @@ public final class MemberSession {
     private final Consumer<List<CommittedCommands>> resultWaiters;
 
     /** Appends without a sequence number. */
-    private ArrayDeque<PendingAppend<?>> unsent = new ArrayDeque<>();
+    private SendQueue<PendingAppend<?>> unsent = new SendQueue<>();
 
     /** Appends that are numbered but not yet applied. They are applied in order, so the window has no gaps. */
     private final InflightWindow<PendingAppend<?>> window = new InflightWindow<>(MAX_PACKET_BYTES, this::hasCapacity);
@@ -384,7 +384,7 @@ public final class MemberSession {
     /** Shrinks the buffers that are empty. */
     public void trim() {
         if (unsent.isEmpty()) {
-            unsent = new ArrayDeque<>();
+            unsent = new SendQueue<>();
         }
         window.trim();
         batcher.trim();

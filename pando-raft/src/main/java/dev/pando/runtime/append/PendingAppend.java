@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 /**
  * An append that the application made through this member and that has not completed yet. It is also the caller's
  * future: the calling thread creates it, and the node's loop sends it. It is the only object allocated per entry;
- * shared state lives elsewhere, so that it takes 32 bytes.
+ * shared state lives elsewhere, so that it takes 32 bytes, or 40 for a command.
  *
  * <p>However the append ends, it releases its bytes in {@link PendingBytesLimiter} exactly once, before the caller is
  * notified. A caller that appends again at once therefore finds the capacity free.

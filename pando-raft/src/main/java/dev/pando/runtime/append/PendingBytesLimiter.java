@@ -63,6 +63,11 @@ public final class PendingBytesLimiter {
         }
     }
 
+    /** Returns whether a caller is blocked, which asynchronous callers would starve if they took the capacity. */
+    public boolean hasWaiters() {
+        return waiting > 0;
+    }
+
     public long pendingBytes() {
         return bytes.get();
     }

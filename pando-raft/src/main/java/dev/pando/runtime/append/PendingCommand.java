@@ -8,6 +8,8 @@ import dev.pando.internal.Commands;
 /** A {@link PendingAppend} of a state machine command. It completes with the command's result. */
 public final class PendingCommand<R> extends PendingAppend<R> {
     private final Target<?, R> target;
+    private final boolean isUrgent;
+    private final int caller = (int) Thread.currentThread().getId();
 
     /** What all commands for one state machine of a member share. */
     public static final class Target<C, R> {
@@ -27,12 +29,14 @@ public final class PendingCommand<R> extends PendingAppend<R> {
         }
 
         public PendingCommand<R> pending(C command) {
-            return new PendingCommand<>(this, Commands.encode(type, command));
+            return new PendingCommand<>(
+                    this, Commands.encode(type, command), type.commands().isUrgent(command));
         }
     }
 
-    private PendingCommand(Target<?, R> target, byte[] payload) {
+    private PendingCommand(Target<?, R> target, byte[] payload, boolean isUrgent) {
         super(payload);
+        this.isUrgent = isUrgent;
         this.target = target;
     }
 
@@ -44,6 +48,16 @@ public final class PendingCommand<R> extends PendingAppend<R> {
     @Override
     PendingBytesLimiter limiter() {
         return target.limiter;
+    }
+
+    @Override
+    public boolean isUrgent() {
+        return isUrgent;
+    }
+
+    @Override
+    public int caller() {
+        return caller;
     }
 
     /** Completes the future with the state machine's outcome. */

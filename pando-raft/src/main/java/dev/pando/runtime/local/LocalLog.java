@@ -15,6 +15,7 @@ import dev.pando.Replay;
 import dev.pando.Snapshot;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.BufferedListener;
+import dev.pando.internal.CommandReserves;
 import dev.pando.internal.CompactionIndex;
 import dev.pando.internal.Failures;
 import dev.pando.internal.Futures;
@@ -57,6 +58,7 @@ public final class LocalLog implements Log {
     private final MemberLoops loops;
     private final int maxEntryBytes;
     private final PendingBytesLimiter limiter;
+    private final CommandReserves reserves = new CommandReserves();
     private final long appendTimeoutMs;
 
     private final Object lock = new Object();
@@ -122,7 +124,7 @@ public final class LocalLog implements Log {
     @Override
     public CompletableFuture<Appended> appendAsync(byte[] payload) {
         checkNoStateMachines();
-        return submitAsync(new PendingPayload(limiter, payload));
+        return submitAsync(new PendingPayload(limiter, payload), false);
     }
 
     <C, R> PendingCommand.Target<C, R> target(MachineType<C, R> type) {
@@ -133,8 +135,12 @@ public final class LocalLog implements Log {
         loops.guard.check();
         check(command.payload());
         long deadlineNanos = System.nanoTime() + Timeouts.toNanos(timeout);
-        awaitCapacity(command.payload().length, deadlineNanos);
-        enqueue(command);
+        if (command.isUrgent()) {
+            addToBatch(command); // the number of blocked threads bounds these commands
+        } else {
+            awaitCapacity(command.payload().length, deadlineNanos);
+            enqueue(command);
+        }
         try {
             return await(command, deadlineNanos);
         } catch (RuntimeException e) {
@@ -143,10 +149,12 @@ public final class LocalLog implements Log {
         }
     }
 
-    <T> CompletableFuture<T> submitAsync(PendingAppend<T> append) {
+    <T> CompletableFuture<T> submitAsync(PendingAppend<T> append, boolean hasReserve) {
         byte[] payload = append.payload();
         check(payload);
-        if (limiter.tryAcquire(held(payload.length))) {
+        if (reserves.tryHold(append, hasReserve, append)) {
+            addToBatch(append);
+        } else if (!limiter.hasWaiters() && limiter.tryAcquire(held(payload.length))) {
             enqueue(append);
         } else {
             append.fail(new OverloadedException(
@@ -225,6 +233,10 @@ public final class LocalLog implements Log {
     /** Adds the append to the next batch. Its capacity must already be reserved. */
     private void enqueue(PendingAppend<?> append) {
         append.setReservedBytes(held(append.payload().length));
+        addToBatch(append);
+    }
+
+    private void addToBatch(PendingAppend<?> append) {
         if (!components.memberSession.batcher().add(append)) {
             RaftException reason = Objects.requireNonNull(closed);
             append.fail(new ClosedException(reason.getMessage() + " The payload was not appended.", reason));

@@ -16,6 +16,7 @@ final class LocalMachine<C, R> extends LocalQueries<C, R> implements Machine<C, 
     private final PendingCommand.Target<C, R> target;
     private final LocalLog log;
     private final long timeoutMs;
+    private final boolean hasReserve;
 
     LocalMachine(MachineType<C, R> type, LocalLog log, LocalSync sync, StateMachineRunner runner, long timeoutMs) {
         super(type, false, sync, runner.reader());
@@ -23,6 +24,16 @@ final class LocalMachine<C, R> extends LocalQueries<C, R> implements Machine<C, 
         this.target = log.target(type);
         this.log = log;
         this.timeoutMs = timeoutMs;
+        this.hasReserve = false;
+    }
+
+    private LocalMachine(LocalMachine<C, R> withoutReserve) {
+        super(withoutReserve);
+        this.type = withoutReserve.type;
+        this.target = withoutReserve.target;
+        this.log = withoutReserve.log;
+        this.timeoutMs = withoutReserve.timeoutMs;
+        this.hasReserve = true;
     }
 
     @Override
@@ -42,7 +53,12 @@ final class LocalMachine<C, R> extends LocalQueries<C, R> implements Machine<C, 
 
     @Override
     public CompletableFuture<R> submitAsync(C command) {
-        return log.submitAsync(target.pending(command));
+        return log.submitAsync(target.pending(command), hasReserve);
+    }
+
+    @Override
+    public Machine<C, R> withReserve() {
+        return new LocalMachine<>(this);
     }
 
     @Override

@@ -31,6 +31,10 @@ class LocalQueries<Q, A> implements Queries<Q, A> {
         this.reader = reader;
     }
 
+    LocalQueries(LocalQueries<Q, A> original) {
+        this(original.machine, original.isTyped, original.sync, original.reader);
+    }
+
     /** Returns the handle for the same state machine's separate query type. */
     final <T, U> Queries<T, U> typed() {
         return new LocalQueries<>(machine, true, sync, reader);

@@ -55,6 +55,19 @@ class ClientAppendLimiterTest {
     }
 
     @Test
+    void asynchronousCallerDoesNotOvertakeABlockedOne() throws Exception {
+        assertThat(room.tryAcquire(10)).isTrue();
+        Waiting large = new Waiting(95);
+        large.awaitBlocked();
+
+        assertThat(room.tryAcquire(1)).isFalse();
+
+        room.release(10);
+        assertThat(large.task.get()).isTrue();
+        assertThat(room.tryAcquire(1)).isTrue();
+    }
+
+    @Test
     void closingLetsEverybodyGo() throws Exception {
         assertThat(room.acquire(100, 0)).isTrue();
         Waiting first = new Waiting(1);
