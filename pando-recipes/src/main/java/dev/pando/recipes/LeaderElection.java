@@ -102,8 +102,8 @@ public final class LeaderElection {
         }
         LockCommand.TryLock attempt =
                 new LockCommand.TryLock(text(election, "election"), text(candidate, "candidate"), leaseMs);
-        Candidacy candidacy =
-                new Candidacy(locks, attempt, required(listener, "listener"), required(executor, "executor"), timer);
+        Candidacy candidacy = new Candidacy(
+                locks.withReserve(), attempt, required(listener, "listener"), required(executor, "executor"), timer);
         candidacy.begin();
         return candidacy;
     }

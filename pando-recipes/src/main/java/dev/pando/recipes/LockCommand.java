@@ -85,6 +85,11 @@ sealed interface LockCommand {
         private Format() {}
 
         @Override
+        public boolean isUrgent(LockCommand command) {
+            return command instanceof Renew || command instanceof Unlock;
+        }
+
+        @Override
         public int requiredProtocolLevel(LockCommand command) {
             if (command instanceof SetQuota || command instanceof SessionAcquire || command instanceof LeaveLines) {
                 return QuotaChange.LEVEL;

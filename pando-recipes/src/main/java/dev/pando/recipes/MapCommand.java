@@ -170,6 +170,11 @@ sealed interface MapCommand {
         private Format() {}
 
         @Override
+        public boolean isUrgent(MapCommand command) {
+            return command instanceof SetQuota;
+        }
+
+        @Override
         public int requiredProtocolLevel(MapCommand command) {
             if (command instanceof SetQuota) {
                 return QuotaChange.LEVEL;

@@ -97,7 +97,7 @@ final class MapReader {
             }
             checkRetry(retries);
             forward(
-                    machine.submitAsync(NO_CHANGE),
+                    machine.withReserve().submitAsync(NO_CHANGE),
                     result,
                     applied -> follow(machine.readAsync(query, Consistency.LINEARIZABLE), query, retries + 1, result));
         });
@@ -131,7 +131,7 @@ final class MapReader {
     synchronized CompletableFuture<?> persistHistory() {
         if (persistence == null || persistence.isCompletedExceptionally()) {
             persistence = maySubmit
-                    ? Calls.start(() -> machine.submitAsync(new MapCommand.PersistHistory()))
+                    ? Calls.start(() -> machine.withReserve().submitAsync(new MapCommand.PersistHistory()))
                     : CompletableFuture.completedFuture(null);
         }
         return persistence;

@@ -117,6 +117,15 @@ sealed interface QueueCommand {
         private Format() {}
 
         @Override
+        public boolean isUrgent(QueueCommand command) {
+            return command instanceof Renew
+                    || command instanceof Done
+                    || command instanceof GiveBack
+                    || command instanceof GiveBackLater
+                    || command instanceof UndoTake;
+        }
+
+        @Override
         public int requiredProtocolLevel(QueueCommand command) {
             if (command instanceof SetQuota) {
                 return QuotaChange.LEVEL;

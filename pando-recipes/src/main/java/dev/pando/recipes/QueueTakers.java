@@ -37,7 +37,7 @@ final class QueueTakers {
     private final List<Taker> deferred = new ArrayList<>();
 
     QueueTakers(Machine<QueueCommand, QueueCommand.Result> machine, Supplier<LeaseTimer> timers) {
-        this.machine = machine;
+        this.machine = machine.withReserve();
         this.timers = timers;
     }
 

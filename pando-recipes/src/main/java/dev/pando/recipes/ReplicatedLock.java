@@ -107,7 +107,7 @@ public final class ReplicatedLock {
                 text(owner, "owner"),
                 Durations.toMs(lease, "lease", LeaseRenewer.MIN_LEASE_MS),
                 Durations.toMs(timeout, "timeout", 0));
-        return new LockAcquisition(machine, request, timer);
+        return new LockAcquisition(machine.withReserve(), request, timer);
     }
 
     /**
@@ -204,6 +204,11 @@ public final class ReplicatedLock {
     private static LockAttempt attempt(LockCommand.Result result) {
         return new LockAttempt(
                 result.done(), Objects.requireNonNull(result.holder(), "A lock must have a holder after tryLock."));
+    }
+
+    /** See {@link Machine#withReserve}. */
+    ReplicatedLock withReserve() {
+        return new ReplicatedLock(machine.withReserve());
     }
 
     String describe() {

@@ -59,6 +59,11 @@ final class TimedMachine<C, R> implements Machine<C, R> {
     }
 
     @Override
+    public Machine<C, R> withReserve() {
+        return new TimedMachine<>(machine.withReserve(), defaultTimeout);
+    }
+
+    @Override
     public R read(C query) {
         return read(query, Consistency.LINEARIZABLE);
     }

@@ -37,7 +37,9 @@ final class CarelessCallsTest {
     /** Returns an implementation whose every method returns what the supplier does. */
     private static <T> T fake(Class<T> type, Supplier<Object> result) {
         return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> result.get()));
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, method, args) -> method.getName().equals("withReserve") ? proxy : result.get()));
     }
 
     @SuppressWarnings("unchecked") // the fake ignores its type arguments

@@ -52,6 +52,9 @@ final class QueueTakersTest {
     private Machine<QueueCommand, QueueCommand.Result> machine() {
         return (Machine<QueueCommand, QueueCommand.Result>) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Machine.class}, (proxy, method, args) -> {
+                    if (method.getName().equals("withReserve")) {
+                        return proxy;
+                    }
                     calls.add(new Call(args[0], new CompletableFuture<>()));
                     CompletableFuture<Object> response = calls.getLast().response;
                     return method.getName().equals("read") ? failLikeTheFirstRelease() : response;

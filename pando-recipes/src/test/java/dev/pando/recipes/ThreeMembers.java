@@ -216,6 +216,7 @@ final class ThreeMembers<C, R> implements Machine.Owner {
                 getClass().getClassLoader(),
                 new Class<?>[] {dev.pando.Machine.class},
                 (proxy, method, args) -> switch (method.getName()) {
+                    case "withReserve" -> proxy;
                     case "submitAsync" -> client.submit(type, (C) args[0]);
                     case "readAsync" -> client.read(type, (C) args[0], (Consistency) args[1]);
                     case "awaitAsync" -> client.queries(type).awaitAsync((C) args[0], (Duration) args[1]);
