@@ -5,7 +5,8 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Decides when a member takes a snapshot of its state machines and compacts the log that the snapshot covers.
+ * Decides when a member takes a snapshot of its state machines and compacts the log that the snapshot covers. When disk
+ * space is short, a member compacts earlier, unless its policy is {@link #never}.
  *
  * @apiNote Application API.
  * @since 0.1

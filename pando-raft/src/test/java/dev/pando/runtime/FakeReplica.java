@@ -44,7 +44,7 @@ public final class FakeReplica {
                 Environment.class, (proxy, method, args) -> method.getName().equals("loop") ? loop : null);
         MemberLoops loops = new MemberLoops(environment, "replica", false);
         resources = new NodeResources(
-                config, environment, loops, store, null, log, 1, List.of(), new CompletableFuture<>());
+                config, environment, loops, store, null, null, log, 1, List.of(), new CompletableFuture<>());
         node = fake(NodeContext.class, (proxy, method, args) -> switch (method.getName()) {
             case "loop" -> loop;
             case "log" -> log;

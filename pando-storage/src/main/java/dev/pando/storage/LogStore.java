@@ -98,6 +98,14 @@ public interface LogStore extends AutoCloseable {
      */
     default void seal(long upTo) throws IOException {}
 
+    /** Like {@link #seal} for all entries, but preallocates as little as possible, because disk space is short. */
+    default void shrink() throws IOException {}
+
+    /** Returns about how much disk space {@link #shrink} and a compaction of all entries would free. */
+    default long reclaimableBytes() {
+        return 0;
+    }
+
     /**
      * Stops serving all entries that the current snapshot covers. Used instead of {@link #compact} when some of them
      * are corrupt and no other member has them any more. Called by the log writer.

@@ -227,7 +227,16 @@ public final class MemberBootstrap {
             }
             IdentityStore identityStore = new IdentityStore(loops, directory, identity, log);
             NodeResources resources = new NodeResources(
-                    config, environment, loops, store, identityStore, log, incarnation, via, new CompletableFuture<>());
+                    config,
+                    environment,
+                    loops,
+                    store,
+                    environment.diskBudget(path, loops.node),
+                    identityStore,
+                    log,
+                    incarnation,
+                    via,
+                    new CompletableFuture<>());
             RaftNode node = new RaftNode(resources);
             CompletableFuture<Void> closed = loops.snapshotsGuard.newFuture();
             LocalMember member = new LocalMember(node, resources, closed);
@@ -238,7 +247,7 @@ public final class MemberBootstrap {
                             .anyMatch(machine -> CommandValidator.callsApplication(machine.type()))) {
                 loops.isolateCodecs();
             }
-            DirectoryWatchdog watchdog = new DirectoryWatchdog(node, loops, directory);
+            DirectoryWatchdog watchdog = new DirectoryWatchdog(node, loops, directory, resources.diskBudget());
             if (environment.watchesDataDirectory()) {
                 watchdog.schedule();
             }

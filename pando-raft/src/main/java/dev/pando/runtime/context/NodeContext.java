@@ -71,7 +71,7 @@ public interface NodeContext {
     /** Whether the last applied entry belongs to the current term. */
     boolean hasAppliedOwnTerm();
 
-    /** Whether so much is waiting to be written to disk that the node should accept no more entries. */
+    /** Whether writes to disk or compaction lag so far that the node should accept no more entries. */
     boolean isFarBehind();
 
     /** Whether the member is this one, or has responded to this leader within the last election timeout. */

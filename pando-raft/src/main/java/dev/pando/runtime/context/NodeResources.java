@@ -1,5 +1,6 @@
 package dev.pando.runtime.context;
 
+import dev.pando.runtime.env.DiskBudget;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.MemberLoops;
@@ -22,6 +23,7 @@ public record NodeResources(
         Environment environment,
         MemberLoops loops,
         LogStore store,
+        DiskBudget diskBudget,
         IdentityStore identity,
         MemberLogger log,
         long incarnation,

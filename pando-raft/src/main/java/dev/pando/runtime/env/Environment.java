@@ -10,6 +10,7 @@ import dev.pando.storage.journal.DeferredSync;
 import dev.pando.storage.journal.JournalEvent;
 import dev.pando.storage.journal.JournalOptions;
 import dev.pando.transport.Transport;
+import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -116,6 +117,11 @@ public interface Environment extends AutoCloseable {
     /** The member's shares of the budgets of its host. Always the same instance. */
     default ReplicaBudgets budgets() {
         return ReplicaBudgets.UNSHARED;
+    }
+
+    /** Returns the budget for the log in a data directory. A host's replicas share one. */
+    default DiskBudget diskBudget(Path directory, EventLoop clock) {
+        return new DiskBudget(disk(), directory, clock::nanoTime);
     }
 
     /** Returns 64 random bits that are good enough for ids. Never 0. */

@@ -11,6 +11,7 @@ import dev.pando.internal.Interrupts;
 import dev.pando.mux.Multiplexer;
 import dev.pando.runtime.bootstrap.ListenAddresses;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.runtime.env.DiskBudget;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.HostBudgets;
 import dev.pando.runtime.env.LoopKind;
@@ -33,6 +34,7 @@ final class HostResources {
     final HostOptions hostOptions;
     final HostLogger log;
     final HostBudgets budgets;
+    final DiskBudget diskBudget;
     final MemberTotals totals = new MemberTotals();
     final MemberSubscribers subscribers;
     final HostDirectory directory;
@@ -79,6 +81,7 @@ final class HostResources {
             String bind = toBind(listen);
             directory = openDirectory(dataDir(listen));
             cleanup.push(this::closeDirectory);
+            diskBudget = environment.diskBudget(directory.path(), summaries);
             journal = options.isEphemeral()
                     ? HostJournal.none(directory, log)
                     : HostJournal.open(environment, directory, log, fail);

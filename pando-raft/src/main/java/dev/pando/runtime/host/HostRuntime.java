@@ -62,6 +62,7 @@ public final class HostRuntime {
         resources.watchdog.start(() -> {
             awake.next().forEach(this::checkFiles);
             quiescent.next().forEach(this::checkFiles);
+            resources.diskBudget.check();
         });
     }
 

@@ -5,6 +5,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.GroupNames;
 import dev.pando.runtime.env.CoreObserver;
+import dev.pando.runtime.env.DiskBudget;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;
 import dev.pando.runtime.env.ReplicaBudgets;
@@ -14,6 +15,7 @@ import dev.pando.storage.host.ReplicaRecord;
 import dev.pando.storage.journal.DeferredSync;
 import dev.pando.storage.journal.JournaledDisk;
 import dev.pando.transport.Transport;
+import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -123,6 +125,11 @@ final class ReplicaEnvironment implements Environment {
     @Override
     public ReplicaBudgets budgets() {
         return budgets;
+    }
+
+    @Override
+    public DiskBudget diskBudget(Path directory, EventLoop clock) {
+        return host.diskBudget;
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.pando.runtime.node;
 
 import dev.pando.core.Event;
 import dev.pando.core.RaftCore;
+import dev.pando.core.Ready;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
@@ -16,6 +17,7 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.context.OperatorEntries;
 import dev.pando.runtime.env.CoreObserver;
+import dev.pando.runtime.env.DiskBudget;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.SnapshotListener;
 import java.util.List;
@@ -28,13 +30,25 @@ final class CommitPipeline implements SnapshotListener {
     private final NodeContext node;
     private final IdentityStore identity;
     private final CoreObserver observer;
+    private final DiskBudget diskBudget;
     private final NodeComponents components;
 
     CommitPipeline(NodeContext node, NodeResources resources, NodeComponents components) {
         this.node = node;
         this.identity = resources.identity();
         this.observer = resources.environment().observer();
+        this.diskBudget = resources.diskBudget();
         this.components = components;
+    }
+
+    /** Called on the writer's loop. */
+    void wrote(List<Ready.Persist> batch) {
+        observer.wrote(batch);
+        long bytes = 0;
+        for (Ready.Persist persist : batch) {
+            bytes += Entries.bytesOf(persist.entries());
+        }
+        diskBudget.wrote(bytes);
     }
 
     void persisted(Event event) {

@@ -44,6 +44,7 @@ import dev.pando.runtime.snapshot.CompactionRequests;
 import dev.pando.runtime.snapshot.ExportServer;
 import dev.pando.runtime.snapshot.LogCompactor;
 import dev.pando.runtime.snapshot.LogRetention;
+import dev.pando.runtime.snapshot.PressureCompaction;
 import dev.pando.runtime.snapshot.SnapshotInstaller;
 import dev.pando.runtime.snapshot.SnapshotRouter;
 import dev.pando.runtime.statemachine.SkipHandler;
@@ -112,6 +113,7 @@ public final class NodeComponents {
     final SnapshotInstaller installer;
     final ExportServer exports;
     final LogRetention retention;
+    final @Nullable PressureCompaction pressure;
     final StatusPoller poller;
     final ClusterHealth health;
     final VoterChecks voterChecks;
@@ -142,7 +144,7 @@ public final class NodeComponents {
                 resources.environment().deferredSync(),
                 config.core().maxUncommittedBytes() + config.core().maxInflightBytes(),
                 monitor.writeTimes(),
-                resources.environment().observer()::wrote,
+                pipeline::wrote,
                 pipeline::persisted,
                 node::send,
                 node::storageFailed);
@@ -196,13 +198,14 @@ public final class NodeComponents {
         lifecycle = new MembershipLifecycle(
                 node, resources, memberSession, requests, peers, level, dialer, seedGate, health);
         addressUpdater = new AddressUpdater(node, lifecycle, level, requests);
-        compactor = new LogCompactor(node, resources, monitor, repairCoordinator, pipeline);
+        compactor = new LogCompactor(node, resources, monitor, repairCoordinator, pipeline, peers::isOpen);
         haltedCompaction = new HaltedCompaction(node, resources, dialer, health, compactor);
         machines = config.options().machines().isEmpty()
                 ? null
                 : new StateMachineRunner(
                         node, resources, monitor, repairCoordinator, compactor, this::copySnapshot, this::toClient);
         retention = new LogRetention(node, resources, compactor, repairCoordinator);
+        pressure = machines == null ? null : new PressureCompaction(node, resources, compactor, machines);
         compactions = new CompactionRequests(
                 node, resources, compactor, retention, machines == null ? null : machines.snapshots()::takeNow);
         appends = new AppendRouter(node, sessions, memberSession, validator, seedGate, peers, machines);

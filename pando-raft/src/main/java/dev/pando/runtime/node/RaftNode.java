@@ -112,6 +112,9 @@ public final class RaftNode implements NodeContext {
         if (components.machines != null) {
             components.machines.begin();
         }
+        if (components.pressure != null) {
+            components.pressure.start();
+        }
         components.applier.advance(core.commitIndex(), List.of());
         if (quiescence == null) {
             scheduleTick();
@@ -330,7 +333,9 @@ public final class RaftNode implements NodeContext {
 
     @Override
     public boolean isFarBehind() {
-        return components.writer.isFarBehind() || components.memory.isDiskBacklogFull();
+        return components.writer.isFarBehind()
+                || components.memory.isDiskBacklogFull()
+                || (components.pressure != null && components.pressure.isPaused());
     }
 
     @Override
@@ -392,6 +397,9 @@ public final class RaftNode implements NodeContext {
         components.exports.close();
         components.repairCoordinator.close();
         components.haltedCompaction.close();
+        if (components.pressure != null) {
+            components.pressure.close();
+        }
         components.peers.close();
         stopListener.stopped(reason, cause);
     }

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Keeps the entries that backups in progress still need from being compacted. A backup loses that protection only if
- * the disk is full, or if the backup has stalled and the log has outgrown {@code catchUpLogBytes}. Runs on the node's
+ * disk space runs out, or if the backup has stalled and the log has outgrown {@code catchUpLogBytes}. Runs on the node's
  * event loop.
  */
 public final class BackupRetention {
@@ -71,7 +71,7 @@ public final class BackupRetention {
                         "The log is no longer kept for the backup of the client at {}, which may fail: {}.",
                         client.remoteAddress(),
                         isDiskFull
-                                ? "this member's disk is full"
+                                ? "this member's disk is full or nearly so"
                                 : "the client has read nothing for " + STALL_MINUTES
                                         + " minutes, and the log has grown beyond " + maxLogBytes + " bytes");
         return true;

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Decides when a leader postpones compaction for a member that is fetching a snapshot or the entries after it. Without
@@ -15,20 +16,25 @@ import java.util.function.LongSupplier;
  * the node's event loop.
  */
 final class CatchUpRetention {
-    /** A member that is unresponsive for this many election timeouts no longer holds back compaction. */
+    /** The log kept for an absent member is released by the next snapshot, or after this many election timeouts. */
     private static final int UNRESPONSIVE_ELECTION_TIMEOUTS = 10;
 
     private final NodeContext node;
     private final LongSupplier logBytes;
+    private final Predicate<MemberId> isConnected;
     private final long maxLogBytes;
     private final LogThrottle throttle;
 
     /** The members that are catching up, each with the index that it is assumed to reach without the older log. */
     private final Map<MemberId, Long> catchingUp = new TreeMap<>();
 
+    /** The followers at the last tick. */
+    private List<FollowerStatus> previous = List.of();
+
     private boolean isDiskFull;
 
-    CatchUpRetention(NodeContext node, LongSupplier logBytes) {
+    CatchUpRetention(NodeContext node, LongSupplier logBytes, Predicate<MemberId> isConnected) {
+        this.isConnected = isConnected;
         this.node = node;
         this.logBytes = logBytes;
         this.maxLogBytes = node.config().options().catchUpLogBytes();
@@ -46,13 +52,34 @@ final class CatchUpRetention {
                 .noneMatch(follower -> follower.member().equals(member) && isStillBehind(follower, snapshotIndex)));
         for (FollowerStatus follower : followers) {
             if (follower.state() == FollowerStatus.State.SNAPSHOT
-                    && follower.hasAnswered()
-                    && follower.silentTicks() < node.config().electionTicks()) {
+                    && isPresent(follower)
+                    && hasJustResponded(follower)) {
                 catchingUp.putIfAbsent(follower.member(), snapshotIndex);
             } else if (catchingUp.containsKey(follower.member())) {
                 catchingUp.merge(follower.member(), follower.matchIndex(), Math::max);
             }
         }
+        previous = followers;
+    }
+
+    private boolean isPresent(FollowerStatus follower) {
+        return follower.hasAnswered()
+                && follower.silentTicks() < node.config().electionTicks()
+                && isConnected.test(follower.member());
+    }
+
+    /** A member that has just gone down may need a snapshot before it counts as unresponsive. */
+    private boolean hasJustResponded(FollowerStatus follower) {
+        return previous.stream()
+                .anyMatch(before ->
+                        before.member().equals(follower.member()) && follower.silentTicks() <= before.silentTicks());
+    }
+
+    /** Stops waiting for the members that are down. Called with each new snapshot. */
+    void releaseAbsent() {
+        node.core().followers().stream()
+                .filter(follower -> !isPresent(follower))
+                .forEach(follower -> catchingUp.remove(follower.member()));
     }
 
     private boolean isStillBehind(FollowerStatus follower, long snapshotIndex) {
@@ -64,11 +91,15 @@ final class CatchUpRetention {
 
     /** Whether compaction must wait. */
     boolean isHolding() {
-        return !catchingUp.isEmpty() && !isDiskFull && logBytes.getAsLong() <= maxLogBytes;
+        return !catchingUp.isEmpty() && !isDiskFull && !isOverLimit();
+    }
+
+    boolean isOverLimit() {
+        return logBytes.getAsLong() > maxLogBytes;
     }
 
     /** Warns of members whose progress a compaction has overtaken. They start over with a newer snapshot. */
-    void compacted(long baseIndex) {
+    void compacted(long baseIndex, boolean wasOverLimit) {
         List<MemberId> overtaken = catchingUp.entrySet().stream()
                 .filter(member -> member.getValue() < baseIndex)
                 .map(Map.Entry::getKey)
@@ -82,11 +113,13 @@ final class CatchUpRetention {
                             String.join(
                                     ", ",
                                     overtaken.stream().map(MemberId::brief).toList()),
-                            isDiskFull ? "this leader's disk is full" : "the log grew beyond " + maxLogBytes + " bytes",
-                            isDiskFull
-                                    ? "Free disk space."
-                                    : "Raise catchUpLogBytes (--catch-up-log), raise the snapshot rate or the link's"
-                                            + " bandwidth, or write less.");
+                            wasOverLimit
+                                    ? "the log grew beyond " + maxLogBytes + " bytes"
+                                    : "this leader's disk is full or nearly so",
+                            wasOverLimit
+                                    ? "Raise catchUpLogBytes (--catch-up-log), raise the snapshot rate or the link's"
+                                            + " bandwidth, or write less."
+                                    : "Free disk space.");
         }
     }
 }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,14 +75,15 @@ public final class LogCompactor {
             NodeResources resources,
             NodeMonitor monitor,
             CorruptionListener corruption,
-            SnapshotListener listener) {
+            SnapshotListener listener,
+            Predicate<MemberId> isConnected) {
         this.node = node;
         this.monitor = monitor;
         this.corruption = corruption;
         this.listener = listener;
         this.resources = resources;
         this.store = resources.store();
-        this.retention = new CatchUpRetention(node, store::logBytes);
+        this.retention = new CatchUpRetention(node, store::logBytes, isConnected);
         this.backups = new BackupRetention(node, store::logBytes);
         SnapshotStore.Snapshot current = store.snapshots().current();
         snapshotIndex = current == null ? 0 : current.point().index();
@@ -159,6 +161,14 @@ public final class LogCompactor {
         } else {
             deleteSegments(() -> complete(done, null));
         }
+    }
+
+    /** Like {@link #deleteCovered}, but keeps nothing for followers or backups, because the disk is nearly full. */
+    void deleteAllCovered(CompletableFuture<Void> done) {
+        backups.limit(snapshotIndex);
+        backups.tick(true);
+        previousSnapshotIndex = snapshotIndex;
+        deleteSegments(() -> complete(done, null));
     }
 
     /** Returns whether segments are kept for a backup or a member that is catching up. Called on the node's loop. */
@@ -290,6 +300,7 @@ public final class LogCompactor {
             previousSnapshotIndex = snapshotIndex;
             snapshotIndex = current.point().index();
             monitor.tookSnapshot(current);
+            retention.releaseAbsent();
         }
         corruption.onNewSnapshot();
         deleteCovered(done);
@@ -309,12 +320,13 @@ public final class LogCompactor {
         isPostponed = false;
         long wanted = Math.max(previousSnapshotIndex, Math.min(snapshotIndex, minFollowerMatchIndex()));
         long upTo = backups.limit(wanted);
+        boolean isOverLimit = retention.isOverLimit();
         resources.loops().writer.execute(() -> {
             try {
                 long base = store.compact(upTo);
                 node.loop().execute(() -> {
                     if (!node.isStopped()) {
-                        retention.compacted(base);
+                        retention.compacted(base, isOverLimit);
                         listener.compacted(base);
                         listener.diskSpaceFreed();
                     }
@@ -327,7 +339,7 @@ public final class LogCompactor {
     }
 
     /** Returns the lowest match index of the responsive followers, or {@code Long.MAX_VALUE} if there are none. */
-    private long minFollowerMatchIndex() {
+    long minFollowerMatchIndex() {
         long min = Long.MAX_VALUE;
         for (FollowerStatus follower : node.core().followers()) {
             if (follower.hasAnswered() && follower.silentTicks() < node.config().electionTicks()) {

@@ -25,6 +25,7 @@ import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.LogCompactor;
+import dev.pando.runtime.snapshot.PressureCompaction;
 import dev.pando.transport.Packet;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +48,11 @@ import org.slf4j.event.Level;
  * loop, and are called on the node's event loop unless they say otherwise.
  */
 public final class StateMachineRunner
-        implements CommandResultSource, MachineProgress, MachineHealth, DivergenceDetector.Machines {
+        implements CommandResultSource,
+                MachineProgress,
+                MachineHealth,
+                DivergenceDetector.Machines,
+                PressureCompaction.Machines {
     private final NodeContext node;
     private final IdentityStore identity;
     private final CorruptionListener corruption;
@@ -157,6 +163,19 @@ public final class StateMachineRunner
     @Override
     public Progress progress() {
         return progress;
+    }
+
+    @Override
+    public boolean canSnapshot() {
+        return !isRestoring
+                && !isReplaying()
+                && halts.isEmpty()
+                && !machines.used().isEmpty();
+    }
+
+    @Override
+    public void snapshot(CompletableFuture<Void> done) {
+        snapshots.takeNow(done);
     }
 
     @Override

@@ -256,10 +256,28 @@ public final class SegmentedLog implements LogStore {
     }
 
     @Override
+    public long reclaimableBytes() {
+        int firstBytes = directory.options().firstSegmentBytes();
+        if (lastIndex == baseIndex) {
+            return 0;
+        }
+        return firstBytes == 0 ? chain.bytes() : Math.max(0, chain.bytesWithPreallocated() - firstBytes);
+    }
+
+    @Override
+    public void shrink() throws IOException {
+        seal(Long.MAX_VALUE, true);
+    }
+
+    @Override
     public void seal(long upTo) throws IOException {
+        seal(upTo, false);
+    }
+
+    private void seal(long upTo, boolean shrinks) throws IOException {
         checkUsable();
         try {
-            writer.seal(upTo);
+            writer.seal(upTo, shrinks);
             recordNewSegment();
         } catch (StorageFullException e) {
             // The entries stay in the active segment.

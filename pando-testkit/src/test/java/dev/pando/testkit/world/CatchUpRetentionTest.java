@@ -117,4 +117,28 @@ final class CatchUpRetentionTest {
 
         assertThat(logBytes()).isLessThan(kept / 2);
     }
+
+    @Test
+    void aMemberThatGoesDownDuringItsTransferPostponesNoLaterCompaction() {
+        startTransfer(OPTIONS);
+        write(4);
+
+        behind.crash();
+        write(2);
+
+        assertThat(logBytes()).isLessThan(3L * ENTRY_BYTES);
+    }
+
+    @Test
+    void aMemberThatHasJustBeenCutOffPostponesNoCompaction() {
+        cluster = SimulatedCluster.of(3, 1, OPTIONS);
+        leader = cluster.leader();
+        cluster.cutOff(cluster.othersThan(leader).get(0), List.of(leader));
+
+        for (int i = 0; i < 20; i++) {
+            cluster.await(member(leader).log().appendAsync(new byte[ENTRY_BYTES]));
+            cluster.await(member(leader).log().compactAsync(applied(leader), List.of()));
+            assertThat(logBytes()).isLessThan(4L * ENTRY_BYTES);
+        }
+    }
 }

@@ -64,6 +64,11 @@ public final class SegmentChain {
         return bytes;
     }
 
+    /** Like {@link #bytes}, but includes the unused part of the active segment. */
+    public synchronized long bytesWithPreallocated() {
+        return bytes() + active.header().segmentBytes() - active.index().endOffset();
+    }
+
     /** Returns the last index of the newest sealed segment with no entry after this index, or else the base index. */
     public synchronized long boundaryUpTo(long upTo) {
         long boundary = base().index();

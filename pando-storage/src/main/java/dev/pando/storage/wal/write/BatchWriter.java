@@ -53,13 +53,15 @@ public final class BatchWriter {
     private final WriteCounts counts;
 
     private final LargeWriteDetector largeWrites;
-    private final SegmentSizes sizes;
     private final SpareSchedule spareSchedule;
     private final SegmentSpace space;
     private final FormatSelector formats;
 
     private final TermIndex terms;
     private final NavigableMap<Long, LogEntry> configurations;
+    /** Adapted to the free disk space with each new segment, and when the disk is full. */
+    private SegmentSizes sizes;
+
     private LogEnd end;
     private long commitIndex;
 
@@ -81,7 +83,7 @@ public final class BatchWriter {
         this.frames = new FrameWriter(
                 chain, found.tail().scan().lastCrc(), found.tail().scan().lastBlock(), isOneOfMany());
         this.largeWrites = new LargeWriteDetector(options.unfilledFrom());
-        this.sizes = SegmentSizes.of(options);
+        this.sizes = spares.sizes();
         this.spareSchedule = new SpareSchedule(isOneOfMany());
         this.space = new SegmentSpace(spares, isOneOfMany());
         spares.setSparseWanted(isSparseWanted());
@@ -173,6 +175,7 @@ public final class BatchWriter {
         } catch (StorageFullException e) {
             List<BatchLayout.Step> withReserve = batch.mayUseReserve() ? place(batch, end, true) : steps;
             if (!BatchLayout.newSegments(withReserve).isEmpty()) {
+                sizes = spares.sizes();
                 throw e;
             }
             options.notices()
@@ -255,7 +258,7 @@ public final class BatchWriter {
         Deque<SegmentPreallocator.Spare> taken = new ArrayDeque<>();
         try {
             for (long minBytes : BatchLayout.newSegments(steps)) {
-                taken.add(spares.take(minBytes));
+                taken.add(spares.takeSized(minBytes));
             }
             if (!taken.isEmpty()) {
                 spares.resetAttempts();
@@ -327,6 +330,7 @@ public final class BatchWriter {
     private void moveTo(ActiveSegment next, int headerCrc, SegmentPreallocator.Spare spare) {
         frames.moveTo(next, headerCrc);
         space.moveTo(spare);
+        sizes = spares.sizes();
     }
 
     /** Durably turns a spare into the segment with this header, and opens it. */
@@ -364,15 +368,20 @@ public final class BatchWriter {
     /**
      * Seals the active segment if it holds an entry up to this index.
      *
+     * @param shrinks whether the next segment has the smallest size
      * @throws StorageFullException if the disk is full; nothing has changed
      */
-    public void seal(long upTo) throws IOException {
+    public void seal(long upTo, boolean shrinks) throws IOException {
         if (Math.min(upTo, end.index()) < chain.active().header().firstIndex()) {
             return;
         }
         Map.@Nullable Entry<Long, LogEntry> configuration = configurations.lastEntry();
         int headerBytes = SegmentHeader.lengthWith(configuration == null ? null : configuration.getValue());
-        roll(end.index() + 1, nextFormat(null), spares.take(sizes.after(frames.position(), headerBytes, 0)));
+        long bytes = spares.sizes().after(shrinks ? 0 : frames.position(), headerBytes, 0);
+        if (shrinks) {
+            spares.deleteReadyAbove(bytes);
+        }
+        roll(end.index() + 1, nextFormat(null), spares.takeSized(bytes));
         settle();
     }
 
@@ -469,7 +478,7 @@ public final class BatchWriter {
     public void settle() throws IOException {
         spareSchedule.becameIdle();
         if (isOneOfMany()) {
-            spares.deleteReady();
+            spares.deleteReadyAbove(0);
             sealedSegments.releaseIntact();
         }
         ActiveSegment active = chain.active();

@@ -184,11 +184,16 @@ public final class SegmentPreallocator implements AutoCloseable {
         }
     }
 
-    /** Deletes the spare that is ready, if any. */
-    void deleteReady() {
+    /** Returns the segment sizes that suit the disk's free space now. */
+    SegmentSizes sizes() {
+        return SegmentSizes.of(options).within(usableBytes());
+    }
+
+    /** Deletes the spare that is ready, if it is larger than this. */
+    void deleteReadyAbove(long bytes) {
         Spare unused;
         synchronized (this) {
-            unused = ready.pollFirst();
+            unused = ready.isEmpty() || ready.getFirst().bytes() <= bytes ? null : ready.removeFirst();
         }
         if (unused != null) {
             deleteQuietly(unused.path());
@@ -201,7 +206,12 @@ public final class SegmentPreallocator implements AutoCloseable {
      * @throws StorageFullException if the disk is full
      */
     public Spare take(long minBytes) throws IOException {
-        long bytes = Math.max(minBytes, SegmentSizes.of(options).firstBytes());
+        return takeSized(Math.max(minBytes, sizes().firstBytes()));
+    }
+
+    /** Like {@link #take}, for a size that the caller has chosen from {@link #sizes}. */
+    Spare takeSized(long bytes) throws IOException {
+
         @Nullable Spare prepared = null;
         synchronized (this) {
             // Waiting for the spare in progress is faster than creating a second one.

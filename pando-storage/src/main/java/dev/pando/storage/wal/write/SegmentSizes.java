@@ -14,10 +14,23 @@ record SegmentSizes(int firstBytes, int maxBytes) {
     private static final int MAX_RESERVE_BYTES = 64 << 10;
     private static final int RESERVE_DIVISOR = 16;
 
+    /** A segment takes at most this fraction of the free disk space, or else the size below. */
+    private static final int FREE_SPACE_DIVISOR = 16;
+
+    private static final int MIN_REDUCED_BYTES = 1 << 20;
+
     static SegmentSizes of(LogOptions options) {
         int max = options.segmentBytes();
         return new SegmentSizes(
                 options.firstSegmentBytes() == 0 ? max : Math.min(options.firstSegmentBytes(), max), max);
+    }
+
+    /** Returns the sizes for a disk with this much free space, which is negative if unknown. */
+    SegmentSizes within(long usableBytes) {
+        long limit = Math.max(MIN_REDUCED_BYTES, Long.highestOneBit(usableBytes / FREE_SPACE_DIVISOR));
+        return usableBytes < 0
+                ? this
+                : new SegmentSizes((int) Math.min(firstBytes, limit), (int) Math.min(maxBytes, limit));
     }
 
     /**

@@ -1,0 +1,106 @@
+package dev.pando.testkit.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.CompactionPolicy;
+import dev.pando.MemberEvent;
+import dev.pando.Raft;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Hosts whose disks are far smaller than the logs that the compaction policy allows. */
+final class DiskPressureTest {
+    private static final int MIB = 1 << 20;
+    private static final byte[] VALUE = new byte[16 << 10];
+
+    private HostScenario s;
+
+    private void start(int hosts, List<String> groups) {
+        s = HostScenario.of(
+                hosts,
+                1,
+                Raft.options(),
+                group -> group.equals("never")
+                        ? LastValue.OPTIONS.compaction(CompactionPolicy.never())
+                        : LastValue.OPTIONS);
+        groups.forEach(group -> s.grow(group));
+    }
+
+    private static void leaveFree(SimulatedHost host, long bytes) {
+        host.disk().setCapacity(host.disk().used() + bytes);
+    }
+
+    /** Submits all commands at once. */
+    private void write(List<String> groups, int bytesEach) {
+        List<CompletableFuture<?>> writes = new ArrayList<>();
+        for (int i = 0; i < bytesEach / VALUE.length; i++) {
+            groups.forEach(group -> writes.add(HostScenario.member(s.host(0), group)
+                    .machine(LastValue.TYPE)
+                    .submitAsync(VALUE)));
+        }
+        writes.forEach(s::await);
+    }
+
+    private static long events(SimulatedHost host, String group, MemberEvent.Kind kind) {
+        return HostScenario.member(host, group).status().events().stream()
+                .filter(event -> event.kind() == kind)
+                .count();
+    }
+
+    @Test
+    @Tag("slow")
+    void manySmallLogsNeverFillTheDisk() {
+        List<String> groups = IntStream.range(0, 40).mapToObj(i -> "g" + i).toList();
+        start(1, groups);
+        leaveFree(s.host(0), 16 * MIB);
+
+        for (int round = 0; round < 40; round++) {
+            write(groups, VALUE.length);
+        }
+
+        assertThat(groups).allMatch(group -> events(s.host(0), group, MemberEvent.Kind.FULL_DISK) == 0);
+    }
+
+    @Test
+    void aFollowerWithASmallDiskCompactsAlone() {
+        start(2, List.of("a"));
+        leaveFree(s.host(1), 4 * MIB);
+
+        for (int round = 0; round < 48; round++) {
+            write(List.of("a"), MIB / 8);
+        }
+
+        assertThat(events(s.host(1), "a", MemberEvent.Kind.FULL_DISK)).isZero();
+        assertThat(events(s.host(1), "a", MemberEvent.Kind.SNAPSHOT_TAKEN)).isBetween(2L, 16L);
+        assertThat(events(s.host(0), "a", MemberEvent.Kind.SNAPSHOT_TAKEN)).isZero();
+    }
+
+    @Test
+    void theLargestIdleLogIsCompactedOnceWhenOtherFilesFillTheDisk() {
+        List<String> groups = List.of("small", "large", "never");
+        start(1, groups);
+        SimulatedHost host = s.host(0);
+        write(List.of("small"), MIB / 8);
+        write(List.of("large", "never"), MIB);
+        s.awaitSilence();
+        long used = host.disk().used();
+
+        leaveFree(host, 2 * MIB);
+        s.runFor(15_000);
+        long steps = s.steps("large");
+        Set<Path> files = host.disk().files().keySet();
+        s.runFor(120_000);
+
+        assertThat(host.disk().used()).isLessThan(used - MIB * 3 / 4);
+        assertThat(groups.stream().map(group -> events(host, group, MemberEvent.Kind.SNAPSHOT_TAKEN)))
+                .containsExactly(0L, 1L, 0L);
+        assertThat(s.steps("large")).isEqualTo(steps);
+        assertThat(host.disk().files().keySet()).isEqualTo(files);
+    }
+}

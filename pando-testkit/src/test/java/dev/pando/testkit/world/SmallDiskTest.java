@@ -1,0 +1,60 @@
+package dev.pando.testkit.world;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.CompactionPolicy;
+import dev.pando.MemberEvent;
+import dev.pando.Raft;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.testkit.hosts.LastValue;
+import org.junit.jupiter.api.Test;
+
+/** Members whose disks are smaller than a default segment. */
+final class SmallDiskTest {
+    private static final int DISK_BYTES = 8 << 20;
+
+    private static void writeMoreThanTheDiskHolds(SimulatedCluster cluster, Machine leader) {
+        for (int i = 0; i < 100; i++) {
+            cluster.await(
+                    SimulatedCluster.member(leader).machine(LastValue.TYPE).submitAsync(new byte[100_000]));
+        }
+        assertThat(SimulatedCluster.member(leader).status().events())
+                .extracting(MemberEvent::kind)
+                .contains(MemberEvent.Kind.SNAPSHOT_TAKEN)
+                .doesNotContain(MemberEvent.Kind.FULL_DISK);
+    }
+
+    @Test
+    void aMemberWithDefaultSizesNeverFillsItsDisk() {
+        SimulatedCluster cluster = SimulatedCluster.of(1, 1, LastValue.OPTIONS.segmentBytes(64 << 10));
+        Machine only = cluster.leader();
+        only.disk().setCapacity(DISK_BYTES);
+        cluster.restart(only, options -> options.segmentBytes(Raft.options().segmentBytes()));
+
+        writeMoreThanTheDiskHolds(cluster, only);
+    }
+
+    @Test
+    void theLogKeptForASlowTransferIsReleasedBeforeTheDiskFills() {
+        SimulatedCluster cluster = SimulatedCluster.of(
+                3,
+                1,
+                LastValue.OPTIONS
+                        .segmentBytes(64 << 10)
+                        .snapshotBytesPerSecond(256 << 10)
+                        .compaction(CompactionPolicy.bySize(500_000)));
+        Machine leader = cluster.leader();
+        Machine behind = cluster.othersThan(leader).get(0);
+        behind.crash();
+        for (int i = 0; i < 3; i++) {
+            cluster.await(
+                    SimulatedCluster.member(leader).machine(LastValue.TYPE).submitAsync(new byte[1_000_000]));
+            cluster.runFor(1_000);
+        }
+        cluster.up(behind, MemberBootstrap.Intent.RESUME);
+        cluster.runFor(300);
+        leader.disk().setCapacity(DISK_BYTES);
+
+        writeMoreThanTheDiskHolds(cluster, leader);
+    }
+}
