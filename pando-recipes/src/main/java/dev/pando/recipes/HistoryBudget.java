@@ -15,7 +15,8 @@ final class HistoryBudget {
     static final HistoryBudget READ = new HistoryBudget(Runtime.getRuntime().maxMemory() / 8);
 
     /** For the process's other changes, which let a first watch start from a version that its caller has just read. */
-    static final HistoryBudget UNREAD = new HistoryBudget(4 << 20);
+    static final HistoryBudget UNREAD =
+            new HistoryBudget(Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 32));
 
     private final long maxBytes;
 

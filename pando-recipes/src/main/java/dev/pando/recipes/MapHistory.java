@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * proves that the cluster has none.
  */
 final class MapHistory {
-    /** The size of the changes that a snapshot includes, and that a map keeps until it is first watched. */
+    /** The size of the changes that a snapshot includes. */
     static final long SNAPSHOT_BYTES = 2 << 20;
 
     private static final long NONE = -1;
@@ -78,7 +78,7 @@ final class MapHistory {
         MapChange change = new MapChange(version, changesInVersion++, key, before, after, isExpiry);
         long rangeBytes;
         synchronized (this) {
-            recent.add(change, isPersistent() ? RangeLogs.MAX_BYTES : SNAPSHOT_BYTES);
+            recent.add(change, RangeLogs.MAX_BYTES);
             ranges.expire(context.timeMs());
             rangeBytes = ranges.add(context, change);
         }
@@ -108,9 +108,9 @@ final class MapHistory {
                 ChangeLog source =
                         ranges.covering(range, Math.min(after, version)).orElse(recent);
                 if (source.oldestVersion() > after && !areEvictedChangesOutside(range, after)) {
-                    throw onLost.apply(recent.oldestVersion());
+                    throw onLost.apply(Math.min(recent.oldestVersion(), (own == null ? recent : own).oldestVersion()));
                 }
-                addedBytes = ranges.start(range, Math.min(after, version), source);
+                addedBytes = ranges.start(range, Math.max(restoredAt, Math.min(after, version)), source);
             }
             result = reader.apply(Objects.requireNonNull(ranges.read(range)).after(after));
         }

@@ -2,15 +2,21 @@ package dev.pando.recipes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pando.CommandContext;
 import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.MachineType;
+import dev.pando.Usage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** A map's state machine on the test's thread, behind its codecs. Each command takes the next log index, from 1. */
@@ -23,17 +29,72 @@ final class DirectMap implements Machine<MapCommand, MapCommand.Result> {
     /** If set, every query fails with this exception. */
     @Nullable RuntimeException failure;
 
-    private final List<BooleanSupplier> waiting = new ArrayList<>();
-    private MapMachine machine = newMachine();
+    private final List<Map.Entry<String, BooleanSupplier>> waiting = new ArrayList<>();
+    private final HistoryBudget budget;
+    private MapMachine machine;
+
+    /** The keys that the last entry has woken. */
+    private Predicate<String> isWoken = key -> false;
+
+    DirectMap() {
+        this(new HistoryBudget(Long.MAX_VALUE));
+    }
+
+    DirectMap(HistoryBudget budget) {
+        this.budget = budget;
+        machine = newMachine(budget);
+    }
+
+    private CommandContext nextContext() {
+        index++;
+        isWoken = key -> false;
+        return new CommandContext() {
+            @Override
+            public long index() {
+                return index;
+            }
+
+            @Override
+            public long timeMs() {
+                return timeMs;
+            }
+
+            @Override
+            public RandomGenerator random() {
+                return new SplittableRandom(index);
+            }
+
+            @Override
+            public void wake(String key) {
+                isWoken = isWoken.test(key) ? isWoken : isWoken.or(key::equals);
+            }
+
+            @Override
+            public void wakeAll() {
+                isWoken = key -> true;
+            }
+        };
+    }
+
+    Usage usage() {
+        return machine.usage().orElseThrow();
+    }
 
     static MapMachine newMachine() {
-        return new MapMachine(new MapWatch() {
-            @Override
-            public void changed(String key, Optional<MapValue> value) {}
+        return newMachine(new HistoryBudget(Long.MAX_VALUE));
+    }
 
-            @Override
-            public void replaced() {}
-        });
+    private static MapMachine newMachine(HistoryBudget budget) {
+        return new MapMachine(
+                new MapWatch() {
+                    @Override
+                    public void changed(String key, Optional<MapValue> value) {}
+
+                    @Override
+                    public void replaced() {}
+                },
+                budget,
+                budget);
     }
 
     static byte[] bytes(String text) {
@@ -50,7 +111,7 @@ final class DirectMap implements Machine<MapCommand, MapCommand.Result> {
 
     /** Replaces the state machine with one that is restored from a snapshot. */
     void restore(byte[] snapshot) {
-        machine = newMachine();
+        machine = newMachine(budget);
         Twins.restore(machine, snapshot);
         wake();
     }
@@ -58,15 +119,21 @@ final class DirectMap implements Machine<MapCommand, MapCommand.Result> {
     /** Applies a timer entry. */
     void advanceTo(long nowMs) {
         timeMs = nowMs;
-        machine.onDeadline(new ScriptedContext(++index, timeMs));
-        wake();
+        machine.onDeadline(nextContext());
+        wake(isWoken);
     }
 
     /** Runs the waiting queries again, and returns how many still wait. */
     int wake() {
-        List<BooleanSupplier> due = List.copyOf(waiting);
+        return wake(key -> true);
+    }
+
+    private int wake(Predicate<String> keys) {
+        List<Map.Entry<String, BooleanSupplier>> due = List.copyOf(waiting);
         waiting.clear();
-        due.stream().filter(query -> !query.getAsBoolean()).forEach(waiting::add);
+        due.stream()
+                .filter(query -> !(keys.test(query.getKey()) && query.getValue().getAsBoolean()))
+                .forEach(waiting::add);
         return waiting.size();
     }
 
@@ -85,8 +152,8 @@ final class DirectMap implements Machine<MapCommand, MapCommand.Result> {
 
     @Override
     public MapCommand.Result submit(MapCommand command) {
-        MapCommand.Result result = received(machine.apply(new ScriptedContext(++index, timeMs), sent(command)));
-        wake();
+        MapCommand.Result result = received(machine.apply(nextContext(), sent(command)));
+        wake(isWoken);
         return result;
     }
 
@@ -130,7 +197,7 @@ final class DirectMap implements Machine<MapCommand, MapCommand.Result> {
             return result.isDone();
         };
         if (!attempt.getAsBoolean()) {
-            waiting.add(attempt);
+            waiting.add(Map.entry(machine.waitKey(query).orElseThrow(), attempt));
         }
         return result;
     }

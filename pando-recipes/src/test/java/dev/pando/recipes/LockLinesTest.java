@@ -91,7 +91,7 @@ final class LockLinesTest {
         Twins.restore(machine, hex.parseHex(format2));
         apply(3, 1, new LockCommand.Unlock("l", 1));
         assertThat(holder()).isEqualTo(new LockHolder("b", 2, 101));
-        assertThatThrownBy(() -> Twins.restore(machine, new byte[] {3})).hasMessageContaining("has format 3");
+        assertThatThrownBy(() -> Twins.restore(machine, new byte[] {4})).hasMessageContaining("has format 4");
     }
 
     @Test

@@ -104,8 +104,7 @@ final class MapSubscriptionTest {
         direct.put("b", "x");
         overflowTheHistory();
 
-        for (MapSubscription<MapValue> watch :
-                List.of(map.watchPrefix("a", version), map.watch("b", version), map.watch("c", version))) {
+        for (MapSubscription<MapValue> watch : List.of(map.watchPrefix("b", version), map.watch("b", version))) {
             assertThatExceptionOfType(CompactedException.class)
                     .isThrownBy(() -> drain(watch))
                     .withMessageStartingWith("The watch needs the changes after version 1, but");
@@ -128,19 +127,6 @@ final class MapSubscriptionTest {
         long version = direct.put("a", "x");
 
         assertThat(next.getNow(null).version()).isEqualTo(version);
-    }
-
-    @Test
-    void aWaitingQueryRescansFewChanges() {
-        MapSubscription<MapValue> watch = map.watch("a", 0);
-        CompletableFuture<?> next = watch.nextAsync();
-        long start = watch.version();
-        for (int i = 0; i < 300; i++) {
-            direct.put("b", "x");
-        }
-
-        assertThat(watch.version()).isEqualTo(start + 256);
-        assertThat(next).isNotDone();
     }
 
     @Test

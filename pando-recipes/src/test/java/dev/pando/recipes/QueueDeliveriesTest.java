@@ -149,7 +149,7 @@ final class QueueDeliveriesTest {
         Twins.restore(machine, hex.parseHex(format2));
         assertThat(deadLetters(0, 9)).containsExactly("2 x1");
         assertThat(machine.nextDeadlineMs()).isEqualTo(9);
-        assertThatThrownBy(() -> Twins.restore(machine, new byte[] {3})).hasMessageContaining("has format 3");
+        assertThatThrownBy(() -> Twins.restore(machine, new byte[] {4})).hasMessageContaining("has format 4");
     }
 
     @Test

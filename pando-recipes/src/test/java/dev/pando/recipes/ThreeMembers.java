@@ -55,6 +55,8 @@ final class ThreeMembers<C, R> implements Machine.Owner {
 
     private int crashes;
 
+    private Machine lastClient;
+
     /** @param factory gives the machine of the member of a number: 0, 1 or 2 */
     ThreeMembers(long seed, MachineType<C, R> type, Function<Integer, StateMachine<C, R>> factory) {
         this.type = type;
@@ -156,10 +158,19 @@ final class ThreeMembers<C, R> implements Machine.Owner {
                 new ArrayList<>(machines.stream().map(Machine::address).toList());
         Collections.rotate(via, -firstMember);
         List<ThreadlessClient> started = new ArrayList<>();
-        world.machine(this)
-                .startClient(
-                        (loop, transport) -> started.add(new ThreadlessClient(loop, transport, random.split(), via)));
+        lastClient = world.machine(this);
+        lastClient.startClient(
+                (loop, transport) -> started.add(new ThreadlessClient(loop, transport, random.split(), via)));
         return started.get(0);
+    }
+
+    /** Returns the host of the client that was started last. */
+    Machine lastClient() {
+        return lastClient;
+    }
+
+    LocalMember member(int number) {
+        return member(machines.get(number));
     }
 
     long nowNanos() {
@@ -234,6 +245,18 @@ final class ThreeMembers<C, R> implements Machine.Owner {
 
     void crash(int number) {
         machines.get(number).crash();
+    }
+
+    /** Resumes all members, and then crashes the leader. */
+    void crashLeader() {
+        resume();
+        runUntil(() -> machines.stream().anyMatch(machine -> member(machine).isLeader()), "there is a leader");
+        machines.stream()
+                .filter(machine -> member(machine).isLeader())
+                .findFirst()
+                .orElseThrow()
+                .crash();
+        crashes++;
     }
 
     /** Cuts a member off from the other members. */

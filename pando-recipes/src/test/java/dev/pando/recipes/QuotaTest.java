@@ -1,0 +1,156 @@
+package dev.pando.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.Member;
+import dev.pando.NotDoneException;
+import dev.pando.PandoClient;
+import dev.pando.QuotaExceededException;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.Usage;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class QuotaTest {
+    private static final byte[] VALUE = new byte[38];
+
+    /** The size of {@link #VALUE} under a key of one character. */
+    private static final int KEY_BYTES = 200;
+
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+
+    private final DirectMap direct = new DirectMap();
+    private final ReplicatedMap map = direct.map;
+
+    private void limit(long bytes) {
+        direct.submit(new MapCommand.SetQuota(new QuotaChange(false, bytes)));
+    }
+
+    private static void assertRejected(Runnable write) {
+        assertThatThrownBy(write::run).isInstanceOf(QuotaExceededException.class);
+    }
+
+    @Test
+    void mapRejectsOnlyTheWriteThatExceedsItsQuota() {
+        limit(2 * KEY_BYTES);
+        map.put("a", VALUE);
+        map.put("b", VALUE);
+
+        assertThatThrownBy(() -> map.put("a", new byte[39]))
+                .hasMessage(
+                        "Quota exceeded. The map takes 400 bytes, and this write needs 1 more, but its quota is 400 bytes."
+                                + " Nothing has changed. Remove data, or raise the quota.");
+        assertThat(map.putIfAbsent("a", new byte[99]).done()).isFalse();
+        assertThat(direct.usage()).isEqualTo(new Usage(400, 400, false));
+    }
+
+    @Test
+    void mapAboveItsQuotaAllowsOverwritesRemovalsAndExpiry() {
+        List.of("a", "b", "c").forEach(key -> map.put(key, VALUE));
+        limit(0);
+
+        map.put("a", VALUE, 10);
+        map.put("b", new byte[0]);
+        map.remove("c");
+        direct.advanceTo(10);
+
+        assertThat(direct.usage().bytes()).isEqualTo(KEY_BYTES - VALUE.length);
+    }
+
+    @Test
+    void transactionCountsItsNetGrowthAndIsRejectedAsAWhole() {
+        map.put("a", VALUE);
+        limit(KEY_BYTES);
+
+        assertThat(map.transaction().put("b", VALUE).remove("a").commit().done())
+                .isTrue();
+        assertRejected(() ->
+                map.transaction().remove("b").put("c", VALUE).put("d", VALUE).commit());
+        assertThat(map.list("", 9).entries()).containsOnlyKeys("b");
+    }
+
+    @Test
+    void snapshotHasFormatThreeOnlyWhileAQuotaIsSet() {
+        limit(7);
+        byte[] golden = HexFormat.of().parseHex("030000000000000007ffffffffffffffff0100");
+        assertThat(direct.snapshot()).isEqualTo(golden);
+        direct.restore(golden);
+        assertThat(direct.usage()).isEqualTo(new Usage(0, 7, false));
+
+        limit(QuotaChange.UNSET);
+        assertThat(direct.snapshot()).containsExactly(1, 0);
+    }
+
+    private static RaftOptions options() {
+        return ReplicatedLock.register(ReplicatedQueue.register(Raft.options().ephemeral(), "q"), "l");
+    }
+
+    @Test
+    void queueCountsItemsUntilTheyAreDoneOrDiscarded() {
+        try (Member member = options().start("127.0.0.1:0");
+                PandoClient client = PandoClient.connect(member.self().address())) {
+            ReplicatedQueue queue = ReplicatedQueue.of(client, "q").withTimeout(MINUTE);
+            queue.limitDeliveries(1);
+            assertThat(member.committedProtocolLevel()).isEqualTo(2);
+            assertThat(queue.quota().set(400)).isEqualTo(new Usage(0, 400, false));
+            assertThat(member.committedProtocolLevel()).isEqualTo(3);
+            long dead = queue.offer(new byte[40]);
+            queue.offer(new byte[40]);
+            queue.giveBack(queue.take(MINUTE).orElseThrow().token());
+            QueueItem taken = queue.take(MINUTE).orElseThrow();
+
+            assertRejected(() -> queue.offer(new byte[0]));
+            queue.done(taken.token());
+            queue.discard(dead);
+            assertThat(member.usage()).containsEntry("q", new Usage(0, 400, false));
+        }
+    }
+
+    @Test
+    void fullLockTableRenewsAndReleasesAndAnExplicitQuotaOverridesTheDefault() {
+        try (Member member = options().start("127.0.0.1:0")) {
+            ReplicatedLock locks = ReplicatedLock.of(member, "l");
+            locks.quota().set(Usage.UNLIMITED);
+            locks.quota().setDefaultAsync(1).join();
+            long token = locks.tryLock("a", "o", MINUTE).holder().token();
+            assertThat(locks.quota().reset()).isEqualTo(new Usage(324, 1, true));
+
+            assertRejected(() -> locks.tryLock("b", "o", MINUTE));
+            assertRejected(() -> locks.acquire("a", "o", MINUTE, MINUTE));
+            assertThat(locks.renew("a", token, MINUTE)).isTrue();
+            assertThat(locks.unlock("a", token)).isTrue();
+        }
+    }
+
+    @Test
+    void memberAtLevelTwoPreventsQuotasButNotLocks() {
+        try (Member seed = options().start("127.0.0.1:0");
+                Member older = options()
+                        .maxProtocolLevel(2)
+                        .join("127.0.0.1:0", seed.self().address())) {
+            ReplicatedLock locks = ReplicatedLock.of(seed, "l");
+
+            assertThatThrownBy(() -> locks.quota().set(1))
+                    .isInstanceOf(NotDoneException.class)
+                    .hasMessageContaining("needs protocol level 3");
+            locks.acquire("a", "o", MINUTE, MINUTE).orElseThrow().close();
+            assertThat(older.committedProtocolLevel()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void firstQuotaCanBeSetWhileTheFormerLeaderIsDown() {
+        ThreeMembers<MapCommand, MapCommand.Result> members =
+                new ThreeMembers<>(1, ReplicatedMap.type("m"), number -> DirectMap.newMachine());
+        members.runFor(1_000);
+        members.crash(0);
+
+        assertThat(members.await(
+                        ReplicatedMap.of(members.member(1), "m").quota().setAsync(5)))
+                .isEqualTo(new Usage(0, 5, false));
+    }
+}
