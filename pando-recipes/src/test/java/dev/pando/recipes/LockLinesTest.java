@@ -73,6 +73,21 @@ final class LockLinesTest {
 
     /** These bytes are stored in users' logs and snapshots, and must never change. */
     @Test
+    void formerPlaceIsNotResumedOnceALaterOneHoldsTheLock() {
+        LockCommand.Acquire request = new LockCommand.Acquire("l", "o", 100, 100);
+        machine.apply(new ScriptedContext(5, 0), request);
+
+        assertThat(machine.apply(new ScriptedContext(8, 0), new LockCommand.SessionAcquire(request, 4))
+                        .holder()
+                        .token())
+                .isEqualTo(8);
+        assertThat(machine.apply(new ScriptedContext(9, 0), new LockCommand.SessionAcquire(request, 6))
+                        .holder()
+                        .token())
+                .isEqualTo(6);
+    }
+
+    @Test
     void goldenFormats() {
         HexFormat hex = HexFormat.of();
         assertThat(hex.formatHex(LockCommand.CODEC.encode(new LockCommand.Acquire("l", "b", 100, 7))))

@@ -30,6 +30,7 @@ final class Catalogue {
                     MixedReadMutants.ALL,
                     HealthMutants.ALL,
                     PagingMutants.ALL,
+                    RecipeResourceMutants.ALL,
                     RecipeMutants.ALL,
                     HttpMutants.ALL,
                     GroupClientMutants.ALL,

@@ -14,7 +14,7 @@ final class PagingMutants {
             Mutant.of(
                     "watch-skip-counts-from-the-querys-start",
                     "A watch loses changes after a full response.",
-                    RECIPES.edit("MapQueries", "i - history.firstAfter(complete)", "i - start")),
+                    RECIPES.edit("MapQueries", "- 1, change.ordinal(),", "- 1, later.indexOf(change),")),
             Mutant.of(
                     "paging-watch-returns-half-a-transaction",
                     "A transaction that spans two responses becomes two events.",
@@ -38,8 +38,8 @@ final class PagingMutants {
                     "Later pages of a listing show changes made after the first page.",
                     RECIPES.edit(
                             "MapQueries",
-                            "pageOf(query, version, version)",
-                            "pageOf(query, history.version(), version)")),
+                            "pageOf(query, version, version, later)",
+                            "pageOf(query, history.version(), version, List.of())")),
             Mutant.of(
                     "paging-listing-ends-at-the-size-limit",
                     "A page that reaches the size limit has no cursor.",

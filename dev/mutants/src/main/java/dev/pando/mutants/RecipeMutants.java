@@ -31,7 +31,7 @@ final class RecipeMutants {
             Mutant.of(
                     "recipe-lock-expiry-skips-the-waiters",
                     "An expired lock stays free although it has waiters.",
-                    RECIPES.edit("LockMachine", "-> grantToNext(context, name)", "-> {}")),
+                    RECIPES.edit("LockMachine", "grantToNext(context, name);", "")),
             Mutant.of(
                     "recipe-lock-restore-keeps-the-waiters",
                     "A member that installs a snapshot grants a lock to a waiter that has left.",

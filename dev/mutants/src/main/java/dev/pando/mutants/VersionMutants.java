@@ -14,7 +14,7 @@ final class VersionMutants {
             Mutant.of(
                     "l4-level-rises-before-all-know-it",
                     "The protocol level is raised although a member does not know the next one.",
-                    CORE.edit("Membership", "!event.knownBy().contains(follower.member) || ", "")),
+                    CORE.edit("Membership", "!event.knownBy().contains(follower.member)", "false")),
             Mutant.of(
                     "l4-level-rises-whatever-others-say",
                     "The leader takes all members for knowing the protocol levels that it knows.",
