@@ -59,7 +59,7 @@ public interface Codec<T> {
 
     /**
      * Returns the {@linkplain Status#protocolLevel protocol level} from which all members can decode a command; 1 by
-     * default. Unless the cluster has committed that level, submitting the command fails with {@link NotDoneException}.
+     * default. If the cluster cannot reach that level, submitting the command fails with {@link NotDoneException}.
      * Only state machines that are released with Pando need this.
      */
     default int requiredProtocolLevel(T command) {

@@ -2,6 +2,7 @@ package dev.pando;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,7 +19,8 @@ import java.util.Optional;
  * @param canCommit whether an append could be committed now, as far as the reporting member knows
  * @param rosterIndex the index of the entry that defines the list of members
  * @param protocolLevel the cluster's current protocol level; a Pando version that does not support it cannot take part.
- *     It rises automatically once all members support the next level. Only {@link Member#status} may show a
+ *     It rises to 2 once all members support that, and further when a command needs it. Only
+ *     {@link Member#status} may show a
  *     level that is not committed yet
  * @param members the voters, learners and read replicas, sorted by id
  * @param machines the status of the reporting member's state machines, or empty if it has none
@@ -111,11 +113,14 @@ public record Status(
     }
 
     /**
-     * Returns the highest protocol level that any member is known to support. The cluster reaches that level once all
+     * Returns the highest protocol level that any member is known to support, of those that need no command. The
+     * cluster reaches that level once all
      * members support it; {@link MemberStatus#protocolLevel} shows which ones do not.
      */
     public int nextProtocolLevel() {
-        return members.stream().mapToInt(MemberStatus::protocolLevel).reduce(protocolLevel, Math::max);
+        return members.stream()
+                .mapToInt(member -> Math.min(member.protocolLevel(), ProtocolLevel.AUTOMATIC))
+                .reduce(protocolLevel, Math::max);
     }
 
     /**

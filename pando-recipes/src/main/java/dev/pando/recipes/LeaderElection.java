@@ -122,6 +122,11 @@ public final class LeaderElection {
         return locks.holderAsync(text(election, "election"), consistency);
     }
 
+    /** Returns the quota of these elections, like {@link ReplicatedLock#quota}. */
+    public Quota quota() {
+        return locks.quota();
+    }
+
     @Override
     public String toString() {
         return "LeaderElection[" + locks.describe() + "]";

@@ -115,8 +115,8 @@ final class MapHistoryTest {
             if (random.nextInt(100) == 0) {
                 direct.restore(direct.snapshot());
             }
-            KeyRange range =
-                    new KeyRange(KeyRange.Kind.values()[random.nextInt(3)], Integer.toString(random.nextInt(80), 4));
+            KeyRange range = new KeyRange(
+                    List.of(KeyRange.Kind.values()).get(random.nextInt(3)), Integer.toString(random.nextInt(80), 4));
             long after = Math.max(0, direct.index - random.nextInt(150));
             try {
                 if (range.kind() == KeyRange.Kind.LISTING) {

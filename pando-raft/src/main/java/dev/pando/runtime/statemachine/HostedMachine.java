@@ -169,7 +169,7 @@ final class HostedMachine<C, R> {
     /** See {@link StateMachine#commandIfAbandoned}. */
     record Cleanup<C>(MachineType<C, ?> type, C command) {
         CompletableFuture<?> submitTo(Member member) {
-            return Async.start(() -> member.machine(type).submitAsync(command));
+            return Async.start(() -> member.machine(type).withReserve().submitAsync(command));
         }
     }
 
