@@ -75,6 +75,22 @@ final class CommandsTest {
     }
 
     @Test
+    void smallPacketsInFlightDoNotDelayAFullBatch() {
+        ClientEngine client = world.connected(world.a);
+        numbered(0, 100).forEach(line -> world.await(submit(client, line)));
+        world.a.script((connection, packet) -> packet instanceof Packet.Append);
+
+        for (String line : numbered(0, 50)) {
+            submit(client, line);
+            world.scheduler.runFor(2_000_000);
+        }
+
+        assertThat(world.a.heard(Packet.Append.class).stream().skip(100 + 16))
+                .extracting(packet -> packet.payloads().size())
+                .containsExactly(24);
+    }
+
+    @Test
     void aRefusalOfTheMachineIsAResult() {
         ClientEngine client = world.connected(world.a);
         assertThat(world.failure(submit(client, "!")))

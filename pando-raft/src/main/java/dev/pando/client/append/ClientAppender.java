@@ -41,6 +41,9 @@ public final class ClientAppender {
     /** The limit on packets in flight. Further payloads wait and so form batches without a timer. */
     private static final int MAX_PACKETS_IN_FLIGHT = 16;
 
+    /** So many waiting commands are worth a packet beyond that limit. */
+    private static final int FULL_BATCH = 24;
+
     private static final long QUEUE_FULL_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long HALTED_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -200,7 +203,7 @@ public final class ClientAppender {
     }
 
     private void gatherPackets() {
-        while (packetEnds.size() < (pacer.isProbing() ? 1 : MAX_PACKETS_IN_FLIGHT)) {
+        while (packetEnds.size() < packetLimit()) {
             Packet.Append packet = window.nextPacket(session.id(), session.openedIndex(), waiting);
             if (packet == null) {
                 return;
@@ -213,6 +216,18 @@ public final class ClientAppender {
             packetEnds.add(window.sent(packet));
             pacer.expectResponse();
         }
+    }
+
+    /** Small packets in flight must not delay an urgent command, or a whole batch, by a round trip. */
+    private int packetLimit() {
+        if (pacer.isProbing()) {
+            return 1;
+        }
+        ClientAppend next = waiting.peek();
+        boolean isDue = next instanceof ClientCommand && (next.isUrgent() || waiting.size() >= FULL_BATCH);
+        return isDue && window.bytes() < MAX_PACKETS_IN_FLIGHT * MAX_PACKET_BYTES
+                ? 4 * MAX_PACKETS_IN_FLIGHT
+                : MAX_PACKETS_IN_FLIGHT;
     }
 
     private static Packet.Append withoutTarget(Packet.Append packet) {
