@@ -13,7 +13,7 @@ final class HostApi implements Api {
 
     /** The paths that a client of a single member might try. */
     private static final Pattern OF_GROUP_ONLY = Pattern.compile("/(log|map|keys|transaction|events|reconfiguration"
-            + "|leadership|skip|retirement|compaction|(sessions|members)(/.*)?)");
+            + "|leadership|skip|retirement|compaction|quota|(sessions|members)(/.*)?)");
 
     private final GroupApis groups;
     private final Optional<HostsClient> hosts;

@@ -66,7 +66,8 @@ enum Problem {
             504,
             "Outcome unknown",
             "If the request had an Idempotency-Key and its session is still open, retry with the same key."
-                    + " Otherwise check whether it took effect before retrying.");
+                    + " Otherwise check whether it took effect before retrying."),
+    QUOTA_EXCEEDED(507, "The map is full", "Delete keys, or raise the limit with PUT /quota or `pando quota`.");
 
     private static final String PATH = "/problems/";
 

@@ -12,6 +12,7 @@ import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.OverloadedException;
+import dev.pando.QuotaExceededException;
 import dev.pando.RaftException;
 import dev.pando.RemovedException;
 import dev.pando.StaleRosterException;
@@ -87,6 +88,8 @@ final class ProblemException extends RuntimeException {
             return Problem.TOO_LARGE;
         } else if (failure instanceof CompactedException) {
             return Problem.COMPACTED;
+        } else if (failure instanceof QuotaExceededException) {
+            return Problem.QUOTA_EXCEEDED;
         } else if (failure instanceof CommandRejectedException) {
             return Problem.REJECTED;
         } else if (failure instanceof MachineHaltedException) {

@@ -80,7 +80,8 @@ class DocumentationTest {
                         check(example, address.group(3), hosts.server(0), apiOfHost);
                         continue;
                     }
-                    HttpServer open = (address.group(3).matches("/(map|keys|transaction).*") ? ofMap : ofLog).server(0);
+                    HttpServer open =
+                            (address.group(3).matches("/(map|keys|transaction|quota).*") ? ofMap : ofLog).server(0);
                     HttpServer remote = address.group(1) == null ? guarded : secure;
                     check(example, address.group(3), address.group(2).equals("host1") ? remote : open, api);
                 }

@@ -1,0 +1,73 @@
+package dev.pando.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class QuotaEndpointsTest {
+    private static final String LARGE = "x".repeat(2_000);
+
+    private final ServedCluster cluster = new ServedCluster(1, true);
+    private final Client client = cluster.client(0);
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private Client.Answer set(String limit) {
+        return client.send("PUT", "/quota", "{\"quotaBytes\": " + limit + "}", "Content-Type", "application/json");
+    }
+
+    @Test
+    void everyGrowingWriteToAFullMapGives507() {
+        client.send("PUT", "/map/old", LARGE);
+        set("1000");
+        String session =
+                client.send("POST", "/sessions", "").json().get("session").asText();
+        String transaction = "{\"put\": [{\"key\": \"k\", \"value\": \"v\"}]}";
+
+        assertThat(List.of(
+                        client.send("PUT", "/map/k", "v"),
+                        client.postJson("/transaction", transaction),
+                        client.send("PUT", "/map/k", "v", "Idempotency-Key", session + "/1"),
+                        client.send("PUT", "/map/k", "v", "Idempotency-Key", session + "/1"),
+                        client.postJson("/transaction", transaction, "Idempotency-Key", session + "/2")))
+                .allSatisfy(response -> {
+                    assertThat(response.status()).as(response.text()).isEqualTo(507);
+                    assertThat(response.json().get("type").asText()).isEqualTo("/problems/quota-exceeded");
+                    assertThat(response.json().get("mayHaveTakenEffect").asBoolean())
+                            .isFalse();
+                });
+        assertThat(client.get("/map/old").text()).isEqualTo(LARGE);
+        assertThat(client.send("DELETE", "/map/old", "").status()).isEqualTo(204);
+        assertThat(client.send("PUT", "/map/k", "v").status()).isEqualTo(200);
+    }
+
+    @Test
+    void quotaIsSetLiftedAndReset() {
+        assertThat(set("1000").json())
+                .isEqualTo(usage("1000", false))
+                .isEqualTo(client.get("/quota").json());
+        assertThat(set("null").json()).isEqualTo(usage("null", false));
+        assertThat(client.send("DELETE", "/quota", "").json()).isEqualTo(usage("null", true));
+        assertThat(OpenApi.of(client).violations("Usage", client.get("/quota").json()))
+                .isEmpty();
+    }
+
+    @Test
+    void invalidLimitGives400() {
+        assertThat(List.of("0", "-1", "1.5", "1e30", "\"1MiB\""))
+                .allMatch(limit -> set(limit).status() == 400);
+        assertThat(client.send("PUT", "/quota", "").status()).isEqualTo(400);
+    }
+
+    private static JsonNode usage(String limit, boolean isDefault) {
+        return Client.json("{\"bytes\": 0, \"quotaBytes\": " + limit + ", \"default\": " + isDefault + "}");
+    }
+}
