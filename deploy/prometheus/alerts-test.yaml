@@ -558,3 +558,32 @@ tests:
       - eval_time: 56m
         alertname: FleetOperationFailed
         exp_alerts: []
+
+  - name: only a state machine above 90% of its quota is reported
+    interval: 1m
+    input_series:
+      - series: 'pando_state_size_bytes{cluster="a", group="0", member="a1", machine="full"}'
+        values: 95x10
+      - series: 'pando_state_quota_bytes{cluster="a", group="0", member="a1", machine="full"}'
+        values: 100x10
+      - series: 'pando_state_size_bytes{cluster="a", group="0", member="a1", machine="half"}'
+        values: 50x10
+      - series: 'pando_state_quota_bytes{cluster="a", group="0", member="a1", machine="half"}'
+        values: 100x10
+      - series: 'pando_host_worst_quota_used{job="x", address="a"}'
+        values: 0.95x10
+      - series: 'pando_host_worst_quota_used{job="y", address="b"}'
+        values: 0.5x10
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: QuotaNearlyFull
+        exp_alerts:
+          - exp_labels: {cluster: a, group: "0", machine: full, severity: warning}
+            exp_annotations:
+              summary: full of cluster a uses 95% of its quota.
+      - eval_time: 6m
+        alertname: HostQuotaNearlyFull
+        exp_alerts:
+          - exp_labels: {job: x, severity: warning}
+            exp_annotations:
+              summary: A group of job x uses 95% of its quota. See `pando quota`.

@@ -45,6 +45,13 @@ groups:
         annotations:
           summary: "Member {{ $labels.member }} cannot serve. Its /health/ready gives the reason."
 
+      - alert: QuotaNearlyFull
+        expr: max by (cluster, group, machine) (pando_state_size_bytes / pando_state_quota_bytes) > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.machine }} of cluster {{ $labels.cluster }} uses {{ $value | humanizePercentage }} of its quota."
+
       - alert: FrequentElections
         expr: max by (cluster, group) (increase(pando_leader_changes_total[10m])) > 3
         labels: {severity: warning}
@@ -113,6 +120,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} groups of job {{ $labels.job }} have an unreachable or impaired replica."
+
+      - alert: HostQuotaNearlyFull
+        expr: max by (job) (pando_host_worst_quota_used) > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A group of job {{ $labels.job }} uses {{ $value | humanizePercentage }} of its quota. See `pando quota`."
 
       - alert: ReplicasFailed
         expr: pando_host_replicas{state="failed"} > 0

@@ -5,6 +5,7 @@ import dev.pando.HostStatus;
 import dev.pando.HostStatus.Conditions;
 import dev.pando.HostStatus.Replicas;
 import dev.pando.HostStatus.Totals;
+import dev.pando.Usage;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The meters of one host in one registry, which references this object weakly. Any thread reads them. */
@@ -45,6 +47,7 @@ final class HostMeters {
         conditions();
         entries();
         storage();
+        quotas();
         network();
         FleetGauge.all(host.address()).forEach(this::fleet);
     }
@@ -151,6 +154,30 @@ final class HostMeters {
                 Totals::snapshotsReceived);
         total("scrubbed", BYTES, "Bytes read by the background scan for corruption.", Totals::scrubbedBytes);
         total("repairs", null, "Repairs of corrupt data on disk while a replica was running.", Totals::repairs);
+    }
+
+    private void quotas() {
+        meters.add(Gauge.builder(name("state.size"), this, m -> m.usages()
+                        .mapToDouble(usage -> (double) usage.bytes())
+                        .sum())
+                .description("Estimated heap size of the running replicas' state machines.")
+                .baseUnit(BYTES)
+                .tags(tags)
+                .register(registry));
+        meters.add(Gauge.builder(name("worst.quota.used"), this, m -> m.usages()
+                        .filter(usage -> usage.quotaBytes() != Usage.UNLIMITED)
+                        .mapToDouble(usage -> (double) usage.bytes() / Math.max(1, usage.quotaBytes()))
+                        .max()
+                        .orElse(0))
+                .description("Highest ratio of size to quota among the state machines.")
+                .tags(tags)
+                .register(registry));
+    }
+
+    private Stream<Usage> usages() {
+        return host.groups().stream()
+                .flatMap(group -> host.member(group.name()).stream())
+                .flatMap(member -> member.usage().values().stream());
     }
 
     private void network() {

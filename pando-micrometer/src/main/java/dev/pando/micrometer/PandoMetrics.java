@@ -2,6 +2,7 @@ package dev.pando.micrometer;
 
 import dev.pando.Member;
 import dev.pando.Status;
+import dev.pando.Usage;
 import dev.pando.Vitals;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /**
@@ -71,6 +73,8 @@ public final class PandoMetrics implements MeterBinder {
         Binding binding = new Binding(registry, member, tags);
         binding.consensus();
         binding.log();
+        member.options().ifPresent(options -> options.machines()
+                .forEach(machine -> binding.state(machine.type().name())));
         binding.latencies();
         binding.traffic();
         PeerMeters peers = new PeerMeters(registry, member, tags);
@@ -142,6 +146,33 @@ public final class PandoMetrics implements MeterBinder {
                     .scrubbedBytes());
             counter("pando.repairs", "Repairs of corrupt data on disk while the member was running.", v -> v.storage()
                     .repairs());
+        }
+
+        void state(String machine) {
+            usage(
+                    "pando.state.size",
+                    "Estimated heap size of the state machine given by the machine tag.",
+                    machine,
+                    usage -> (double) usage.bytes());
+            usage(
+                    "pando.state.quota",
+                    "Quota of that state machine; infinite if it has none.",
+                    machine,
+                    usage -> usage.quotaBytes() == Usage.UNLIMITED
+                            ? Double.POSITIVE_INFINITY
+                            : (double) usage.quotaBytes());
+        }
+
+        /** The value is NaN if the state machine does not report its usage. */
+        private void usage(String name, String description, String machine, ToDoubleFunction<Usage> value) {
+            meters.add(Gauge.builder(name, member, m -> {
+                        Usage usage = m.usage().get(machine);
+                        return usage == null ? Double.NaN : value.applyAsDouble(usage);
+                    })
+                    .description(description)
+                    .baseUnit("bytes")
+                    .tags(tags.and("machine", machine))
+                    .register(registry));
         }
 
         void latencies() {

@@ -128,7 +128,7 @@ final class PandoHostMetricsTest {
                         appends=19 appended=20 written=21 commit=22,23 sync=24,25 elections=26 leader.changes=27
                         snapshots.taken=28 snapshots.received=29 scrubbed=30 repairs=31
                         log.size=32 snapshot.size=33 disk.stalled=1 journal.commits=34 journal.written=35
-                        journal.checkpoints=36 connections=37 sent=38 received=39 peers=2""".split(
+                        journal.checkpoints=36 connections=37 sent=38 received=39 peers=2 state.size=0 worst.quota.used=0""".split(
                         "\\s", -1));
         assertThat(reads).hasValue(1);
 

@@ -243,6 +243,10 @@ final class PandoMetricsTest {
             awaitVoters(member, 2);
             registry.getMeters().forEach(meter -> rows.add(row(meter.getId())));
         }
+        try (Member member = UsageMetersTest.OPTIONS.ephemeral().start(":0")) {
+            new PandoMetrics(member).bindTo(registry);
+            registry.getMeters().forEach(meter -> rows.add(row(meter.getId())));
+        }
         List<String> documented = Files.readString(Path.of("..", "docs", "operations", "monitoring.md"))
                 .lines()
                 .filter(line -> line.startsWith("| `pando.") && !line.startsWith("| `pando.host."))

@@ -1,0 +1,87 @@
+package dev.pando.micrometer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Codec;
+import dev.pando.CommandContext;
+import dev.pando.Host;
+import dev.pando.MachineType;
+import dev.pando.Member;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.StateMachine;
+import dev.pando.Usage;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+final class UsageMetersTest {
+    private static final MachineType<Long, Long> TYPE = new MachineType<>("sized", Codec.longs(), Codec.longs());
+    static final RaftOptions OPTIONS = Raft.options().machine(TYPE, Sized::new);
+
+    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+
+    /** Has 100 bytes. A command sets its quota. */
+    private static final class Sized implements StateMachine<Long, Long> {
+        private long quota;
+
+        @Override
+        public Long apply(CommandContext context, Long command) {
+            quota = command;
+            return command;
+        }
+
+        @Override
+        public Optional<Usage> usage() {
+            return Optional.of(new Usage(100, quota, false));
+        }
+
+        @Override
+        public void snapshot(OutputStream out) throws IOException {
+            out.write(Codec.longs().encode(quota));
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            quota = Codec.longs().decode(in.readAllBytes());
+        }
+    }
+
+    private static void setQuota(Member member, long bytes) {
+        member.machine(TYPE).submit(bytes);
+        member.machine(TYPE).submit(bytes); // the first command's batch has ended, so its usage is published
+    }
+
+    @Test
+    void memberReportsEachStateMachine() {
+        try (Member member = OPTIONS.ephemeral().start(":0")) {
+            new PandoMetrics(member).bindTo(registry);
+            setQuota(member, 400);
+            assertThat(registry.scrape())
+                    .containsPattern("pando_state_size_bytes.*machine=\"sized\".* 100.0")
+                    .containsPattern("pando_state_quota_bytes.* 400.0");
+
+            setQuota(member, Usage.UNLIMITED);
+            assertThat(registry.scrape()).containsPattern("pando_state_quota_bytes.* \\+Inf");
+        }
+    }
+
+    @Test
+    void hostReportsTheTotalAndTheFullestStateMachine() {
+        try (Host host = Raft.options().ephemeral().host(":0", group -> OPTIONS)) {
+            new PandoHostMetrics(host).bindTo(registry);
+            setQuota(host.start("a"), 400);
+            setQuota(host.start("b"), 200);
+
+            assertThat(registry.get("pando.host.state.size").gauge().value()).isEqualTo(200);
+            assertThat(registry.get("pando.host.worst.quota.used").gauge().value())
+                    .isEqualTo(0.5);
+        }
+    }
+}
