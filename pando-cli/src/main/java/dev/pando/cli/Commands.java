@@ -13,6 +13,7 @@ import dev.pando.cli.map.DeleteCommand;
 import dev.pando.cli.map.GetCommand;
 import dev.pando.cli.map.ListCommand;
 import dev.pando.cli.map.PutCommand;
+import dev.pando.cli.map.QuotaCommand;
 import dev.pando.cli.map.WatchCommand;
 import dev.pando.cli.member.HostCommand;
 import dev.pando.cli.member.MemberCommand;
@@ -77,6 +78,7 @@ final class Commands {
                 new DeleteCommand(environment),
                 new ListCommand(environment),
                 new WatchCommand(environment),
+                new QuotaCommand(environment),
                 new StatusCommand(environment),
                 new MembersCommand(environment),
                 new LeaveCommand(environment),

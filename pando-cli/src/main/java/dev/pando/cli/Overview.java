@@ -13,6 +13,9 @@ final class Overview {
     /** The text as it is printed. A command's line is indented, starts with its name and has at most 80 columns. */
     private static final String TEXT = """
         Usage: pando COMMAND [OPTIONS]    Runs and operates a Raft replicated log.
+          help         Show a command's options and exit codes: pando help COMMAND
+          version      Show the version (also --version)
+          completion   Print a completion script for bash and zsh
         Run a member:
           run          Start, join or resume, with the same command line on every member
           start        Start the first member of a new cluster
@@ -37,10 +40,12 @@ final class Overview {
           reconfigure  Apply several membership changes atomically
           transfer     Transfer leadership
           compact      Compact the log to free disk space
+          quota        Show or change a map's size limit
           backup       Back up the cluster to a file
           skip         Skip the command that halted a state machine
           retire       Retire a state machine permanently
           groups       List, create, delete, rebalance and drain the groups of hosts
+          certs        Create a certificate authority and TLS certificates
         Work on a stopped member's data:
           verify       Check a data directory or a backup
           dump         Print the entries in the log
@@ -52,11 +57,6 @@ final class Overview {
           chaos        Inject faults into real processes and check the results
           sim          Simulate whole clusters under random faults
           explore      Model-check the Raft core
-        Other:
-          certs        Create a certificate authority and TLS certificates
-          completion   Print a completion script for bash and zsh
-          version      Show the version (also --version)
-          help         Show a command's options and exit codes: pando help COMMAND
         """;
 
     private Overview() {}

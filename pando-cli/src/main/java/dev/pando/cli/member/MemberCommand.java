@@ -64,6 +64,7 @@ public abstract class MemberCommand implements Callable<Integer> {
         RaftOptions raftOptions = options.raftOptions();
         Optional<HttpOptions> http = options.http().options(options.served(), options.tls());
         Member member = open(environment.library(), raftOptions);
+        options.limitMap(member);
         Optional<HttpServer> server = http.map(given -> options.http().serve(member, given));
         return new ForegroundMember(member, server, options, environment, restartAdvice())
                 .run()

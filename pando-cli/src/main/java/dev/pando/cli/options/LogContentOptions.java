@@ -2,6 +2,9 @@ package dev.pando.cli.options;
 
 import dev.pando.CompactionPolicy;
 import dev.pando.RaftOptions;
+import dev.pando.cli.support.DefaultQuotas;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -15,6 +18,14 @@ final class LogContentOptions {
             description = "Run a replicated map with this name on the log. Must be the same on all members,"
                     + " including those that join. Rules out `pando append`.")
     private @Nullable String map;
+
+    @Option(
+            names = "--map-memory",
+            paramLabel = "SIZE",
+            converter = SizeConverter.Limit.class,
+            description = "Heap for all maps of this process, or `unlimited`. Sets their default quotas; see `pando"
+                    + " help quota`. Default: a quarter of the heap.")
+    private @Nullable Long mapMemory;
 
     @Option(
             names = "--compact-after",
@@ -39,6 +50,12 @@ final class LogContentOptions {
         return map;
     }
 
+    /** Starts to set default quotas, unless there is no map. */
+    Optional<DefaultQuotas> startQuotas(CompletableFuture<?> stopped) {
+        long bytes = mapMemory == null ? Runtime.getRuntime().maxMemory() / 4 : mapMemory;
+        return Optional.ofNullable(map).map(name -> DefaultQuotas.start(name, bytes, stopped));
+    }
+
     /**
      * @param registerMap adds the map with the given name to the options
      * @throws IllegalArgumentException if a value is out of range, or the options contradict each other
@@ -47,6 +64,9 @@ final class LogContentOptions {
         if (compactAfter != null && map == null) {
             throw new IllegalArgumentException(
                     "--compact-after requires --map; for a raw log, use --retain-size or --retain-age");
+        }
+        if (mapMemory != null && map == null) {
+            throw new IllegalArgumentException("--map-memory requires --map");
         }
         RaftOptions options = map == null ? given : registerMap.apply(given, map);
         if (compactAfter != null) {

@@ -1,5 +1,6 @@
 package dev.pando.cli.options;
 
+import dev.pando.Member;
 import dev.pando.RaftOptions;
 import dev.pando.cli.support.Failures;
 import dev.pando.http.ServedMap;
@@ -99,6 +100,11 @@ public final class MemberOptions {
     /** Returns the map that {@link #raftOptions} registered, or null if there is none. */
     public @Nullable ServedMap served() {
         return served;
+    }
+
+    /** Keeps the member's map, if any, within {@code --map-memory}. */
+    public void limitMap(Member member) {
+        content.startQuotas(member.closed()).ifPresent(quotas -> quotas.add(member));
     }
 
     /** Builds the member's options. A value that the library rejects is a usage error. */

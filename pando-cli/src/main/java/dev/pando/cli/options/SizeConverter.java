@@ -1,6 +1,8 @@
 package dev.pando.cli.options;
 
+import dev.pando.Usage;
 import java.math.BigDecimal;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
@@ -58,6 +60,21 @@ public final class SizeConverter implements ITypeConverter<Integer> {
         @Override
         public Long convert(String text) {
             return bytes(text, text, 1);
+        }
+    }
+
+    /** Parses a positive size, or {@code unlimited}. Rejects 0, which some tools read as no limit. */
+    public static final class Limit implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            if (Set.of("unlimited", "none", "off").contains(Quantities.normalized(text))) {
+                return Usage.UNLIMITED;
+            }
+            long bytes = bytes(text, text, 1);
+            if (bytes == 0) {
+                throw Quantities.invalid(text, "too small; give at least 1 byte, or `unlimited`");
+            }
+            return bytes;
         }
     }
 

@@ -4,6 +4,7 @@ import dev.pando.ClosedException;
 import dev.pando.MachineHaltedException;
 import dev.pando.NoLeaderException;
 import dev.pando.OutcomeUnknownException;
+import dev.pando.QuotaExceededException;
 import dev.pando.RaftException;
 import dev.pando.RemovedException;
 import dev.pando.StorageFailedException;
@@ -59,6 +60,9 @@ public record ErrorReport(ExitCode exitCode, String message) {
         if (error instanceof NoLeaderException) {
             return ExitCode.UNREACHABLE;
         }
+        if (error instanceof QuotaExceededException) {
+            return ExitCode.QUOTA_EXCEEDED;
+        }
         if (error instanceof RemovedException) {
             return ExitCode.REMOVED;
         }
@@ -72,6 +76,9 @@ public record ErrorReport(ExitCode exitCode, String message) {
         String message = error.getMessage();
         if (error instanceof IOException io) {
             return ioMessage(io);
+        }
+        if (error instanceof QuotaExceededException) {
+            return message + " `pando quota` shows and changes the limit.";
         }
         if (message != null && hasUserMessage(error)) {
             return message;

@@ -14,7 +14,8 @@ public enum ExitCode {
     STORAGE(6, "the member stopped because a write or fsync failed; fix the disk, then resume it"),
     DAMAGED(7, "the member stopped because data it needs is corrupt; resume it to repair the data"),
     NOT_FOUND(8, "the key has no value"),
-    CONFLICT(9, "the key does not have the version given by --if-version; nothing was changed");
+    CONFLICT(9, "the key does not have the version given by --if-version; nothing was changed"),
+    QUOTA_EXCEEDED(10, "the map has reached its quota; nothing was changed");
 
     private final int code;
     private final String meaning;

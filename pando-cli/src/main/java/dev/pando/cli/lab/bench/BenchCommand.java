@@ -260,7 +260,7 @@ public final class BenchCommand implements Callable<Integer> {
         List<String> arguments = new ArrayList<>(tuning.asArguments());
         arguments.addAll(TlsFileOptions.asArguments(certificates));
         if (hasMap) {
-            arguments.addAll(List.of("--map", MAP));
+            arguments.addAll(List.of("--map", MAP, "--map-memory", "unlimited"));
         }
         return MemberProcesses.grow(members, workspace, arguments, clients(), environment.library(), certificates);
     }

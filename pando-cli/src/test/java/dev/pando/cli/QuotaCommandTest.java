@@ -1,0 +1,87 @@
+package dev.pando.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.PandoClient;
+import dev.pando.QuotaExceededException;
+import dev.pando.cli.support.PandoFacade;
+import dev.pando.recipes.ReplicatedMap;
+import dev.pando.recipes.ShardedMap;
+import java.nio.file.Path;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(60)
+class QuotaCommandTest {
+    private final Cli cli = new Cli(PandoFacade.PANDO);
+
+    @TempDir
+    Path dir;
+
+    private String quota(MemberInProcess server, String... arguments) {
+        String[] all = Stream.concat(Stream.of("quota", "--via", server.address()), Stream.of(arguments))
+                .toArray(String[]::new);
+        assertThat(cli.run(all)).as(cli.err()).isZero();
+        return cli.out().strip();
+    }
+
+    /** Returns how many values of 1 KiB were stored before the first rejection. */
+    private static int fill(BiConsumer<String, byte[]> put) {
+        for (int stored = 0; stored < 20_000; stored++) {
+            try {
+                put.accept("key" + stored, new byte[1024]);
+            } catch (QuotaExceededException e) {
+                return stored;
+            }
+        }
+        throw new AssertionError("No write was rejected.");
+    }
+
+    @Test
+    void memberSetsADefaultThatTheOperatorOverridesAndRestores() throws Exception {
+        try (MemberInProcess member = MemberInProcess.run("start", dir, "--map", "m", "--map-memory", "16k");
+                PandoClient client = PandoClient.connect(member.address())) {
+            String[] put = {"put", "--via", member.address(), "k", "x".repeat(2_000)};
+            assertThat(quota(member)).isEqualTo("0 B used, no limit (default)");
+            assertThat(client.status().protocolLevel()).isEqualTo(2);
+
+            assertThat(fill(ReplicatedMap.of(client, "m")::put)).isGreaterThan(10);
+            assertThat(cli.run(put)).isEqualTo(10);
+            assertThat(cli.err()).contains("pando quota");
+
+            assertThat(quota(member, "1.5 GB")).endsWith("used, limit 1.5 GiB");
+            assertThat(cli.run(put)).isZero();
+            assertThat(quota(member, "unlimited", "--json")).endsWith("\"quotaBytes\":null,\"default\":false}");
+            assertThat(quota(member, "--reset")).endsWith("limit 16.0 KiB (default)");
+        }
+    }
+
+    @Test
+    void shardsShareTheHostsBudgetAndAnOperatorsLimit() throws Exception {
+        try (MemberInProcess host = MemberInProcess.run("host", dir, "--map", "m", "--map-memory", "32k");
+                PandoClient client = PandoClient.connect(host.address())) {
+            client.groups().create(ShardedMap.groups("m", 2), 1);
+            try (ShardedMap map = ShardedMap.of(client, "m", 2)) {
+                assertThat(fill(map::put)).isGreaterThan(10);
+            }
+
+            assertThat(quota(host, "2m").lines())
+                    .hasSize(2)
+                    .allMatch(line -> line.matches("m-\\d-of-2: .* limit 1.0 MiB"));
+        }
+    }
+
+    @Test
+    void invalidArgumentsAreUsageErrors() throws Exception {
+        try (MemberInProcess member = MemberInProcess.run("start", dir, "--map", "m")) {
+            assertThat(cli.run("quota", "--via", member.address(), "0")).isEqualTo(2);
+            assertThat(cli.err()).contains("unlimited");
+            assertThat(cli.run("quota", "--via", member.address(), "1m", "--reset"))
+                    .isEqualTo(2);
+            assertThat(cli.err()).contains("not both");
+        }
+    }
+}
