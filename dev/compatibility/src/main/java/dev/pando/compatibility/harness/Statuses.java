@@ -6,13 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 public final class Statuses {
     private Statuses() {}
 
-    /** Whether the protocol level is the highest that each member supports. */
-    public static boolean isAtHighestLevel(JsonNode status) {
-        for (JsonNode member : status.required("members")) {
-            if (!member.path("protocolLevel").equals(status.required("protocolLevel"))) {
-                return false;
-            }
-        }
-        return true;
+    /** Whether the protocol level has risen as far as it does without a command that needs more. */
+    public static boolean isAtDefaultLevel(JsonNode status) {
+        return status.required("protocolLevel").asInt() >= RunningMember.CATALOG_LEVEL;
     }
 }

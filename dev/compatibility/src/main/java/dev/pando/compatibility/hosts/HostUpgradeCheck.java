@@ -39,7 +39,7 @@ public final class HostUpgradeCheck implements Check {
             hosts.restart(i, current, current, hosts.peersOption());
         }
         hosts.awaitFleet(current, LoadedHosts.SIZE);
-        hosts.awaitHighestLevel();
+        hosts.awaitDefaultLevel();
 
         RunningHost joined = hosts.launchEmpty(current, hosts.joinOption());
         hosts.awaitFleet(current, LoadedHosts.SIZE + 1);

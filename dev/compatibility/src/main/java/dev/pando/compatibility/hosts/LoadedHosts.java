@@ -148,10 +148,10 @@ final class LoadedHosts {
         }
     }
 
-    void awaitHighestLevel() throws IOException, InterruptedException {
+    void awaitDefaultLevel() throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + Child.TIMEOUT.toNanos();
         for (String group : GROUPS) {
-            while (!Statuses.isAtHighestLevel(hosts.get(0).status(group))) {
+            while (!Statuses.isAtDefaultLevel(hosts.get(0).status(group))) {
                 if (System.nanoTime() - deadlineNanos > 0) {
                     throw new IOException("The protocol level of group " + group + " did not rise.");
                 }

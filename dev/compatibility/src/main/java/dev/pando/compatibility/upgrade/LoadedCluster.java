@@ -72,15 +72,18 @@ final class LoadedCluster {
 
     /**
      * Resumes the load and restarts one member after another without holding the protocol level. Returns once every
-     * member has applied the rise to the highest level of the build.
+     * member has applied the rise to the default level of the build.
      */
     void upgradeTo(Build build) throws IOException, InterruptedException {
         load = startLoad();
         for (int i = 0; i < SIZE; i++) {
             restart(i, build, List.of());
+            if (i == 0) {
+                workload.checkMixed(members.get(0));
+            }
         }
         long deadlineNanos = System.nanoTime() + Child.TIMEOUT.toNanos();
-        while (!Statuses.isAtHighestLevel(members.get(0).http().getJson("/status"))) {
+        while (!Statuses.isAtDefaultLevel(members.get(0).http().getJson("/status"))) {
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw new IOException(members.get(SIZE - 1).process().describe("did not raise the protocol level"));
             }
@@ -122,6 +125,11 @@ final class LoadedCluster {
         acknowledged.add(write);
         awaitOnAllMembers(write);
         return workload.allowsBackup(release) ? restoreAndCompare(restorer, client.backup()) : List.of();
+    }
+
+    /** Uses what the release lacks, which may raise the protocol level. */
+    void useNewFeatures() throws IOException, InterruptedException {
+        workload.checkUpgraded(new Client(sandbox, release, members.get(0)));
     }
 
     /** Stops a member, and fails unless the release then rejects its data without changing it. */

@@ -1,6 +1,7 @@
 package dev.pando.compatibility.upgrade;
 
 import dev.pando.compatibility.harness.Build;
+import dev.pando.compatibility.harness.Child;
 import dev.pando.compatibility.harness.Http;
 import dev.pando.compatibility.harness.RunningMember;
 import dev.pando.compatibility.programs.Load;
@@ -63,5 +64,36 @@ public final class MapWorkload implements Workload {
                         Load.payload(acknowledged.size()),
                         Boolean.toString(hasCatalog))
                 .strip();
+    }
+
+    /** The load continues, so it would reveal a quota that took effect or a member that halted. */
+    @Override
+    public void checkMixed(RunningMember leader) throws IOException, InterruptedException {
+        setQuota(leader, 409, "protocol level 3");
+    }
+
+    @Override
+    public void checkUpgraded(Client ofRelease) throws IOException, InterruptedException {
+        setQuota(ofRelease.member(), 200, "quotaBytes");
+        if (ofRelease.build().isFirstRelease()) {
+            return; // its CLI has no put
+        }
+        Child put = ofRelease
+                .sandbox()
+                .pando(
+                        ofRelease.build(),
+                        List.of("put", "--via", ofRelease.member().address(), "another", "value"));
+        if (!put.awaitFailure().contains("quota") || put.exitCode() != 1) {
+            throw new IOException(put.describe("did not report the quota as a definite failure"));
+        }
+    }
+
+    private static void setQuota(RunningMember member, int status, String text)
+            throws IOException, InterruptedException {
+        var response = member.http().send("PUT", "/quota", "{\"quotaBytes\": 1}", "Content-Type", "application/json");
+        if (response.statusCode() != status || !response.body().contains(text)) {
+            throw new IOException("PUT /quota should return " + status + " with '" + text + "', but returned "
+                    + response.statusCode() + ": " + response.body());
+        }
     }
 }

@@ -41,6 +41,8 @@ public final class UpgradeCheck implements Check {
         }
         cluster.expectCatalog();
         problems.addAll(cluster.visitWith(release, current));
+        cluster.useNewFeatures();
+        upgradedLevel = cluster.protocolLevel();
         if (upgradedLevel > level) {
             cluster.expectNoRollback();
         }

@@ -2,6 +2,7 @@ package dev.pando.compatibility.upgrade;
 
 import dev.pando.compatibility.harness.Build;
 import dev.pando.compatibility.harness.Http;
+import dev.pando.compatibility.harness.RunningMember;
 import java.io.IOException;
 import java.util.List;
 
@@ -35,4 +36,10 @@ public interface Workload {
      * @return the new write
      */
     String writeAndRead(Client client, List<String> acknowledged) throws IOException, InterruptedException;
+
+    /** Checks that an upgraded leader rejects new features while its followers run the release. */
+    default void checkMixed(RunningMember leader) throws IOException, InterruptedException {}
+
+    /** Checks new features after the upgrade, and how they appear to a client of the release. */
+    default void checkUpgraded(Client ofRelease) throws IOException, InterruptedException {}
 }
