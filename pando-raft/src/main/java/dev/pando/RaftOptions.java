@@ -427,7 +427,10 @@ public final class RaftOptions {
         return with(b -> b.joinTimeout = timeout);
     }
 
-    /** Limits the payload bytes of this member's pending appends: at least 64 KiB, default 64 MiB. */
+    /**
+     * Limits the payload bytes of this member's pending appends: at least 64 KiB, default 64 MiB. A member also gets at
+     * most a sixteenth of the heap, unless it is not on a host and this option is above its default.
+     */
     public RaftOptions maxPendingBytes(long bytes) {
         require(bytes >= 64 << 10, "The pending bytes limit must be at least 64 KiB, but was " + bytes + " bytes.");
         return with(b -> b.maxPendingBytes = bytes);

@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pando.core.Event;
 import dev.pando.core.RaftCore;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.HeapLimit;
 import dev.pando.runtime.FakeReplica;
 import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.HostBudgets;
+import dev.pando.runtime.env.MemoryBudgets;
 import dev.pando.runtime.host.HostRuntime;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
@@ -25,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.AfterEach;
@@ -111,7 +116,67 @@ final class HostMemoryTest {
                 .toList()
                 .forEach(CompletableFuture::join);
 
-        assertThat((usedHeapBytes() - before) / groups).isLessThan(80 << 10);
+        assertThat((usedHeapBytes() - before) / groups).isLessThan(HeapLimit.REPLICA_BYTES);
+    }
+
+    @Test
+    void theResultsAndChecksumsOfAllReplicasFitTheSizingFormula() throws JMException {
+        int groups = 32;
+        SmallHost host = new SmallHost("a", Raft.options().machine(Zeros.TYPE, Zeros::new));
+        host.runtime.start("loads-the-classes").join().machine(Zeros.TYPE).submit(1L);
+        long before = usedHeapBytes();
+
+        List<Machine<Long, byte[]>> machines = IntStream.range(0, groups)
+                .mapToObj(i -> host.runtime.start("group-" + i).join().machine(Zeros.TYPE))
+                .toList();
+        for (Machine<Long, byte[]> machine : machines) {
+            IntStream.range(0, 1_024)
+                    .mapToObj(i -> machine.submitAsync(1_000L))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+
+        assertThat(usedHeapBytes() - before)
+                .isLessThan(groups * HeapLimit.REPLICA_BYTES + HeapLimit.CACHED_RESULTS.bytes(32 << 20));
+    }
+
+    @Test
+    void aRetryWhoseResultWasEvictedIsNotAppliedAgain() {
+        Zeros counted = new Zeros();
+        Member member = new SmallHost("a", Raft.options().machine(Zeros.TYPE, () -> counted))
+                .runtime
+                .start("group")
+                .join();
+        List<ClientSession> sessions = Stream.generate(
+                        () -> member.openClientSession(TIMEOUT).join())
+                .limit(3)
+                .toList();
+        sessions.forEach(session -> session.machine(Zeros.TYPE, 1).submit(900_000L));
+
+        assertThatThrownBy(() -> sessions.get(0).machine(Zeros.TYPE, 1).submit(900_000L))
+                .isInstanceOf(OutcomeUnknownException.class)
+                .hasMessageContaining("applied exactly once");
+        assertThat(sessions.get(2).machine(Zeros.TYPE, 1).submit(900_000L)).hasSize(900_000);
+        assertThat(counted.applied).hasValue(3);
+    }
+
+    /** Returns as many bytes as a command asks for. */
+    private static final class Zeros implements StateMachine<Long, byte[]> {
+        static final MachineType<Long, byte[]> TYPE = new MachineType<>("zeros", Codec.longs(), Codec.bytes());
+
+        final AtomicLong applied = new AtomicLong();
+
+        @Override
+        public byte[] apply(CommandContext context, Long length) {
+            applied.incrementAndGet();
+            return new byte[length.intValue()];
+        }
+
+        @Override
+        public void snapshot(OutputStream out) {}
+
+        @Override
+        public void restore(InputStream in) {}
     }
 
     /** Leaves out int arrays, with which a garbage collector may fill the gaps that it does not compact. */
@@ -187,7 +252,7 @@ final class HostMemoryTest {
                 .allSatisfy(join -> assertThat(join.join().log().firstIndex()).isGreaterThan(1));
     }
 
-    /** A host that sees a heap of 32 MiB, so that each budget is 4 MiB. */
+    /** A host that sees a heap of 32 MiB, so that its pending appends may take 4 MiB. */
     private final class SmallHost implements CoreObserver {
         /** The loops of the latest replica, by the last part of their name. */
         final Map<String, EventLoop> latestLoops = new ConcurrentHashMap<>();
@@ -196,15 +261,20 @@ final class HostMemoryTest {
         final HostRuntime runtime;
 
         SmallHost(String name) {
+            this(name, Raft.options());
+        }
+
+        SmallHost(String name, RaftOptions groupOptions) {
             RaftOptions options = Raft.options().dataDir(root.resolve(name));
             Environment real = MemberLauncher.pooledEnvironment(options, HostOptions.defaults(), LOOPBACK);
             Environment small = FakeReplica.fake(Environment.class, (proxy, method, args) -> switch (method.getName()) {
                 case "heapBytes" -> 32L << 20;
+                case "memory" -> new MemoryBudgets(32 << 20);
                 case "observer" -> this;
                 case "loop" -> remember((String) args[1], (EventLoop) method.invoke(real, args));
                 default -> method.invoke(real, args);
             });
-            runtime = HostRuntime.open(small, options, HostOptions.defaults(), LOOPBACK, group -> Raft.options());
+            runtime = HostRuntime.open(small, options, HostOptions.defaults(), LOOPBACK, group -> groupOptions);
             closers.add(() -> {
                 runtime.close();
                 runtime.closed().join();

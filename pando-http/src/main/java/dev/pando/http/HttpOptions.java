@@ -4,6 +4,7 @@ import dev.pando.Host;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.StartException;
+import dev.pando.internal.HeapLimit;
 import dev.pando.recipes.ShardedMap;
 import dev.pando.transport.TlsOptions;
 import java.time.Duration;
@@ -49,8 +50,8 @@ public final class HttpOptions {
      * @param stopTimeout how long closing waits for the requests in flight
      */
     record Tuning(Duration keepAlive, long bodyBytes, LongSupplier nanoTime, Duration stopTimeout) {
-        static final Tuning DEFAULTS =
-                new Tuning(Duration.ofSeconds(15), 64 << 20, System::nanoTime, Duration.ofSeconds(2));
+        static final Tuning DEFAULTS = new Tuning(
+                Duration.ofSeconds(15), HeapLimit.HTTP_BODIES.bytes(), System::nanoTime, Duration.ofSeconds(2));
     }
 
     private HttpOptions(

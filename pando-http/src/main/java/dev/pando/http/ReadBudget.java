@@ -1,5 +1,6 @@
 package dev.pando.http;
 
+import dev.pando.internal.HeapLimit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,7 @@ final class ReadBudget {
     /** Bytes read per chunk. A single larger entry is still read whole. */
     static final int CHUNK_BYTES = 256 << 10;
 
-    private static final long MAX_BYTES = 128 << 20;
+    private static final long MAX_BYTES = HeapLimit.HTTP_READS.bytes();
 
     private final long maxBytes;
 

@@ -26,7 +26,7 @@ public final class LoopPool implements AutoCloseable {
     static final int MAX_EXTRA_THREADS = 16;
 
     /** The bytes that the tasks of all loops may hold. One loop alone gets half, like a {@link ThreadEventLoop}. */
-    private static final long MAX_ADMITTED_BYTES = 128 << 20;
+    private static final long MAX_ADMITTED_BYTES = HeapLimit.RECEIVED_PACKETS.bytes();
 
     /** How many turns a calling thread runs before the pool's threads take over. */
     private static final int MAX_CALLER_TURNS = 4;

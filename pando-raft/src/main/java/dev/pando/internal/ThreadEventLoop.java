@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ThreadEventLoop implements EventLoop {
     /** How many bytes the tasks queued by {@link #admit} may hold before further callers block. */
-    private static final long MAX_ADMITTED_BYTES = 64 << 20;
+    private static final long MAX_ADMITTED_BYTES = HeapLimit.RECEIVED_PACKETS.bytes() / 2;
 
     /** How many batches a calling thread runs before the loop's own thread takes over. */
     private static final int MAX_CALLER_BATCHES = 4;

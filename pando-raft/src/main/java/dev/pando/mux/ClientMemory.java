@@ -31,9 +31,10 @@ final class ClientMemory {
         this.limitBytes = limitBytes;
     }
 
-    /** Returns an eighth of the heap, or more if one client's full queue needs it. */
+    /** Returns an eighth of the heap, or up to a quarter if one client's full queue needs it. */
     static long defaultLimit() {
-        return Math.max(MIN_LIMIT_BYTES, Runtime.getRuntime().maxMemory() / 8);
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        return Math.max(Math.min(MIN_LIMIT_BYTES, heapBytes / 4), heapBytes / 8);
     }
 
     /** Returns the counter that all clients' {@link Inbox}es share. */

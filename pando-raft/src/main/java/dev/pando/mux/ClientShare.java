@@ -1,5 +1,6 @@
 package dev.pando.mux;
 
+import dev.pando.internal.HeapLimit;
 import dev.pando.transport.Connection;
 import org.jspecify.annotations.Nullable;
 
@@ -16,9 +17,9 @@ public final class ClientShare {
         /** Channels, until the replica has handled their closing. This slows a client that outruns the replica. */
         CHANNELS(2 * Link.MAX_CLIENT_CHANNELS),
         /** Unanswered queries, including those of closed channels. */
-        QUERY_BYTES(32 << 20),
+        QUERY_BYTES(HeapLimit.CLIENT_QUERIES.bytes()),
         /** Responses to queries that wait for their channel. */
-        RESPONSE_BYTES(32 << 20),
+        RESPONSE_BYTES(HeapLimit.CLIENT_QUERIES.bytes()),
         TAILS(32_768),
         /** Backups and snapshot downloads. */
         EXPORTS(1_024);

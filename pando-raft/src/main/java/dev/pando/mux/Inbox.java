@@ -1,6 +1,7 @@
 package dev.pando.mux;
 
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.HeapLimit;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.MuxMessage;
 import java.net.ProtocolException;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Inbox {
     /** How much may be passed to full handlers before further packets for them reset their channels. */
-    static final long MAX_EXCESS_BYTES = 64 << 20;
+    static final long MAX_EXCESS_BYTES = HeapLimit.EXCESS_PACKETS.bytes();
 
     private static final long RETURN_BYTES = FlowLimits.CREDIT_BYTES / 4;
 

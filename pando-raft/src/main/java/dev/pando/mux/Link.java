@@ -1,5 +1,6 @@
 package dev.pando.mux;
 
+import dev.pando.internal.HeapLimit;
 import dev.pando.internal.LongMap;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler.CloseReason;
@@ -18,7 +19,7 @@ final class Link {
     static final int MAX_CLIENT_CHANNELS = 1 << 15;
 
     /** How much the channels of a link to a host may queue together. */
-    static final long MAX_HOST_QUEUED_BYTES = 256 << 20;
+    static final long MAX_HOST_QUEUED_BYTES = HeapLimit.LINK_QUEUE.bytes();
 
     /** The estimated heap of an idle channel and its handler. */
     private static final int CHANNEL_BYTES = 512;

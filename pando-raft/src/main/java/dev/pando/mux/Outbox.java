@@ -1,6 +1,7 @@
 package dev.pando.mux;
 
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.HeapLimit;
 import dev.pando.internal.LongMap;
 import dev.pando.transport.Connection;
 import dev.pando.transport.MuxMessage;
@@ -16,7 +17,7 @@ import java.util.function.LongConsumer;
  */
 final class Outbox {
     /** A lane rejects packets once it holds this much. */
-    static final long MAX_LANE_BYTES = 64 << 20;
+    static final long MAX_LANE_BYTES = Math.min(64 << 20, HeapLimit.LINK_QUEUE.bytes() / 2);
 
     /** What a lane may hold even if the link's limit is reached, so that its heartbeats are not rejected. */
     private static final long FREE_LANE_BYTES = 1 << 10;

@@ -249,7 +249,7 @@ abstract class EventLoopContract {
     void aFullLoopResumesItsReadersOnceWhenItHasDrained() {
         CompletableFuture<Void> resumed = new CompletableFuture<>();
         asleep();
-        loop.gather((64 << 20) - 1, () -> {});
+        loop.gather(HeapLimit.RECEIVED_PACKETS.bytes() / 2 - 1, () -> {});
         assertThat(loop.hasCapacity(() -> done.add("never"))).isTrue();
         loop.gather(1, () -> {});
         assertThat(loop.hasCapacity(() -> done.add("resumed"))).isFalse();

@@ -308,17 +308,18 @@ final class LoopPoolTest {
         block(loop(pool));
         List<EventLoop> overloaded = List.of(loop(pool), loop(pool), loop(pool));
 
-        assertThat(overloaded.stream().map(LoopPoolTest::fillMebibytes)).containsExactly(64, 32, 16);
+        assertThat(overloaded.stream().map(LoopPoolTest::fill)).containsExactly(64, 32, 16);
         overloaded.get(0).admit(1, () -> {});
         overloaded.forEach(EventLoop::close);
 
-        assertThat(fillMebibytes(loop(pool))).isEqualTo(64);
+        assertThat(fill(loop(pool))).isEqualTo(64);
     }
 
-    private static int fillMebibytes(EventLoop loop) {
+    /** Returns how many 128ths of the pool's limit the loop admits. */
+    private static int fill(EventLoop loop) {
         int count = 0;
         for (; loop.hasCapacity(() -> {}); count++) {
-            loop.admit(1 << 20, () -> {});
+            loop.admit(HeapLimit.RECEIVED_PACKETS.bytes() / 128, () -> {});
         }
         return count;
     }

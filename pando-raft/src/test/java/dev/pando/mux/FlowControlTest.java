@@ -102,7 +102,11 @@ final class FlowControlTest {
             }
             queuedMiB.add(pair.near().connection.queuedBytes() >> 20);
         }
-        assertThat(queuedMiB).containsExactly(64L, 64L, 64L, 63L, 0L);
+        assertThat(queuedMiB).startsWith(Outbox.MAX_LANE_BYTES >> 20).endsWith(0L);
+        assertThat(pairs.stream()
+                        .mapToLong(pair -> pair.near().connection.queuedBytes())
+                        .sum())
+                .isBetween(Link.MAX_HOST_QUEUED_BYTES, Link.MAX_HOST_QUEUED_BYTES + (1 << 20));
         assertThat(pairs.get(5).near().send(new Packet.Leave(1))).isTrue();
         world.runUntil(() -> !pairs.get(5).far().packets.isEmpty());
         assertThat(pairs).allMatch(pair -> pair.near().isOpen);

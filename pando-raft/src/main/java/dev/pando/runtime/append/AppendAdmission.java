@@ -311,12 +311,17 @@ final class AppendAdmission {
     }
 
     private boolean waitUntilReady(long bytes, Runnable request) {
-        if (waitingBytes + bytes > MAX_WAITING_BYTES) {
+        if (waitingBytes + bytes > node.budgets().backlog().limit(MAX_WAITING_BYTES)) {
             return false;
         }
-        waitingBytes += bytes;
+        setWaitingBytes(waitingBytes + bytes);
         waiting.add(request);
         return true;
+    }
+
+    private void setWaitingBytes(long bytes) {
+        node.budgets().backlog().changed(waitingBytes, bytes);
+        waitingBytes = bytes;
     }
 
     private boolean isTransferring() {
@@ -326,7 +331,7 @@ final class AppendAdmission {
     void leaderChanged() {
         latestSessions = null;
         waiting.clear();
-        waitingBytes = 0;
+        setWaitingBytes(0);
         becomeReady();
     }
 
@@ -353,7 +358,7 @@ final class AppendAdmission {
         if (latestSessions == null || isTransferring()) {
             return;
         }
-        waitingBytes = 0;
+        setWaitingBytes(0);
         for (Runnable next = waiting.poll(); next != null; next = waiting.poll()) {
             next.run();
         }

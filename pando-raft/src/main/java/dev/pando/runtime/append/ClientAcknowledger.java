@@ -4,6 +4,7 @@ import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.internal.HeapLimit;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
@@ -38,7 +39,7 @@ final class ClientAcknowledger {
 
     ClientAcknowledger(NodeContext node, SessionOpener opener, @Nullable CommandResultSource results) {
         this.node = node;
-        this.outbox = new ResultOutbox(node, Runtime.getRuntime().maxMemory() / 2);
+        this.outbox = new ResultOutbox(node, HeapLimit.UNSENT_RESULTS.bytes());
         this.opener = opener;
         this.results = results;
     }

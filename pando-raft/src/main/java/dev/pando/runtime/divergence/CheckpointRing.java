@@ -33,6 +33,10 @@ final class CheckpointRing {
         slots[slot + 2] = sum;
     }
 
+    int size() {
+        return (int) Math.min(added, capacity);
+    }
+
     /** Forgets the older checkpoints, and shrinks the ring. The count must not exceed the capacity. */
     void keepNewest(int count) {
         int kept = (int) Math.min(added, count);

@@ -30,6 +30,11 @@ public final class ResultChecksums {
     private static final int KEPT_COMMANDS = 1_024;
     private static final int KEPT_WINDOWS = 256;
 
+    /** The most memory that the checkpoints of recent commands take. */
+    public static final int RECENT_BYTES = 3 * Long.BYTES * KEPT_COMMANDS;
+
+    private static final int FEW_COMMANDS = 16;
+
     /** The most commands in a packet whose mismatch is reported by exact index. The sums cover the others. */
     private static final int SENT_COMMANDS = 4;
 
@@ -67,6 +72,13 @@ public final class ResultChecksums {
     /** Forgets the recent commands other than those that members at the same index send. The windows cover them. */
     void trim() {
         levels[0].keepNewest(SENT_COMMANDS);
+    }
+
+    /** Keeps fewer recent commands, to save memory. A mismatch is then more often reported as a range of indexes. */
+    public void keepFew() {
+        if (levels[0].size() > 3 * FEW_COMMANDS) {
+            levels[0].keepNewest(FEW_COMMANDS);
+        }
     }
 
     /** The state machine's name. */

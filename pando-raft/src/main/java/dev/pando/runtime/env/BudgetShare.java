@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * leaks nothing. Thread-safe.
  */
 public final class BudgetShare {
-    /** For a member that has its process's memory to itself. */
+    /** For a counter that has only its own limit. */
     public static final BudgetShare UNLIMITED = new BudgetShare(null);
 
     /** Bytes are counted in whole units of 4 KiB, so that most changes touch no shared memory. */
@@ -24,7 +24,7 @@ public final class BudgetShare {
         this.budget = budget;
     }
 
-    /** Returns the most that a counter should hold now: its own limit, or less while the host is short of memory. */
+    /** Returns the most that a counter should hold now: its own limit, or less while the process is short of memory. */
     public long limit(long ownLimitBytes) {
         return budget == null ? ownLimitBytes : Math.min(ownLimitBytes, budget.freeBytes());
     }

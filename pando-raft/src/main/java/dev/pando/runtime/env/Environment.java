@@ -114,7 +114,12 @@ public interface Environment extends AutoCloseable {
         return Runtime.getRuntime().maxMemory();
     }
 
-    /** The member's shares of the budgets of its host. Always the same instance. */
+    /** Returns the budgets of the process. Called once for each host or member. */
+    default MemoryBudgets memory() {
+        return new MemoryBudgets(heapBytes());
+    }
+
+    /** The member's shares of the budgets of its process. Always the same instance. */
     default ReplicaBudgets budgets() {
         return ReplicaBudgets.UNSHARED;
     }

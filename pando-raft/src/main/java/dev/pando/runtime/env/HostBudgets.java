@@ -2,7 +2,6 @@ package dev.pando.runtime.env;
 
 import dev.pando.internal.Permits;
 import dev.pando.internal.Permits.Permit;
-import dev.pando.internal.SharedBudget;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,15 +16,9 @@ public final class HostBudgets {
     /** How many snapshots the host fetches at once. */
     public static final int MAX_SNAPSHOT_FETCHES = 4;
 
-    /** Larger caches would only make the garbage collector copy more. */
-    private static final long MAX_CACHE_BYTES = 128 << 20;
-
     private static final String WHOLE_HOST = "";
 
-    private final SharedBudget caches;
-    private final SharedBudget backlog;
-    private final SharedBudget pending;
-    private final SharedBudget results;
+    private final MemoryBudgets memory;
     private final Permits catchUps = new Permits(MAX_CATCH_UP_REQUESTS);
     private final Permits fetches = new Permits(MAX_SNAPSHOT_FETCHES);
     private final Permits scrubs = new Permits(1);
@@ -33,23 +26,13 @@ public final class HostBudgets {
     /** When the snapshot chunks reserved so far will have been sent; null before the first. Guarded by this. */
     private @Nullable Long snapshotsSentNanos;
 
-    /** @param heapBytes the maximum heap size, of which each of the four budgets gets an eighth */
-    public HostBudgets(long heapBytes) {
-        long bytes = heapBytes / 8;
-        this.caches = new SharedBudget(Math.min(bytes, MAX_CACHE_BYTES));
-        this.backlog = new SharedBudget(bytes);
-        this.pending = new SharedBudget(bytes);
-        this.results = new SharedBudget(bytes);
+    public HostBudgets(MemoryBudgets memory) {
+        this.memory = memory;
     }
 
     /** Returns the shares for one start of a replica. The caller closes them when the replica has stopped. */
     public ReplicaBudgets forReplica() {
-        return new ReplicaBudgets(
-                this,
-                new BudgetShare(caches),
-                new BudgetShare(backlog),
-                new BudgetShare(pending),
-                new BudgetShare(results));
+        return memory.share(this);
     }
 
     /** Requests the permit to send entries from disk to a follower on the host with this address. */

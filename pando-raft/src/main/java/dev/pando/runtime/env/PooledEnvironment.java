@@ -73,6 +73,11 @@ public final class PooledEnvironment implements Environment {
     }
 
     @Override
+    public MemoryBudgets memory() {
+        return system.memory();
+    }
+
+    @Override
     public long random() {
         return system.random();
     }

@@ -5,7 +5,7 @@ import static dev.pando.runtime.env.BudgetShare.UNLIMITED;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica's shares of its {@link HostBudgets}. Thread-safe.
+ * A member's shares of the {@link MemoryBudgets} of its process. Thread-safe.
  *
  * @param host null for a member that is not on a host
  * @param caches entries that can also be read from disk
@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 public record ReplicaBudgets(
         @Nullable HostBudgets host, BudgetShare caches, BudgetShare backlog, BudgetShare pending, BudgetShare results) {
 
-    /** For a member that is not on a host. */
+    /** For a simulated member that is not on a host. */
     public static final ReplicaBudgets UNSHARED = new ReplicaBudgets(null, UNLIMITED, UNLIMITED, UNLIMITED, UNLIMITED);
 
-    /** Returns all bytes to the host. */
+    /** Returns all bytes to the process. */
     public void close() {
         caches.close();
         backlog.close();

@@ -16,6 +16,7 @@ public final class SystemEnvironment implements Environment {
     private final ThreadFactory threads;
     private final Disk disk;
     private final Transport transport;
+    private final ReplicaBudgets budgets = MemoryBudgets.PROCESS.share(null);
 
     /** The loops created so far. Only the thread that starts the member creates loops. */
     private final List<EventLoop> loops = new ArrayList<>();
@@ -62,6 +63,16 @@ public final class SystemEnvironment implements Environment {
     }
 
     @Override
+    public MemoryBudgets memory() {
+        return MemoryBudgets.PROCESS;
+    }
+
+    @Override
+    public ReplicaBudgets budgets() {
+        return budgets;
+    }
+
+    @Override
     public long random() {
         long bits = random.nextLong();
         return bits == 0 ? 1 : bits;
@@ -69,6 +80,7 @@ public final class SystemEnvironment implements Environment {
 
     @Override
     public void close() {
+        budgets.close();
         transport.close();
     }
 }

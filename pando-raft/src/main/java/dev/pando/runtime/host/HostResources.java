@@ -15,6 +15,7 @@ import dev.pando.runtime.env.DiskBudget;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.HostBudgets;
 import dev.pando.runtime.env.LoopKind;
+import dev.pando.runtime.env.MemoryBudgets;
 import dev.pando.runtime.fleet.FleetAgent;
 import dev.pando.runtime.fleet.FleetHost;
 import dev.pando.storage.host.HostDirectory;
@@ -33,6 +34,7 @@ final class HostResources {
     final RaftOptions options;
     final HostOptions hostOptions;
     final HostLogger log;
+    final MemoryBudgets memory;
     final HostBudgets budgets;
     final DiskBudget diskBudget;
     final MemberTotals totals = new MemberTotals();
@@ -68,7 +70,8 @@ final class HostResources {
         this.options = options;
         this.hostOptions = hostOptions;
         this.log = new HostLogger(environment.isSilent());
-        this.budgets = new HostBudgets(environment.heapBytes());
+        this.memory = environment.memory();
+        this.budgets = new HostBudgets(memory);
         this.fail = fail;
         this.subscribers = new MemberSubscribers(environment, log);
         cleanup.push(environment::close);
@@ -82,6 +85,7 @@ final class HostResources {
             directory = openDirectory(dataDir(listen));
             cleanup.push(this::closeDirectory);
             diskBudget = environment.diskBudget(directory.path(), summaries);
+            memory.heap().expect(directory.records().size());
             journal = options.isEphemeral()
                     ? HostJournal.none(directory, log)
                     : HostJournal.open(environment, directory, log, fail);

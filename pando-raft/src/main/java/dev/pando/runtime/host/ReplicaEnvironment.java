@@ -8,6 +8,7 @@ import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.DiskBudget;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;
+import dev.pando.runtime.env.MemoryBudgets;
 import dev.pando.runtime.env.ReplicaBudgets;
 import dev.pando.runtime.env.ReplicaLogLimiter;
 import dev.pando.storage.Disk;
@@ -125,6 +126,11 @@ final class ReplicaEnvironment implements Environment {
     @Override
     public ReplicaBudgets budgets() {
         return budgets;
+    }
+
+    @Override
+    public MemoryBudgets memory() {
+        return host.memory;
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.pando.MachineType;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.OverloadedException;
+import dev.pando.Raft;
 import dev.pando.RaftException;
 import dev.pando.Replay;
 import dev.pando.Snapshot;
@@ -27,6 +28,7 @@ import dev.pando.runtime.append.PendingCommand;
 import dev.pando.runtime.append.PendingPayload;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.env.BudgetShare;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.log.EntryDispatcher;
 import dev.pando.runtime.log.EntryPublisher;
@@ -76,8 +78,8 @@ public final class LocalLog implements Log {
         this.dispatcher = components.dispatcher;
         this.store = store;
         this.maxEntryBytes = node.config().maxEntryBytes();
-        this.limiter = new PendingBytesLimiter(
-                node.config().options().maxPendingBytes(), node.budgets().pending(), loops.guard);
+        this.limiter =
+                new PendingBytesLimiter(node.config().options().maxPendingBytes(), pendingBudget(node), loops.guard);
         this.appendTimeoutMs = node.config().appendTimeoutMs();
     }
 
@@ -406,5 +408,14 @@ public final class LocalLog implements Log {
                 feed.close();
             }
         }
+    }
+
+    /** A single member whose application has raised the limit gets all of it. */
+    private static BudgetShare pendingBudget(NodeContext node) {
+        boolean isRaised =
+                node.config().options().maxPendingBytes() > Raft.options().maxPendingBytes();
+        return isRaised && node.budgets().host() == null
+                ? BudgetShare.UNLIMITED
+                : node.budgets().pending();
     }
 }

@@ -4,12 +4,14 @@ import dev.pando.core.RaftCore;
 import dev.pando.runtime.env.ReplicaBudgets;
 
 /**
- * Keeps the entries that a replica holds in memory within its host's budgets. For a member that is not on a host, it
- * limits nothing. Runs on the node's loop.
+ * Keeps the entries that a member holds in memory within the budgets of its process. Runs on the node's loop.
  */
 final class ReplicaMemory {
     /** Entries that all followers have may take this fraction of the free budget: only a new leader needs them. */
     private static final int ACKNOWLEDGED_DIVISOR = 16_384;
+
+    /** The same for a member that is not on a host. */
+    private static final int SINGLE_ACKNOWLEDGED_DIVISOR = 8;
 
     private final RaftCore core;
     private final NodeComponents components;
@@ -27,11 +29,10 @@ final class ReplicaMemory {
 
     /** Evicts the entries that exceed the replica's share, and reports the rest. Call after each batch of events. */
     void update() {
-        if (budgets.host() != null) {
-            long freeBytes = budgets.caches().limit(Long.MAX_VALUE);
-            core.evict(freeBytes / ACKNOWLEDGED_DIVISOR, freeBytes);
-            report();
-        }
+        long freeBytes = budgets.caches().limit(Long.MAX_VALUE);
+        core.evict(
+                freeBytes / (budgets.host() == null ? SINGLE_ACKNOWLEDGED_DIVISOR : ACKNOWLEDGED_DIVISOR), freeBytes);
+        report();
     }
 
     private void report() {
@@ -54,7 +55,7 @@ final class ReplicaMemory {
 
     /** Whether the entries that wait for the disk or for a quorum have used up the replica's share. */
     boolean isBacklogFull() {
-        return budgets.host() != null && backlog() > budgets.backlog().limit(Long.MAX_VALUE);
+        return backlog() > budgets.backlog().limit(Long.MAX_VALUE);
     }
 
     /** Drops the caches, and shrinks the buffers that grew while the replica was active. */

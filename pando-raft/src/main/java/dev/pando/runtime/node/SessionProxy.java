@@ -116,13 +116,13 @@ public final class SessionProxy implements Connection {
      */
     public void begin(ProxiedAppend append) {
         loop.execute(() -> {
-            if (bytes > 0 && bytes + append.bytes() > MAX_BYTES) {
+            if (bytes > 0 && bytes + append.bytes() > node.budgets().pending().limit(MAX_BYTES)) {
                 callbacks.execute(() -> append.fail(
                         new NotDoneException("Too much data is in flight through this member; the request was"
                                 + " not sent. Retry after earlier requests complete.")));
                 return;
             }
-            bytes += append.bytes();
+            addBytes(append.bytes());
             inFlight.computeIfAbsent(append.session(), session -> new ArrayList<>())
                     .add(append);
             append.setDeadlineTimer(loop.schedule(timeoutNanos, () -> fail(append, timeoutFailure(append))));
@@ -204,7 +204,7 @@ public final class SessionProxy implements Connection {
         if (!append.finish()) {
             return;
         }
-        bytes -= append.bytes();
+        addBytes(-append.bytes());
         List<ProxiedAppend> others = inFlight.get(append.session());
         if (others != null) {
             others.remove(append);
@@ -326,4 +326,9 @@ public final class SessionProxy implements Connection {
     /** Does nothing. The node only closes a client that violates the protocol, which this proxy never does. */
     @Override
     public void close() {}
+
+    private void addBytes(long more) {
+        node.budgets().pending().changed(bytes, bytes + more);
+        bytes += more;
+    }
 }

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps the results of each session's latest commands, to answer retries (§6.3). It is part of the state machines'
  * snapshot. It holds at most {@link Session#WINDOW} results and {@link #MAX_SESSION_BYTES} per session, and {@link
- * #MAX_BYTES} in total; the oldest are evicted first. Not thread-safe.
+ * #MAX_BYTES} in total; the oldest are evicted first. A process that is short of memory evicts more, so
+ * members may differ in what they hold. Only the {@link SessionTable} decides what is a duplicate. Not thread-safe.
  */
 public final class ResultCache {
     static final long MAX_SESSION_BYTES = 1 << 20;
@@ -24,12 +25,22 @@ public final class ResultCache {
     /** When the cache is full, one eviction frees 1/16 of its capacity. */
     private static final int EVICTION_DIVISOR = 16;
 
+    private final long maxBytes;
+
     // The iteration order of this map never affects a result.
     private final LongMap<Window> sessions = new LongMap<>();
     private long bytes;
 
     /** How many results were ever added. Gives each result its position in log order. */
     private long added;
+
+    public ResultCache() {
+        this(MAX_BYTES);
+    }
+
+    public ResultCache(long maxBytes) {
+        this.maxBytes = Math.min(MAX_BYTES, maxBytes);
+    }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Result(long session, long sequence, byte[] encoded) {}
@@ -151,8 +162,8 @@ public final class ResultCache {
         if (window.count == 0) {
             sessions.remove(window.session);
         }
-        if (bytes > MAX_BYTES) {
-            evictOldest();
+        if (bytes > maxBytes) {
+            trimTo(maxBytes - maxBytes / EVICTION_DIVISOR);
         }
     }
 
@@ -168,11 +179,14 @@ public final class ResultCache {
         }
     }
 
-    /** Evicts a batch of the oldest results, so that the sessions are not searched for each one. */
-    private void evictOldest() {
+    /** Evicts the oldest results until at most this many bytes remain. */
+    public void trimTo(long keptBytes) {
+        if (bytes <= keptBytes) {
+            return;
+        }
         PriorityQueue<Window> byAge = new PriorityQueue<>(Comparator.comparingLong(Window::oldest));
         byAge.addAll(sessions.values());
-        while (bytes > MAX_BYTES - MAX_BYTES / EVICTION_DIVISOR) {
+        while (bytes > keptBytes) {
             Window oldest = byAge.remove();
             bytes -= oldest.evictFirst();
             if (oldest.count == 0) {
@@ -211,7 +225,7 @@ public final class ResultCache {
         });
     }
 
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 

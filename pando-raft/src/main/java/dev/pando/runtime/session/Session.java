@@ -32,8 +32,7 @@ public final class Session {
     /** The replicated time of its latest entry. Never decreases. */
     private long lastTimeMs;
 
-    /** The log positions of the latest {@link #WINDOW} sequence numbers, in order. The last one grows in place. */
-    private final ArrayDeque<MutableRun> recentRuns = new ArrayDeque<>();
+    private final RecentRuns recentRuns = new RecentRuns();
 
     /**
      * Consecutive sequence numbers at consecutive log indexes.
@@ -53,37 +52,6 @@ public final class Session {
             long first = Math.max(from, firstSequence);
             long last = Math.min(to, lastSequence());
             return new Run(first, (int) (last - first + 1), firstIndex + (first - firstSequence), term);
-        }
-    }
-
-    /** A run that may still grow. */
-    private static final class MutableRun {
-        private final long firstSequence;
-        private final long firstIndex;
-        private final long term;
-        private int count;
-
-        private MutableRun(Run run) {
-            this.firstSequence = run.firstSequence();
-            this.firstIndex = run.firstIndex();
-            this.term = run.term();
-            this.count = run.count();
-        }
-
-        private Run toRun() {
-            return new Run(firstSequence, count, firstIndex, term);
-        }
-
-        private long lastSequence() {
-            return firstSequence + count - 1;
-        }
-
-        /** Extends the run if the new entries directly follow it. Returns how many of them it took. */
-        private int grow(int more, long index, long entryTerm) {
-            boolean follows = term == entryTerm && firstIndex + count == index;
-            int added = follows ? Math.max(0, Math.min(more, WINDOW - count)) : 0;
-            count += added;
-            return added;
         }
     }
 
@@ -108,11 +76,11 @@ public final class Session {
         this.lastSequence = lastSequence;
         this.lastIndex = lastIndex;
         this.lastTimeMs = lastTimeMs;
-        runs.forEach(run -> recentRuns.add(new MutableRun(run)));
+        runs.forEach(run -> recentRuns.add(run.firstSequence(), run.count(), run.firstIndex(), run.term()));
     }
 
     public List<Run> runs() {
-        return recentRuns.stream().map(MutableRun::toRun).toList();
+        return recentRuns.toList();
     }
 
     public Session copy() {
@@ -155,8 +123,7 @@ public final class Session {
 
     /** Returns whether the session's latest entry is a renewal. */
     boolean isRenewed() {
-        MutableRun last = recentRuns.peekLast();
-        return lastIndex > (last == null ? openedIndex : last.firstIndex + last.count - 1);
+        return lastIndex > recentRuns.lastIndexOr(openedIndex);
     }
 
     /** Renews the session with an entry at this index. */
@@ -182,23 +149,13 @@ public final class Session {
         }
         lastSequence = firstSequence + count - 1;
         renew(firstIndex + count - 1, timeMs);
-        MutableRun last = recentRuns.peekLast();
-        int recorded = last == null ? 0 : last.grow(count, firstIndex, term);
-        while (recorded < count) {
-            int more = Math.min(WINDOW, count - recorded);
-            recentRuns.addLast(new MutableRun(new Run(firstSequence + recorded, more, firstIndex + recorded, term)));
-            recorded += more;
-        }
-        while (!recentRuns.isEmpty() && recentRuns.getFirst().lastSequence() <= lastSequence - WINDOW) {
-            recentRuns.removeFirst();
-        }
+        recentRuns.append(firstSequence, count, firstIndex, term);
     }
 
     /** Returns the remembered log positions of these sequence numbers, in order. */
     public Iterable<Run> find(long fromSequence, long toSequence) {
         ArrayDeque<Run> found = new ArrayDeque<>();
-        for (MutableRun recent : recentRuns) {
-            Run run = recent.toRun();
+        for (Run run : runs()) {
             if (run.lastSequence() >= fromSequence && run.firstSequence() <= toSequence) {
                 found.add(run.slice(fromSequence, toSequence));
             }

@@ -282,7 +282,11 @@ public final class SnapshotCodec {
 
         /** Reads the cached command results, which come first in a snapshot of state machines. */
         public ResultCache results() throws IOException {
-            ResultCache results = new ResultCache();
+            return results(new ResultCache());
+        }
+
+        /** Like {@link #results()}, into an empty cache with its own limit. */
+        public ResultCache results(ResultCache results) throws IOException {
             int count = in.readInt();
             for (int i = 0; i < count; i++) {
                 long session = in.readLong();
@@ -398,7 +402,8 @@ public final class SnapshotCodec {
         };
     }
 
-    static InputStream stream(SnapshotStore.Reader reader) {
+    /** Returns a stream of a snapshot's content. */
+    public static InputStream stream(SnapshotStore.Reader reader) {
         return new InputStream() {
             @Override
             public int read() throws IOException {

@@ -7,6 +7,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.PayloadView;
 import dev.pando.internal.CommandOutcome;
 import dev.pando.runtime.context.OperatorEntries;
+import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.snapshot.AppliedState;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -100,8 +101,8 @@ final class EntryApplier {
         LogEntry first = run.first();
         state.apply(run);
         snapshots.applied(run);
-        if (first.kind() == EntryKind.SESSION) {
-            machines.results().forget(first.session()); // results of an earlier session with the same id
+        if (first.kind() == EntryKind.SESSION || SessionTable.isClosing(first)) {
+            machines.results().forget(first.session()); // a new session may have the id of an earlier one
         }
         if (first.kind() == EntryKind.SESSION || first.kind() == EntryKind.CONFIG) {
             machines.results().retain(session -> state.sessions().get(session) != null);

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 final class HostedMachines {
     private final NodeResources resources;
     private final HaltController halts;
+    private final MachineMemory memory;
     private final SkipRegistry skips = new SkipRegistry();
 
     /** The instances by id. A state machine has none if it is retired, discarded or not registered. */
@@ -72,6 +73,7 @@ final class HostedMachines {
     HostedMachines(NodeResources resources, HaltController halts) {
         this.resources = resources;
         this.halts = halts;
+        this.memory = new MachineMemory(resources, this);
     }
 
     /**
@@ -119,9 +121,9 @@ final class HostedMachines {
         configuration = point.configuration().configuration();
         create(id -> true);
         AppliedState loaded = AppliedState.beginning();
-        results = new ResultCache();
+        results = memory.newResultCache();
         if (reader != null) {
-            SnapshotCodec.Input in = new SnapshotCodec.Input(reader);
+            SnapshotCodec.Input in = memory.restoreFrom(reader);
             loaded = AppliedState.of(point, in.sessions());
             results = readResults(in, point);
             restore(in, point, id -> true);
@@ -165,13 +167,13 @@ final class HostedMachines {
         halts.add(new Halt(id, nameOf(id), index, Halt.Reason.NO_STATE, message, cause));
     }
 
-    private static ResultCache readResults(SnapshotCodec.Input in, SnapshotPoint point) throws IOException {
+    private ResultCache readResults(SnapshotCodec.Input in, SnapshotPoint point) throws IOException {
         if (!in.hasStateMachines()) {
             throw new InvalidDataException("The snapshot up to index " + point.index()
                     + " holds events from an application-compacted log, so this cluster does not use state"
                     + " machines. Resume the member without state machines.");
         }
-        return in.results();
+        return in.results(memory.newResultCache());
     }
 
     private void create(IntPredicate which) {
@@ -374,6 +376,10 @@ final class HostedMachines {
     /** Called by any thread. */
     Set<Integer> used() {
         return used;
+    }
+
+    MachineMemory memory() {
+        return memory;
     }
 
     SkipRegistry skips() {

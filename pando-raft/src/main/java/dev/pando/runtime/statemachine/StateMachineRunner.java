@@ -118,7 +118,10 @@ public final class StateMachineRunner
     }
 
     public void begin() {
-        loop.execute(this::recover);
+        loop.execute(() -> {
+            machines.memory().open();
+            recover();
+        });
         snapshots.scheduleCheck();
     }
 
@@ -336,6 +339,7 @@ public final class StateMachineRunner
             feed = null;
             indexWaiters.failAll(closed);
             resultWaiters.close(reason);
+            machines.memory().close();
         });
     }
 
@@ -423,5 +427,6 @@ public final class StateMachineRunner
             resultWaiters.completeUpTo(state.index());
             reader.onProgress();
         }
+        machines.memory().applied(state.index(), isReplaying());
     }
 }

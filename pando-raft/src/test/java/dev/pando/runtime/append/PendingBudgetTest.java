@@ -7,6 +7,7 @@ import dev.pando.internal.BlockingGuard;
 import dev.pando.runtime.FakeReplica;
 import dev.pando.runtime.ManualLoop;
 import dev.pando.runtime.env.HostBudgets;
+import dev.pando.runtime.env.MemoryBudgets;
 import dev.pando.runtime.env.ReplicaBudgets;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class PendingBudgetTest {
     private static final int KIB = 1 << 10;
 
-    private final HostBudgets host = new HostBudgets(128 << 20);
+    private final HostBudgets host = new HostBudgets(new MemoryBudgets(128 << 20));
 
     private static PendingBytesLimiter limiter(ReplicaBudgets budgets) {
         return new PendingBytesLimiter(64 << 20, budgets.pending(), BlockingGuard.NONE);

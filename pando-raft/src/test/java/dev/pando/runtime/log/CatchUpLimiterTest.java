@@ -12,6 +12,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.FakeReplica;
 import dev.pando.runtime.ManualLoop;
 import dev.pando.runtime.env.HostBudgets;
+import dev.pando.runtime.env.MemoryBudgets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** The first group starts a read for its follower on host B, and other groups take that host's remaining permits. */
 final class CatchUpLimiterTest {
     private final ManualLoop loop = new ManualLoop();
-    private final HostBudgets host = new HostBudgets(1 << 30);
+    private final HostBudgets host = new HostBudgets(new MemoryBudgets(1 << 30));
     private final List<String> reads = new ArrayList<>();
     private final Leader first = new Leader("first");
     private final Leader late = new Leader("late");

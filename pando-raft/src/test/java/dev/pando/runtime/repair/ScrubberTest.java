@@ -8,6 +8,7 @@ import dev.pando.runtime.FakeReplica;
 import dev.pando.runtime.ManualLoop;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.env.HostBudgets;
+import dev.pando.runtime.env.MemoryBudgets;
 import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.Scrub;
@@ -22,7 +23,7 @@ final class ScrubberTest {
     private static final long FAILURE = -1;
 
     private final ManualLoop loop = new ManualLoop();
-    private final HostBudgets host = new HostBudgets(1 << 30);
+    private final HostBudgets host = new HostBudgets(new MemoryBudgets(1 << 30));
     private final List<String> reads = new ArrayList<>();
 
     /** @param mebibytes the size of each read of a pass */

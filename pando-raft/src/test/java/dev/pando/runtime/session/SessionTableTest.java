@@ -82,7 +82,11 @@ final class SessionTableTest {
             inRuns.apply(Entries.runsOf(entries)[0]);
 
             if (!QUICK || sequence + together >= 3 * Session.WINDOW) {
-                assertThat(session(inRuns, 5)).usingRecursiveComparison().isEqualTo(session(5));
+                assertThat(session(inRuns, 5))
+                        .usingRecursiveComparison()
+                        .ignoringFields("recentRuns")
+                        .isEqualTo(session(5));
+                assertThat(session(inRuns, 5).runs()).isEqualTo(session(5).runs());
             }
         }
     }

@@ -11,6 +11,7 @@ import dev.pando.core.SnapshotPoint;
 import dev.pando.runtime.FakeReplica;
 import dev.pando.runtime.ManualLoop;
 import dev.pando.runtime.env.HostBudgets;
+import dev.pando.runtime.env.MemoryBudgets;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.transport.Packet;
@@ -26,7 +27,7 @@ final class SnapshotBudgetsTest {
     private static final int CHUNK_BYTES = 32 << 10;
 
     private final ManualLoop loop = new ManualLoop();
-    private final HostBudgets host = new HostBudgets(1 << 30);
+    private final HostBudgets host = new HostBudgets(new MemoryBudgets(1 << 30));
 
     @Test
     void aReturningHostFetchesAFewSnapshotsAtATime() {

@@ -30,7 +30,7 @@ final class FrameMemory {
 
     /** Returns a limit that a single client cannot reach. */
     static long limitFor(int maxFrameBytes) {
-        return Math.max(MIN_LIMIT_BYTES, 2L * maxFrameBytes);
+        return Math.max(Math.min(MIN_LIMIT_BYTES, Runtime.getRuntime().maxMemory() / 8), 2L * maxFrameBytes);
     }
 
     long usedBytes() {

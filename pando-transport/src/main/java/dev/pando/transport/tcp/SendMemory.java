@@ -32,9 +32,9 @@ final class SendMemory {
         this.log = log;
     }
 
-    /** Returns an eighth of the heap, or more if one client's full queue needs it. */
+    /** Returns an eighth of the heap, or up to a quarter if one client's full queue needs it. */
     static long limitFor(long sendQueueBytes, long heapBytes) {
-        return (long) Math.max(1.5 * sendQueueBytes, heapBytes / 8.0);
+        return (long) Math.max(Math.min(1.5 * sendQueueBytes, heapBytes / 4.0), heapBytes / 8.0);
     }
 
     long limitBytes() {

@@ -75,8 +75,8 @@ public final class TcpOptions {
     /**
      * The maximum frame bytes queued for sending on one connection. Default: 64 MiB, or twice the frame limit if that
      * is more, so that the largest entry does not displace the packets around it. The queues of one listen
-     * address's clients together may hold an eighth of the heap, or 1.5 times this value if that is more; beyond that,
-     * the clients furthest behind are disconnected.
+     * address's clients together may hold an eighth of the heap, or 1.5 times this value if that is more, up to a
+     * quarter of the heap; beyond that, the clients furthest behind are disconnected.
      */
     public long sendQueueBytes() {
         return values.sendQueueBytes != 0

@@ -15,9 +15,15 @@ final class Children {
     private Children() {}
 
     static Process launch(String classPath, Class<?> main, String... arguments) throws IOException {
+        return launch(List.of(), classPath, main, arguments);
+    }
+
+    /** @param flags override the options of this JVM */
+    static Process launch(List<String> flags, String classPath, Class<?> main, String... arguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        command.addAll(flags);
         command.addAll(List.of("-cp", classPath, main.getName()));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command)

@@ -1,0 +1,124 @@
+package dev.pando.recipes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Member;
+import dev.pando.OverloadedException;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members in a JVM of their own, which has a small heap and exits when it runs out of memory. */
+@Tag("slow")
+@Timeout(120)
+final class SmallHeapTest {
+    private static final RaftOptions MAP = ReplicatedMap.register(Raft.options(), "m");
+    private static final String LOOPBACK = "127.0.0.1:0";
+
+    @TempDir
+    Path dir;
+
+    private String run(String heapFlag, String... arguments) throws Exception {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                heapFlag,
+                "-XX:+ExitOnOutOfMemoryError",
+                "-XX:TieredStopAtLevel=1",
+                "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
+                "-cp",
+                System.getProperty("java.class.path") + File.pathSeparator + System.getProperty("jdk.module.path", ""),
+                Child.class.getName(),
+                dir.toString()));
+        command.addAll(List.of(arguments));
+        Process child = new ProcessBuilder(command).redirectErrorStream(true).start();
+        try {
+            return new String(child.getInputStream().readAllBytes(), UTF_8);
+        } finally {
+            child.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void threeMembersOutlastWritersThatNeverWait() throws Exception {
+        assertThat(run("-Xmx128m")).contains("finished");
+    }
+
+    @Test
+    void aMemberNamesASufficientHeapBeforeItsLogOrSnapshotExhaustsIt() throws Exception {
+        String address;
+        try (Member member = MAP.dataDir(dir).start(LOOPBACK)) {
+            address = member.self().address();
+            ReplicatedMap map = ReplicatedMap.of(member, "m");
+            for (int from = 0; from < 300_000; from += 10_000) {
+                IntStream.range(from, from + 10_000)
+                        .mapToObj(i -> map.putAsync("k" + i, new byte[1]))
+                        .toList()
+                        .forEach(CompletableFuture::join);
+            }
+        }
+
+        for (String source : List.of("log", "snapshot")) {
+            String output = run("-Xmx32m", address);
+            assertThat(output).as(source).containsSubsequence("is too small", "-Xmx", "OutOfMemoryError");
+            String advised = output.replaceFirst("(?s).*?(-Xmx\\d+m).*", "$1");
+            assertThat(run(advised, address)).as(source).contains("finished");
+        }
+    }
+
+    /** With an address, resumes a member and takes a snapshot. Otherwise floods a new cluster. */
+    static final class Child {
+        private Child() {}
+
+        public static void main(String[] arguments) {
+            Path dir = Path.of(arguments[0]);
+            if (arguments.length == 1) {
+                flood(dir);
+            } else {
+                try (Member member = MAP.dataDir(dir).resume(arguments[1])) {
+                    ReplicatedMap.of(member, "m").get("k0");
+                    member.compactAsync().join();
+                }
+            }
+            System.out.println("finished");
+        }
+
+        private static void flood(Path dir) {
+            try (Member a = MAP.dataDir(dir.resolve("a")).start(LOOPBACK);
+                    Member b = MAP.dataDir(dir.resolve("b"))
+                            .join(LOOPBACK, a.self().address());
+                    Member c = MAP.dataDir(dir.resolve("c"))
+                            .join(LOOPBACK, a.self().address())) {
+                List<ReplicatedMap> maps = Stream.of(a, b, c)
+                        .map(member -> ReplicatedMap.of(member, "m"))
+                        .toList();
+                byte[] value = new byte[600_000];
+                AtomicInteger written = new AtomicInteger();
+                while (written.get() < 200) {
+                    IntStream.range(0, 300)
+                            .mapToObj(
+                                    i -> maps.get(i % 3).putAsync("key", value).thenRun(written::incrementAndGet))
+                            .toList()
+                            .forEach(write ->
+                                    write.exceptionally(Child::expectOverload).join());
+                }
+            }
+        }
+
+        private static Void expectOverload(Throwable failure) {
+            assertThat(failure).hasCauseInstanceOf(OverloadedException.class);
+            return null;
+        }
+    }
+}
