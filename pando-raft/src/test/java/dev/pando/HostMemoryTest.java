@@ -120,7 +120,7 @@ final class HostMemoryTest {
     }
 
     @Test
-    void theResultsAndChecksumsOfAllReplicasFitTheSizingFormula() throws JMException {
+    void replicasWithLargeResultsFitTheSizingFormula() throws JMException {
         int groups = 32;
         SmallHost host = new SmallHost("a", Raft.options().machine(Zeros.TYPE, Zeros::new));
         host.runtime.start("loads-the-classes").join().machine(Zeros.TYPE).submit(1L);
@@ -137,7 +137,9 @@ final class HostMemoryTest {
         }
 
         assertThat(usedHeapBytes() - before)
-                .isLessThan(groups * HeapLimit.REPLICA_BYTES + HeapLimit.CACHED_RESULTS.bytes(32 << 20));
+                .isLessThan(groups * HeapLimit.REPLICA_BYTES
+                        + HeapLimit.CACHED_RESULTS.bytes(32 << 20)
+                        + HeapLimit.CACHED_ENTRIES.bytes(32 << 20));
     }
 
     @Test

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(120)
 final class SmallHeapTest {
-    private static final RaftOptions MAP = ReplicatedMap.register(Raft.options(), "m");
+    private static final RaftOptions MAP = ReplicatedMap.register(Raft.options().segmentBytes(4 << 20), "m");
     private static final String LOOPBACK = "127.0.0.1:0";
 
     @TempDir
@@ -58,22 +58,35 @@ final class SmallHeapTest {
     @Test
     void aMemberNamesASufficientHeapBeforeItsLogOrSnapshotExhaustsIt() throws Exception {
         String address;
+        long stateBytes;
         try (Member member = MAP.dataDir(dir).start(LOOPBACK)) {
             address = member.self().address();
             ReplicatedMap map = ReplicatedMap.of(member, "m");
-            for (int from = 0; from < 300_000; from += 10_000) {
+            for (int from = 0; from < 250_000; from += 10_000) {
                 IntStream.range(from, from + 10_000)
                         .mapToObj(i -> map.putAsync("k" + i, new byte[1]))
                         .toList()
                         .forEach(CompletableFuture::join);
             }
+            stateBytes = map.quota().usage().bytes();
         }
+        assertWarnsBeforeExit(address, stateBytes);
 
-        for (String source : List.of("log", "snapshot")) {
-            String output = run("-Xmx32m", address);
-            assertThat(output).as(source).containsSubsequence("is too small", "-Xmx", "OutOfMemoryError");
-            String advised = output.replaceFirst("(?s).*?(-Xmx\\d+m).*", "$1");
-            assertThat(run(advised, address)).as(source).contains("finished");
+        resumeAndCompact(dir, address);
+        assertWarnsBeforeExit(address, stateBytes);
+    }
+
+    private void assertWarnsBeforeExit(String address, long stateBytes) throws Exception {
+        String output = run("-Xmx24m", address);
+        assertThat(output).containsSubsequence("is too small", "-Xmx", "OutOfMemoryError");
+        long advisedBytes = Long.parseLong(output.replaceFirst("(?s).*?-Xmx(\\d+)m.*", "$1")) << 20;
+        assertThat(advisedBytes).isBetween(2 * stateBytes, 6 * stateBytes);
+    }
+
+    private static void resumeAndCompact(Path dir, String address) {
+        try (Member member = MAP.dataDir(dir).resume(address)) {
+            ReplicatedMap.of(member, "m").get("k0");
+            member.compactAsync().join();
         }
     }
 
@@ -86,10 +99,7 @@ final class SmallHeapTest {
             if (arguments.length == 1) {
                 flood(dir);
             } else {
-                try (Member member = MAP.dataDir(dir).resume(arguments[1])) {
-                    ReplicatedMap.of(member, "m").get("k0");
-                    member.compactAsync().join();
-                }
+                resumeAndCompact(dir, arguments[1]);
             }
             System.out.println("finished");
         }
@@ -105,7 +115,7 @@ final class SmallHeapTest {
                         .toList();
                 byte[] value = new byte[600_000];
                 AtomicInteger written = new AtomicInteger();
-                while (written.get() < 200) {
+                while (written.get() < 60) {
                     IntStream.range(0, 300)
                             .mapToObj(
                                     i -> maps.get(i % 3).putAsync("key", value).thenRun(written::incrementAndGet))

@@ -128,6 +128,11 @@ public interface SnapshotStore {
          */
         int read(ByteBuffer target) throws IOException;
 
+        /** Estimates the size of the content, which may be compressed, from the part that has been read. */
+        default long estimatedContentBytes() {
+            return snapshot().fileBytes();
+        }
+
         /**
          * Reads a chunk of the raw snapshot file, to send to another member.
          *

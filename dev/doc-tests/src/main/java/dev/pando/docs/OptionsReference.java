@@ -171,7 +171,7 @@ final class OptionsReference {
         return ms != 0 && ms % 1_000 == 0 ? ms / 1_000 + " s" : ms + " ms";
     }
 
-    private static String bytes(long bytes) {
+    static String bytes(long bytes) {
         List<String> units = List.of("bytes", "KiB", "MiB", "GiB");
         int unit = 0;
         long amount = bytes;

@@ -2,6 +2,7 @@ package dev.pando.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.internal.HeapLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,5 +27,19 @@ final class ReferencesTest {
         assertThat(stale)
                 .as("outdated pages: run dev/doc-tests/references and commit the result")
                 .isEmpty();
+    }
+
+    @Test
+    void theSizingFormulaHoldsTheStateAndFullWriteBuffers() {
+        for (long stateBytes : new long[] {0, 32 << 20, 8L << 30}) {
+            for (int replicas : new int[] {1, 1_000, 10_000}) {
+                long heapBytes = HeapLimit.neededBytes(stateBytes, replicas);
+                long fixedBytes = HeapLimit.BASE_BYTES + stateBytes + replicas * HeapLimit.REPLICA_BYTES;
+
+                assertThat(fixedBytes + LimitsReference.writePathBytes(heapBytes))
+                        .isLessThan(heapBytes * 9 / 10);
+            }
+        }
+        assertThat(HeapLimit.neededBytes(0, 1_000)).isLessThan(256 << 20);
     }
 }

@@ -38,6 +38,7 @@ final class Catalogue {
                     RemoteCallerMutants.ALL,
                     ConnectionMutants.ALL,
                     LimitMutants.ALL,
+                    BudgetMutants.ALL,
                     JournalMutants.ALL,
                     QuiescenceMutants.ALL,
                     HostMutants.ALL,

@@ -39,6 +39,9 @@ final class MachineMemory {
     private HeapMonitor.Load reported = new HeapMonitor.Load(0, 0, 0);
     private boolean isCrowded;
 
+    /** The content read from the last snapshot that was restored. */
+    private long restoredBytes;
+
     MachineMemory(NodeResources resources, HostedMachines machines) {
         this.resources = resources;
         this.machines = machines;
@@ -67,20 +70,20 @@ final class MachineMemory {
     /** Opens a snapshot from which all state machines are restored, and reports the progress of reading it. */
     SnapshotCodec.Input restoreFrom(SnapshotStore.Reader reader) throws IOException {
         SnapshotStore.Snapshot snapshot = reader.snapshot();
-        long storedBytes = snapshot.fileBytes()
-                + logBytes(snapshot.point().index(), resources.store().lastIndex());
+        long laterBytes = logBytes(snapshot.point().index(), resources.store().lastIndex());
         machines.all().forEach(HostedMachine::publishUsage);
         // A state machine that reports no usage may keep its state on disk.
         boolean isOnHeap =
                 machines.all().stream().allMatch(machine -> machine.usage().isPresent());
+        restoredBytes = 0;
         InputStream counted = new FilterInputStream(SnapshotCodec.stream(reader)) {
-            private long readBytes;
 
             @Override
             public int read(byte[] target, int offset, int length) throws IOException {
                 int count = in.read(target, offset, length);
-                readBytes += Math.max(0, count);
-                report(new HeapMonitor.Load(isOnHeap ? readBytes : 0, readBytes, Math.max(1, storedBytes - readBytes)));
+                restoredBytes += Math.max(0, count);
+                long remainingBytes = Math.max(1, reader.estimatedContentBytes() - restoredBytes) + laterBytes;
+                report(new HeapMonitor.Load(isOnHeap ? restoredBytes : 0, restoredBytes, remainingBytes));
                 return count;
             }
         };
@@ -106,7 +109,8 @@ final class MachineMemory {
             SnapshotStore.Snapshot snapshot = resources.store().snapshots().current();
             long loadedBytes = snapshot == null
                     ? logBytes(0, index)
-                    : snapshot.fileBytes() + logBytes(snapshot.point().index(), index);
+                    : Math.max(restoredBytes, snapshot.fileBytes())
+                            + logBytes(snapshot.point().index(), index);
             report(new HeapMonitor.Load(
                     stateBytes,
                     loadedBytes,

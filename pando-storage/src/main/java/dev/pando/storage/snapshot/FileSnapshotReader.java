@@ -73,6 +73,11 @@ final class FileSnapshotReader implements SnapshotStore.Reader {
         return length;
     }
 
+    @Override
+    public long estimatedContentBytes() {
+        return input.estimatedContentBytes();
+    }
+
     /** Marks the snapshot as corrupt after any failed read, so that it gets replaced. */
     private StorageException fail(IOException cause) {
         onCorrupt.run();

@@ -73,6 +73,11 @@ public final class SnapshotInput implements AutoCloseable {
         return content;
     }
 
+    /** Extrapolates the content read so far to the whole file. */
+    public long estimatedContentBytes() {
+        return (long) ((double) contentBytes / position * limit);
+    }
+
     /** Returns the end offset of the last valid chunk that lies entirely below the limit. Used to resume a transfer. */
     public long validUpTo(Notices notices) throws IOException {
         try {
