@@ -44,5 +44,8 @@ final class LimitMutants {
             Mutant.of(
                     "transfer-queues-appends-without-limit",
                     "A leader queues any amount of appends during a leadership transfer.",
-                    RAFT.edit("runtime/append/AppendAdmission", "waitingBytes + bytes > MAX_WAITING_BYTES", "false")));
+                    RAFT.edit(
+                            "runtime/append/AppendAdmission",
+                            "waitingBytes + bytes > node.budgets().backlog().limit(MAX_WAITING_BYTES)",
+                            "false")));
 }

@@ -64,5 +64,5 @@ final class SlowLinkMutants {
             Mutant.of(
                     "catch-up-log-is-unbounded",
                     "A leader keeps any amount of log for a member that is catching up.",
-                    RAFT.edit("runtime/snapshot/CatchUpRetention", " && logBytes.getAsLong() <= maxLogBytes", "")));
+                    RAFT.edit("runtime/snapshot/CatchUpRetention", " && !isOverLimit()", "")));
 }
