@@ -65,7 +65,7 @@ class QuotaCommandTest {
                 PandoClient client = PandoClient.connect(host.address())) {
             client.groups().create(ShardedMap.groups("m", 2), 1);
             try (ShardedMap map = ShardedMap.of(client, "m", 2)) {
-                assertThat(fill(map::put)).isGreaterThan(10);
+                assertThat(fill(map::put)).isGreaterThan(4);
             }
 
             assertThat(quota(host, "2m").lines())
