@@ -10,10 +10,12 @@ import dev.pando.recipes.ShardedMap;
 import java.nio.file.Path;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 @Timeout(60)
 class QuotaCommandTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
