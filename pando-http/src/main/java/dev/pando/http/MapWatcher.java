@@ -58,6 +58,7 @@ final class MapWatcher implements StreamingResponse.Source {
     private boolean hasBegun;
 
     private boolean hasStarted;
+    private boolean hasEnded;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Change(long version, byte[] json) {}
@@ -126,19 +127,24 @@ final class MapWatcher implements StreamingResponse.Source {
     void changed(String key, long version, byte[] json) {
         synchronized (this) {
             boolean isRelevant = isOfPrefix() ? key.startsWith(watched) : version != knownVersion;
-            if (!isRelevant || failure != null) {
+            if (!isRelevant || failure != null || hasEnded) {
                 return;
             }
             knownVersion = version;
             Change before = pending.remove(key);
-            pendingBytes += json.length - (before == null ? 0 : before.json().length);
+            if (before != null) {
+                release(before);
+            }
+            pendingBytes += json.length;
+            WatchBudget.PROCESS.hold(json);
             pending.put(key, new Change(version, json));
-            if (pending.size() > MAX_KEYS || (pendingBytes > MAX_BYTES && pending.size() > 1)) {
+            if (pending.size() > MAX_KEYS
+                    || (pending.size() > 1 && pendingBytes > Math.min(MAX_BYTES, WatchBudget.PROCESS.freeBytes()))) {
                 failure = new ProblemException(
                         Problem.OVERLOADED,
                         "The watch ended because the client read the map's changes too slowly. Read the keys you need,"
                                 + " then watch again.");
-                pending.clear();
+                dropPending();
             }
         }
         outflow().iterate();
@@ -184,7 +190,7 @@ final class MapWatcher implements StreamingResponse.Source {
         while (rest.hasNext() && out.size() < CHUNK_BYTES) {
             Change change = rest.next();
             write(out, change);
-            pendingBytes -= change.json().length;
+            release(change);
             rest.remove();
         }
         if (pending.isEmpty() && isCheckpointDue()) {
@@ -213,6 +219,20 @@ final class MapWatcher implements StreamingResponse.Source {
     @Override
     public void ended() {
         changes.remove(this);
+        synchronized (this) {
+            hasEnded = true;
+            dropPending();
+        }
+    }
+
+    private void dropPending() {
+        pending.values().forEach(this::release);
+        pending.clear();
+    }
+
+    private void release(Change change) {
+        pendingBytes -= change.json().length;
+        WatchBudget.PROCESS.release(change.json());
     }
 
     private StreamingResponse outflow() {

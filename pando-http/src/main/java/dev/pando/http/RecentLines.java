@@ -1,5 +1,6 @@
 package dev.pando.http;
 
+import dev.pando.internal.SharedBudget;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,6 +20,7 @@ final class RecentLines {
     private final Executor executor;
     private final int maxLines;
     private final long maxBytes;
+    private final SharedBudget budget;
 
     // Guarded by this.
     private final TreeMap<Long, Line> lines = new TreeMap<>();
@@ -29,6 +31,12 @@ final class RecentLines {
 
     /** @param executor wakes the waiting streams */
     RecentLines(Executor executor, int maxLines, long maxBytes) {
+        this(executor, maxLines, maxBytes, new SharedBudget(Long.MAX_VALUE));
+    }
+
+    /** @param budget limits the lines further, until {@link #restart} returns their bytes */
+    RecentLines(Executor executor, int maxLines, long maxBytes, SharedBudget budget) {
+        this.budget = budget;
         this.executor = executor;
         this.maxLines = maxLines;
         this.maxBytes = maxBytes;
@@ -38,7 +46,7 @@ final class RecentLines {
     void restart(long number) {
         synchronized (this) {
             lines.clear();
-            bytes = 0;
+            addBytes(-bytes);
             next = number;
             if (waiting.isEmpty()) {
                 return;
@@ -53,9 +61,9 @@ final class RecentLines {
             Line line = Line.of(next, json, trailer);
             lines.put(next, line);
             next++;
-            bytes += line.length();
-            while (lines.size() > maxLines || (bytes > maxBytes && lines.size() > 1)) {
-                bytes -= lines.pollFirstEntry().getValue().length();
+            addBytes(line.length());
+            while (lines.size() > maxLines || (bytes > Math.min(maxBytes, budget.freeBytes()) && lines.size() > 1)) {
+                addBytes(-lines.pollFirstEntry().getValue().length());
             }
             if (waiting.isEmpty() || isWakeScheduled) {
                 return;
@@ -63,6 +71,11 @@ final class RecentLines {
             isWakeScheduled = true;
         }
         executor.execute(this::wakeWaiting);
+    }
+
+    private void addBytes(long more) {
+        bytes += more;
+        budget.add(more);
     }
 
     private void wakeWaiting() {

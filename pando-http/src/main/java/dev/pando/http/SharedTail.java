@@ -2,6 +2,8 @@ package dev.pando.http;
 
 import dev.pando.Entry;
 import dev.pando.Log;
+import dev.pando.internal.HeapLimit;
+import dev.pando.internal.SharedBudget;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class SharedTail {
     private static final int MAX_LINES = 10_000;
     private static final long MAX_BYTES = 4 << 20;
+
+    /** For the tails of all groups in the process. */
+    private static final SharedBudget BUDGET = new SharedBudget(HeapLimit.HTTP_TAILS.bytes());
 
     private final Log log;
     private final Executor executor;
@@ -27,7 +32,7 @@ final class SharedTail {
         this.log = log;
         this.ids = ids;
         this.executor = executor;
-        this.lines = new RecentLines(executor, MAX_LINES, MAX_BYTES);
+        this.lines = new RecentLines(executor, MAX_LINES, MAX_BYTES, BUDGET);
     }
 
     RecentLines lines() {
@@ -47,6 +52,7 @@ final class SharedTail {
         if (followers == 0 && last != null) {
             last.stop();
             reader = null;
+            lines.restart(0);
         }
     }
 
