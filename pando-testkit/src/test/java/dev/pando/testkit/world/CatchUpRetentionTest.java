@@ -9,6 +9,8 @@ import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A snapshot transfer that takes four seconds, while the leader is written to and takes a snapshot every 500 ms. */
 final class CatchUpRetentionTest {
@@ -129,11 +131,17 @@ final class CatchUpRetentionTest {
         assertThat(logBytes()).isLessThan(3L * ENTRY_BYTES);
     }
 
-    @Test
-    void aMemberThatHasJustBeenCutOffPostponesNoCompaction() {
-        cluster = SimulatedCluster.of(3, 1, OPTIONS);
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMemberThatHasJustCrashedOrBeenCutOffPostponesNoCompaction(boolean crashes) {
+        cluster = SimulatedCluster.withUncommitted(3, 1, OPTIONS, ENTRY_BYTES);
         leader = cluster.leader();
-        cluster.cutOff(cluster.othersThan(leader).get(0), List.of(leader));
+        behind = cluster.othersThan(leader).get(0);
+        if (crashes) {
+            behind.crash();
+        } else {
+            cluster.cutOff(behind, List.of(leader));
+        }
 
         for (int i = 0; i < 20; i++) {
             cluster.await(member(leader).log().appendAsync(new byte[ENTRY_BYTES]));

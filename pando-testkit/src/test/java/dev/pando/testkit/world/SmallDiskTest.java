@@ -7,6 +7,7 @@ import dev.pando.MemberEvent;
 import dev.pando.Raft;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.testkit.hosts.LastValue;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** Members whose disks are smaller than a default segment. */
@@ -45,10 +46,12 @@ final class SmallDiskTest {
                         .compaction(CompactionPolicy.bySize(500_000)));
         Machine leader = cluster.leader();
         Machine behind = cluster.othersThan(leader).get(0);
+        byte[] incompressible = new byte[1_000_000];
+        new SplittableRandom(1).nextBytes(incompressible);
         behind.crash();
         for (int i = 0; i < 3; i++) {
             cluster.await(
-                    SimulatedCluster.member(leader).machine(LastValue.TYPE).submitAsync(new byte[1_000_000]));
+                    SimulatedCluster.member(leader).machine(LastValue.TYPE).submitAsync(incompressible));
             cluster.runFor(1_000);
         }
         cluster.up(behind, MemberBootstrap.Intent.RESUME);
