@@ -13,6 +13,7 @@ import dev.pando.StorageFailedException;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
@@ -310,7 +311,7 @@ public final class Cluster implements Machine.Owner, FaultTargets {
                 .filter(machine -> committed.contains(memberOn(machine).self().id()))
                 .toList();
         int common = members.stream().mapToInt(Machine::highestLevel).min().orElse(committed.level());
-        return committed.level() == common
+        return committed.level() >= Math.min(common, ProtocolLevel.AUTOMATIC)
                 || members.size() < committed.servers().size();
     }
 
