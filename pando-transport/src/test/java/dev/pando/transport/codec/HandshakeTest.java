@@ -113,18 +113,18 @@ final class HandshakeTest {
         for (int highest : new int[] {1, 2, 65_535}) {
             Hello hello = new Hello(0, highest, CLUSTER, MEMBER, null, 5, 5, 6);
             assertThat(Handshake.respond(hello, acceptor))
-                    .isEqualTo(new Verdict.Welcome(Math.min(highest, 2), CLUSTER, MEMBER, 5, 6, 7));
+                    .isEqualTo(new Verdict.Welcome(Math.min(highest, 3), CLUSTER, MEMBER, 5, 6, 7));
         }
     }
 
     @Test
     void withoutACommonLevelTheRefusalNamesBothRangesAndTheAcceptorIsNotAsked() {
         RecordingAcceptor acceptor = new RecordingAcceptor(new Verdict.Welcome(0, CLUSTER, MEMBER, 5, 6, 7));
-        assertThat(Handshake.respond(new Hello(3, 4, CLUSTER, MEMBER, null, 5, 5, 6), acceptor))
+        assertThat(Handshake.respond(new Hello(4, 5, CLUSTER, MEMBER, null, 5, 5, 6), acceptor))
                 .isEqualTo(new Verdict.Refusal(
                         Verdict.Code.LEVEL,
-                        "The member supports protocol levels 1 to 2, but the connecting side supports levels 3 "
-                                + "to 4: upgrade the older one."));
+                        "The member supports protocol levels 1 to 3, but the connecting side supports levels 4 "
+                                + "to 5: upgrade the older one."));
         assertThat(Handshake.respond(new Hello(0, 0, CLUSTER, MEMBER, null, 5, 5, 6), acceptor))
                 .isInstanceOf(Verdict.Refusal.class);
         assertThat(acceptor.hellos()).isEmpty();

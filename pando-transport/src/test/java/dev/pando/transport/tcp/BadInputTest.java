@@ -306,10 +306,10 @@ final class BadInputTest {
     void levelsThatDoNotMeetAreRefused() throws IOException, InterruptedException {
         try (LoopbackServer server = new LoopbackServer(patient());
                 RawPeer stranger = RawPeer.connect(server.port())) {
-            stranger.say(Handshake.encode(new Hello(3, 9, ClusterId.UNKNOWN, null, null, 0, 0, 0)));
+            stranger.say(Handshake.encode(new Hello(4, 9, ClusterId.UNKNOWN, null, null, 0, 0, 0)));
             assertThat(new String(stranger.hearUntilClosed(), StandardCharsets.UTF_8))
                     .endsWith(
-                            "The member supports protocol levels 1 to 2, but the connecting side supports levels 3 to "
+                            "The member supports protocol levels 1 to 3, but the connecting side supports levels 4 to "
                                     + "9: upgrade the older one.");
             server.goodClientIsUnharmed();
         }
