@@ -13,6 +13,7 @@ public enum HeapLimit {
     EXCESS_PACKETS(8, 64 << 20),
     LINK_QUEUE(8, 256 << 20),
     CLIENT_QUERIES(16, 32 << 20),
+    WAITING_QUERIES(8, Long.MAX_VALUE),
     HTTP_WATCHES(16, Long.MAX_VALUE),
     HTTP_TAILS(32, Long.MAX_VALUE),
     HTTP_BODIES(8, 64 << 20),

@@ -139,7 +139,8 @@ final class PendingQueriesTest {
 
     @Test
     void moreWaitsThanTheWindowHoldsTakeTurnsAndDelayNoOtherQuery() {
-        Set<String> unsatisfied = new HashSet<>(Set.of("many", "last"));
+        String large = "x".repeat(4 << 10);
+        Set<String> unsatisfied = new HashSet<>(Set.of(large, "last"));
         world.a.script((connection, packet) -> {
             if (packet instanceof Packet.Query query && unsatisfied.contains(new String(query.query(), UTF_8))) {
                 world.scheduler.schedule(
@@ -149,8 +150,8 @@ final class PendingQueriesTest {
             return false;
         });
         List<CompletableFuture<Optional<String>>> many = Stream.generate(
-                        () -> queries.awaitAsync("many", Duration.ofHours(1)))
-                .limit(5_000)
+                        () -> queries.awaitAsync(large, Duration.ofHours(1)))
+                .limit(1_200)
                 .toList();
         CompletableFuture<Optional<String>> last = queries.awaitAsync("last", Duration.ofHours(1));
         world.pass(seconds(4));
@@ -162,7 +163,7 @@ final class PendingQueriesTest {
         assertThat(once).isCompletedWithValue(Optional.of("key"));
 
         unsatisfied.remove("last");
-        world.pass(seconds(3));
+        world.pass(seconds(4));
         assertThat(last).isCompletedWithValue(Optional.of("last"));
         assertThat(many).noneMatch(CompletableFuture::isDone);
         assertThat(queriesReceived().subList(1, 3)).as("no failover").containsExactly(0, 0);

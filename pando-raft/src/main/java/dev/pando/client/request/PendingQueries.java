@@ -325,6 +325,8 @@ final class PendingQueries {
             lastError = " " + rejection.detail();
             if (rejection.code() == Refusal.Code.HALTED) {
                 onHalted(new MachineHaltedException(rejection.detail(), 0)); // protocol level 1 carries no index
+            } else if (rejection.code() == Refusal.Code.BUSY && window == waits) {
+                loop.schedule(TimeUnit.MILLISECONDS.toNanos(CHECK_MS), this::sendIfPending); // thousands may be polling
             } else {
                 super.onRejection(rejection);
             }

@@ -13,6 +13,7 @@ public final class MemoryBudgets {
     private final SharedBudget backlog;
     private final SharedBudget pending;
     private final SharedBudget unsentResults;
+    private final SharedBudget waits;
     private final ResultBudget cachedResults;
     private final HeapMonitor heap;
 
@@ -21,6 +22,7 @@ public final class MemoryBudgets {
         this.backlog = new SharedBudget(HeapLimit.BACKLOG.bytes(heapBytes));
         this.pending = new SharedBudget(HeapLimit.PENDING_APPENDS.bytes(heapBytes));
         this.unsentResults = new SharedBudget(HeapLimit.UNSENT_RESULTS.bytes(heapBytes));
+        this.waits = new SharedBudget(HeapLimit.WAITING_QUERIES.bytes(heapBytes));
         this.cachedResults = new ResultBudget(HeapLimit.CACHED_RESULTS.bytes(heapBytes));
         this.heap = new HeapMonitor(heapBytes);
     }
@@ -32,7 +34,8 @@ public final class MemoryBudgets {
                 new BudgetShare(caches),
                 new BudgetShare(backlog),
                 new BudgetShare(pending),
-                host == null ? BudgetShare.UNLIMITED : new BudgetShare(unsentResults));
+                host == null ? BudgetShare.UNLIMITED : new BudgetShare(unsentResults),
+                new BudgetShare(waits));
     }
 
     public ResultBudget cachedResults() {

@@ -12,12 +12,19 @@ import org.jspecify.annotations.Nullable;
  * @param backlog entries that wait for the disk or for a quorum
  * @param pending appends that the application has made and that have not completed
  * @param results command results that wait for a slow client
+ * @param waits clients' queries that wait for a change
  */
 public record ReplicaBudgets(
-        @Nullable HostBudgets host, BudgetShare caches, BudgetShare backlog, BudgetShare pending, BudgetShare results) {
+        @Nullable HostBudgets host,
+        BudgetShare caches,
+        BudgetShare backlog,
+        BudgetShare pending,
+        BudgetShare results,
+        BudgetShare waits) {
 
     /** For a simulated member that is not on a host. */
-    public static final ReplicaBudgets UNSHARED = new ReplicaBudgets(null, UNLIMITED, UNLIMITED, UNLIMITED, UNLIMITED);
+    public static final ReplicaBudgets UNSHARED =
+            new ReplicaBudgets(null, UNLIMITED, UNLIMITED, UNLIMITED, UNLIMITED, UNLIMITED);
 
     /** Returns all bytes to the process. */
     public void close() {
@@ -25,5 +32,6 @@ public record ReplicaBudgets(
         backlog.close();
         pending.close();
         results.close();
+        waits.close();
     }
 }

@@ -41,7 +41,8 @@ public final class QueryHandler {
     public void fromClient(Connection connection, ClientShare share, Packet.Query query) {
         QueryResponder responder = responders.get(connection);
         if (responder == null) {
-            responder = new QueryResponder(node.loop(), connection, share, node.group());
+            responder = new QueryResponder(
+                    node.loop(), connection, share, node.budgets().waits(), node.group());
             responders.put(connection, responder);
         }
         QueryResponder.Slot slot = responder.admit(query);
@@ -98,12 +99,14 @@ public final class QueryHandler {
                 slot.defer(() -> read(machines, slot, query, index));
             } else if (failure != null) {
                 slot.respond(QueryResponses.notRun(query, failure));
+            } else if (query.waitMs() > 0 && !slot.mayWait() && outcome.equals(QueryOutcome.NULL)) {
+                slot.respond(QueryResponses.cannotWait(query));
             } else {
                 slot.respond(QueryResponses.of(query, outcome, node.config().maxEntryBytes()));
             }
         });
         MachineReader reader = machines.reader();
-        OptionalLong waitUntilNanos = query.waitMs() == 0
+        OptionalLong waitUntilNanos = !slot.mayWait()
                 ? OptionalLong.empty()
                 : OptionalLong.of(reader.nanoTime() + TimeUnit.MILLISECONDS.toNanos(query.waitMs()));
         reader.readEncoded(toMachineQuery(query, waitUntilNanos), index, slot::hasCapacity, result);

@@ -4,6 +4,7 @@ import dev.pando.internal.EventLoop;
 import dev.pando.internal.QueryOutcome;
 import dev.pando.mux.ClientShare;
 import dev.pando.mux.ClientShare.Resource;
+import dev.pando.runtime.env.BudgetShare;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.ArrayDeque;
@@ -33,6 +34,9 @@ final class QueryResponder {
     /** The memory charged for a query or packet, apart from its content. */
     private static final int OVERHEAD_BYTES = 256;
 
+    /** The same for a query that waits for a change. */
+    private static final int WAIT_OVERHEAD_BYTES = 768;
+
     /** The most deferred queries that are resumed at once. Those that find no capacity are deferred again. */
     private static final int RESUME_BATCH = 32;
 
@@ -42,6 +46,7 @@ final class QueryResponder {
     private final EventLoop loop;
     private final Connection connection;
     private final ClientShare share;
+    private final BudgetShare waitBudget;
     private final long group;
     private final Queue<Unsent> unsent = new ArrayDeque<>();
 
@@ -55,16 +60,21 @@ final class QueryResponder {
     private final AtomicLong unsentBytes = new AtomicLong();
 
     private long queryBytes;
+
+    /** The size of the queries that may wait. They are counted apart, so that they never crowd out other reads. */
+    private long waitBytes;
+
     private long arrivals;
     private boolean isPollScheduled;
     private volatile boolean isClosed;
 
-    /** @param queryBytes the charge of the query that this packet finishes answering, or 0 if more packets follow */
-    private record Unsent(Packet packet, long queryBytes) {}
+    /** @param answered the query that this packet finishes answering, or null if more packets follow */
+    private record Unsent(Packet packet, @Nullable Slot answered) {}
 
-    private record Deferred(Runnable query, long queryBytes) {}
+    private record Deferred(Runnable query, Slot slot) {}
 
-    QueryResponder(EventLoop loop, Connection connection, ClientShare share, long group) {
+    QueryResponder(EventLoop loop, Connection connection, ClientShare share, BudgetShare waitBudget, long group) {
+        this.waitBudget = waitBudget;
         this.share = share;
         this.loop = loop;
         this.connection = connection;
@@ -74,12 +84,13 @@ final class QueryResponder {
     /** Admits a query. If too many are unanswered, tells the client to retry and returns null. */
     @Nullable Slot admit(Packet.Query query) {
         withdraw(query.requestId());
-        if (queryBytes < MAX_QUERY_BYTES && share.hasCapacity(Resource.QUERY_BYTES)) {
-            Slot slot = new Slot(++arrivals, query);
-            if (query.waitMs() > 0) {
+        boolean mayWait = query.waitMs() > 0 && waitBytes < waitBudget.limit(Long.MAX_VALUE);
+        if (mayWait || (queryBytes < MAX_QUERY_BYTES && share.hasCapacity(Resource.QUERY_BYTES))) {
+            Slot slot = new Slot(++arrivals, query, mayWait);
+            if (mayWait) {
                 waits.put(query.requestId(), slot);
             }
-            countQueries(slot.bytes);
+            slot.count(1);
             return slot;
         }
         String why = queryBytes < MAX_QUERY_BYTES
@@ -110,13 +121,8 @@ final class QueryResponder {
         List.copyOf(waits.keySet()).forEach(this::withdraw);
         unsent.forEach(this::release);
         unsent.clear();
-        deferred.values().forEach(waiting -> countQueries(-waiting.queryBytes()));
+        deferred.values().forEach(waiting -> waiting.slot().count(-1));
         deferred.clear();
-    }
-
-    private void countQueries(long bytes) {
-        queryBytes += bytes;
-        share.add(Resource.QUERY_BYTES, bytes);
     }
 
     /** Called by any thread. */
@@ -132,7 +138,9 @@ final class QueryResponder {
 
     private void release(Unsent response) {
         countResponses(-size(response.packet()));
-        countQueries(-response.queryBytes());
+        if (response.answered() != null) {
+            response.answered().count(-1);
+        }
     }
 
     private void proceed() {
@@ -172,7 +180,7 @@ final class QueryResponder {
     /** An admitted query, until its response is sent. */
     final class Slot {
         private final long arrival;
-        private final long bytes;
+        private final boolean mayWait;
 
         private final Packet.Query request;
         private volatile boolean isWithdrawn;
@@ -180,10 +188,26 @@ final class QueryResponder {
         /** The result of the latest run. */
         private CompletableFuture<QueryOutcome> result = new CompletableFuture<>();
 
-        private Slot(long arrival, Packet.Query request) {
+        private Slot(long arrival, Packet.Query request, boolean mayWait) {
             this.arrival = arrival;
             this.request = request;
-            this.bytes = (long) OVERHEAD_BYTES + request.query().length;
+            this.mayWait = mayWait;
+        }
+
+        boolean mayWait() {
+            return mayWait;
+        }
+
+        /** @param sign 1 to charge the query's memory, or -1 to return it */
+        private void count(long sign) {
+            long bytes = sign * ((mayWait ? WAIT_OVERHEAD_BYTES : OVERHEAD_BYTES) + (long) request.query().length);
+            if (mayWait) {
+                waitBudget.changed(waitBytes, waitBytes + bytes);
+                waitBytes += bytes;
+            } else {
+                queryBytes += bytes;
+                share.add(Resource.QUERY_BYTES, bytes);
+            }
         }
 
         /** Returns the future for a run of the query, which is cancelled if the query is withdrawn. */
@@ -197,7 +221,7 @@ final class QueryResponder {
             if (deferred.isEmpty()) {
                 query.run();
             } else {
-                deferred.put(arrival, new Deferred(query, bytes));
+                deferred.put(arrival, new Deferred(query, this));
             }
         }
 
@@ -210,9 +234,9 @@ final class QueryResponder {
         void defer(Runnable query) {
             loop.execute(() -> {
                 if (isClosed || isWithdrawn) {
-                    countQueries(-bytes);
+                    count(-1);
                 } else {
-                    deferred.put(arrival, new Deferred(query, bytes));
+                    deferred.put(arrival, new Deferred(query, this));
                     pollIfWaiting();
                 }
             });
@@ -224,7 +248,7 @@ final class QueryResponder {
             loop.execute(() -> {
                 waits.remove(request.requestId(), this);
                 for (int i = 0; i < response.size(); i++) {
-                    unsent.add(new Unsent(response.get(i), i == response.size() - 1 ? bytes : 0));
+                    unsent.add(new Unsent(response.get(i), i == response.size() - 1 ? this : null));
                 }
                 if (isClosed) {
                     close();

@@ -50,6 +50,12 @@ final class QueryResponses {
                         : new Packet.Refused(query.requestId(), rejection));
     }
 
+    /** Unlike a null result, this makes the client back off before it repeats the query. */
+    static List<Packet> cannotWait(Packet.Query query) {
+        String why = "The member's heap holds no more waiting queries; retry.";
+        return List.of(new Packet.Refused(query.requestId(), new Packet.Refusal(Packet.Refusal.Code.BUSY, null, why)));
+    }
+
     static List<Packet> invalid(Packet.Query query, String why) {
         return List.of(
                 new Packet.Refused(query.requestId(), new Packet.Refusal(Packet.Refusal.Code.INVALID, null, why)));

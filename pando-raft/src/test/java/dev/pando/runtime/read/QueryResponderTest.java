@@ -3,8 +3,10 @@ package dev.pando.runtime.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.client.VirtualLoop;
+import dev.pando.internal.SharedBudget;
 import dev.pando.mux.ClientShare;
 import dev.pando.mux.ClientShares;
+import dev.pando.runtime.env.BudgetShare;
 import dev.pando.runtime.read.QueryResponder.Slot;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
@@ -13,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,10 +27,12 @@ final class QueryResponderTest {
 
     private final ManualScheduler scheduler = new ManualScheduler();
     private final ClientShare share = ClientShares.limited();
+    private final SharedBudget waitBudget = new SharedBudget(64 << 10);
 
     /** A channel that takes nothing until it is unblocked. */
     private final class BlockedChannel implements Connection {
-        final QueryResponder responder = new QueryResponder(new VirtualLoop(scheduler), this, share, 0);
+        final QueryResponder responder =
+                new QueryResponder(new VirtualLoop(scheduler), this, share, new BudgetShare(waitBudget), 0);
         boolean isBlocked = true;
 
         @Override
@@ -80,5 +86,21 @@ final class QueryResponderTest {
         }
         runASecond();
         assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    void queriesBeyondTheWaitBudgetRunOnceAndClosingReturnsTheBudget() {
+        BlockedChannel channel = new BlockedChannel();
+        List<Slot> slots = LongStream.range(0, 40)
+                .mapToObj(id -> channel.responder.admit(
+                        new Packet.Query(id, 1, Packet.Query.Freshness.LOCAL, new byte[256], null, false, 9)))
+                .toList();
+        slots.forEach(slot -> slot.newResult().whenComplete((outcome, cancelled) -> slot.defer(() -> {})));
+        assertThat(slots).filteredOn(Slot::mayWait).hasSize(32);
+
+        channel.close();
+        runASecond();
+
+        assertThat(waitBudget.freeBytes()).isEqualTo(64 << 10);
     }
 }
