@@ -211,7 +211,9 @@ final class HostChecks {
         }
         Machine lost = leader.machine();
         long withinNanos = ELECTION_TIMEOUTS * hosts.electionTimeoutNanos();
-        switch (random.nextInt(3)) {
+        long pauseEndNanos = hosts.world().nowNanos() + withinNanos;
+        int loss = random.nextInt(3);
+        switch (loss) {
             case 0 -> lost.kill();
             case 1 -> lost.pauseFor(withinNanos);
             default ->
@@ -224,6 +226,9 @@ final class HostChecks {
                 withinNanos,
                 "every quiescent group with a quorum to elect a leader unprompted after the loss of " + lost);
         hosts.world().network().healAll();
+        if (loss == 1) { // a paused host looks settled, although the fleet may yet replace its replicas
+            hosts.pass(Math.max(0, pauseEndNanos - hosts.world().nowNanos()));
+        }
         awaitSettled("after " + lost + " returned");
     }
 
