@@ -4,11 +4,13 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /**
  * Bounds the change logs of many maps together. Beyond the limit, the largest logs are trimmed to one size, even if their
- * maps are idle. Thread-safe; its lock is taken before a history's.
+ * maps are idle. The changes that watches have yet to receive come first, with up to half of the limit. Thread-safe;
+ * its lock is taken before a history's.
  */
 final class HistoryBudget {
     /** For the process's ranges that are listed or watched, and its maps that have ever been watched. */
@@ -46,21 +48,31 @@ final class HistoryBudget {
         if (before <= maxBytes) {
             return;
         }
+        Shares reserved = divide(maxBytes / 2, history -> history.neededSizes(this));
+        Shares rest = divide(
+                maxBytes - maxBytes / 8 - reserved.totalBytes, history -> history.sizes(this, reserved.eachBytes));
+        histories.forEach(history -> history.trimEachTo(this, reserved.eachBytes, rest.eachBytes));
+        upperBound.addAndGet(reserved.totalBytes + rest.totalBytes - before);
+    }
+
+    /** The most that one log gets, and what all get together. */
+    private record Shares(long eachBytes, long totalBytes) {}
+
+    /** Meets the small demands in full, and divides the rest equally. */
+    private Shares divide(long bytes, Function<MapHistory, long[]> demands) {
         long[] sizes = histories.stream()
-                .flatMapToLong(history -> LongStream.of(history.sizes(this)))
+                .map(demands)
+                .flatMapToLong(LongStream::of)
                 .sorted()
                 .toArray();
-        long targetBytes = maxBytes - maxBytes / 8;
         long keptBytes = 0;
         for (int i = 0; i < sizes.length; i++) {
-            long share = (targetBytes - keptBytes) / (sizes.length - i);
+            long share = (bytes - keptBytes) / (sizes.length - i);
             if (sizes[i] > share) {
-                histories.forEach(history -> history.trimEachTo(this, share));
-                keptBytes = targetBytes;
-                break;
+                return new Shares(share, bytes);
             }
             keptBytes += sizes[i];
         }
-        upperBound.addAndGet(keptBytes - before);
+        return new Shares(bytes, keptBytes);
     }
 }

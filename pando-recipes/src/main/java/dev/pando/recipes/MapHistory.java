@@ -103,7 +103,7 @@ final class MapHistory {
         long addedBytes = 0;
         T result;
         synchronized (this) {
-            ChangeLog own = ranges.read(range);
+            ChangeLog own = ranges.read(range, after);
             if (own == null || own.oldestVersion() > after) {
                 ChangeLog source =
                         ranges.covering(range, Math.min(after, version)).orElse(recent);
@@ -112,7 +112,8 @@ final class MapHistory {
                 }
                 addedBytes = ranges.start(range, Math.max(restoredAt, Math.min(after, version)), source);
             }
-            result = reader.apply(Objects.requireNonNull(ranges.read(range)).after(after));
+            result = reader.apply(
+                    Objects.requireNonNull(ranges.read(range, after)).after(after));
         }
         readBudget.charge(addedBytes);
         return result;
@@ -158,27 +159,32 @@ final class MapHistory {
         return isPersistent() ? readBudget : unreadBudget;
     }
 
-    /** Returns the sizes of the logs that count against a budget. */
-    synchronized long[] sizes(HistoryBudget budget) {
+    /** Returns how much of a budget each watched range needs for the changes that its watch has yet to receive. */
+    synchronized long[] neededSizes(HistoryBudget budget) {
+        return budget == readBudget ? ranges.neededSizes().toArray() : new long[0];
+    }
+
+    /** Returns the sizes of the logs that count against a budget, each without up to this many needed bytes. */
+    synchronized long[] sizes(HistoryBudget budget, long reservedBytes) {
         return LongStream.concat(
                         budget == budgetOfRecent() ? LongStream.of(recent.bytes()) : LongStream.empty(),
-                        budget == readBudget ? ranges.sizes() : LongStream.empty())
+                        budget == readBudget ? ranges.sizes(reservedBytes) : LongStream.empty())
                 .toArray();
     }
 
-    synchronized void trimEachTo(HistoryBudget budget, long maxBytes) {
+    synchronized void trimEachTo(HistoryBudget budget, long reservedBytes, long maxBytes) {
         if (budget == budgetOfRecent()) {
             recent.trimTo(maxBytes);
         }
         if (budget == readBudget) {
-            ranges.trimEachTo(maxBytes);
+            ranges.trimEachTo(reservedBytes, maxBytes);
         }
     }
 
     /** Starts an empty history that is not persistent. */
     private synchronized void reset(long after) {
         recent = new ChangeLog(after, this::onEvicted);
-        ranges.trimEachTo(0);
+        ranges.trimEachTo(0, 0);
         removals = new RemovalSummary(after);
         persistentRemovals = null;
         version = after;

@@ -40,6 +40,9 @@ final class RangeLogs {
         final ChangeLog log;
         boolean wasRead = true;
 
+        /** The version after which the latest reader asked for changes. */
+        long readAfter;
+
         Entry(KeyRange range, long after) {
             this.range = range;
             this.log = new ChangeLog(after, change -> {});
@@ -51,6 +54,19 @@ final class RangeLogs {
 
         long bytes() {
             return overheadBytes() + log.bytes();
+        }
+
+        /** Returns the size without the changes that the watch has received, up to a limit; 0 for a listing. */
+        long neededBytes(long limit) {
+            if (range.kind() == KeyRange.Kind.LISTING) {
+                return 0;
+            }
+            return Math.min(
+                    limit,
+                    overheadBytes()
+                            + log.after(readAfter).stream()
+                                    .mapToLong(MapChange::bytes)
+                                    .sum());
         }
 
         /** Returns the bytes added. */
@@ -70,12 +86,13 @@ final class RangeLogs {
     }
 
     /** Returns a range's own log, and notes that it was read. */
-    @Nullable ChangeLog read(KeyRange range) {
+    @Nullable ChangeLog read(KeyRange range, long after) {
         Entry entry = indexOf(range).get(range.key());
         if (entry == null) {
             return null;
         }
         entry.wasRead = true;
+        entry.readAfter = after;
         return entry.log;
     }
 
@@ -147,13 +164,20 @@ final class RangeLogs {
         }
     }
 
-    LongStream sizes() {
-        return entries().mapToLong(Entry::bytes);
+    LongStream neededSizes() {
+        return entries().mapToLong(entry -> entry.neededBytes(Long.MAX_VALUE));
     }
 
-    void trimEachTo(long maxBytes) {
-        drop(entry -> entry.overheadBytes() > maxBytes);
-        entries().forEach(entry -> entry.log.trimTo(maxBytes - entry.overheadBytes()));
+    LongStream sizes(long reservedBytes) {
+        return entries().mapToLong(entry -> entry.bytes() - entry.neededBytes(reservedBytes));
+    }
+
+    /** @param reservedBytes how much more a log may keep if its watch needs that */
+    void trimEachTo(long reservedBytes, long maxBytes) {
+        drop(entry -> entry.overheadBytes() > maxBytes + entry.neededBytes(reservedBytes));
+        entries()
+                .forEach(
+                        entry -> entry.log.trimTo(maxBytes + entry.neededBytes(reservedBytes) - entry.overheadBytes()));
     }
 
     private Stream<Entry> entries() {

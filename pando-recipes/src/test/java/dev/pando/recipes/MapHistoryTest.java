@@ -90,11 +90,37 @@ final class MapHistoryTest {
     @Test
     void waitingWatchWhoseLogWasDroppedStillGetsItsChange() {
         CompletableFuture<MapEvent<MapValue>> next = map.watch("a", 0).nextAsync();
-        IntStream.range(0, 300).forEach(i -> map.list("other " + i, 1));
+        IntStream.range(0, 300).forEach(i -> direct.read(new MapCommand.Changes("other " + i, false, 0, 0, false)));
 
         long version = direct.put("a", "x");
 
         assertThat(next.getNow(null).version()).isEqualTo(version);
+    }
+
+    @Test
+    void currentWatchesGetChangesLargerThanAnEqualShareOfTheBudget() {
+        List<MapSubscription<MapValue>> watches =
+                IntStream.range(0, 40).mapToObj(i -> map.watch("key " + i, 0)).toList();
+        watches.forEach(MapHistoryTest::drain);
+
+        for (int i = 0; i < 400; i++) {
+            String key = "key " + i % 40;
+            long version = map.put(key, new byte[4_000]);
+
+            assertThat(drain(watches.get(i % 40))).containsExactly(version + " " + key);
+        }
+    }
+
+    @Test
+    void watchKeepsItsNextChangeThroughListingsOfManyOtherPrefixes() {
+        MapSubscription<MapValue> watch = map.watch("a", 0);
+        drain(watch);
+        long first = direct.put("a", "x");
+        long second = map.put("a", new byte[1_000]);
+
+        IntStream.range(0, 300).forEach(i -> map.list("other " + i, 1));
+
+        assertThat(drain(watch)).containsExactly(first + " a", second + " a");
     }
 
     @Test

@@ -33,7 +33,9 @@ final class RecipeResourceMutants {
                     "history-budget-trims-nothing",
                     "The histories of a process are unbounded together.",
                     RECIPES.edit(
-                            "HistoryBudget", "histories.forEach(history -> history.trimEachTo(this, share));", "")),
+                            "HistoryBudget",
+                            "histories.forEach(history -> history.trimEachTo(this, reserved.eachBytes, rest.eachBytes));",
+                            "")),
             Mutant.of(
                     "waiters-outlive-an-expired-lease",
                     "Each waiter of a hung process delays a lock.",
