@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What waiting callers cost, and what becomes of their places, in virtual time. */
 @Tag("slow")
@@ -80,8 +81,9 @@ final class WaitersTest {
         assertThat(queries).isLessThan(8);
     }
 
-    @Test
-    void itemReachesALiveTakerBehindThoseOfAPausedProcess() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 6})
+    void itemReachesALiveTakerBehindThoseOfAPausedProcess(int offers) {
         var members = cluster(ReplicatedQueue.type("q"), QueueMachine::new);
         ReplicatedQueue paused = new ReplicatedQueue(members.handle(Route.CLIENT, 0), members::newTimer);
         start(members, 50, i -> paused.takeAsync(LEASE, HOUR));
@@ -89,8 +91,10 @@ final class WaitersTest {
         ReplicatedQueue live = new ReplicatedQueue(members.handle(Route.MEMBER, 0), members::newTimer);
         var take = start(members, 1, i -> live.takeAsync(LEASE, HOUR)).get(0);
 
-        members.await(live.offerAsync(new byte[1]));
-        members.runFor(1_200);
+        for (int i = 0; i < offers; i++) {
+            members.await(live.offerAsync(new byte[1]));
+            members.runFor(1_200 / offers);
+        }
 
         assertThat(take.getNow(Optional.empty())).isPresent();
     }

@@ -43,7 +43,7 @@ final class WaitLines {
         final Set<Waiter> waiters = new LinkedHashSet<>();
         boolean isTurnTimed;
 
-        /** How many queries run when the current turn ends. */
+        /** How many queries run when the current turn ends. Grows until a null result shows that nothing is left. */
         long nextCount;
 
         Line(Optional<String> key) {
@@ -57,7 +57,7 @@ final class WaitLines {
         this.loop = loop;
     }
 
-    /** Puts a query into the line for its key, unless it is there. */
+    /** Puts a query that has returned null into the line for its key, unless it is there. */
     void place(Waiter waiter) {
         Optional<String> key = waiter.key();
         if (waiter.line == null || !waiter.line.key.equals(key)) {
@@ -65,6 +65,7 @@ final class WaitLines {
             waiter.line = lines.computeIfAbsent(key, Line::new);
             waiter.line.waiters.add(waiter);
         }
+        waiter.line.nextCount = 1;
     }
 
     void remove(Waiter waiter) {
@@ -104,7 +105,7 @@ final class WaitLines {
             long count = Objects.requireNonNull(due.remove(line));
             run(line, count);
             if (count < ALL) {
-                timeTurn(line, 1);
+                timeTurn(line, line.nextCount);
             }
         }
     }
