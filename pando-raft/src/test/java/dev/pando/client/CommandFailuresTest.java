@@ -313,7 +313,7 @@ final class CommandFailuresTest {
 
         assertThat(world.a.heard(Packet.Append.class))
                 .extracting(append -> append.payloads().size())
-                .containsExactly(16, 32, 52);
+                .containsExactly(16, 48, 36);
     }
 
     @Test

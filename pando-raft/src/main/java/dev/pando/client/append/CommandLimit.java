@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Limits a client's commands in flight, so that their results fit into the members' result cache. Result sizes are not
- * known in advance, so a burst starts with few commands, and each result admits one more, like TCP's slow start. Runs
+ * known in advance, so a burst starts with few commands, and each result admits two more, like TCP's slow start. Runs
  * on the client's event loop.
  */
 final class CommandLimit {
@@ -32,7 +32,7 @@ final class CommandLimit {
     }
 
     void received(int bytes, long nowNanos) {
-        commands++;
+        commands += 2;
         resultBytes = Math.max(bytes, resultBytes - resultBytes / 64);
         lastResultNanos = nowNanos;
     }
