@@ -7,6 +7,8 @@ import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.recipes.ReplicatedMap;
 import dev.pando.recipes.ReplicatedQueue;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -128,14 +130,29 @@ public final class WaitingCost {
                 });
     }
 
+    /** Leaves out the compiler, which is still busy with the code that started the calls. */
     private static double cpuOf(int count, Runnable operation) {
-        Duration before = ProcessHandle.current().info().totalCpuDuration().orElseThrow();
+        IntStream.range(0, 2 * CLIENTS).forEach(i -> operation.run()); // opens the sessions
+        long[] threads = ManagementFactory.getThreadMXBean().getAllThreadIds();
+        long[] before = cpuNanos(threads);
+        long gcMs = gcMs();
         IntStream.range(0, count).forEach(i -> operation.run());
-        return (double) ProcessHandle.current()
-                .info()
-                .totalCpuDuration()
-                .orElseThrow()
-                .minus(before)
-                .toNanos();
+        long[] after = cpuNanos(threads);
+        return 1e6 * (gcMs() - gcMs)
+                + IntStream.range(0, threads.length)
+                        .mapToLong(i -> Math.max(0, after[i] - before[i]))
+                        .sum();
+    }
+
+    private static long[] cpuNanos(long[] threads) {
+        return Arrays.stream(threads)
+                .map(ManagementFactory.getThreadMXBean()::getThreadCpuTime)
+                .toArray();
+    }
+
+    private static long gcMs() {
+        return ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .mapToLong(GarbageCollectorMXBean::getCollectionTime)
+                .sum();
     }
 }
