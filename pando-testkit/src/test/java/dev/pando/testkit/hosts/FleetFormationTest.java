@@ -177,4 +177,31 @@ final class FleetFormationTest {
         lost.forEach(SimulatedHost::crash);
         return lost;
     }
+
+    @Test
+    void hostThatWasRemovedDuringItsInterruptedJoinEntersTheFleetAsANewMember() {
+        FleetScenario fleet = FleetScenario.formed(3, 1);
+        SimulatedHost late = fleet.hosts.add();
+        late.configure(options -> options.join(fleet.host(0).address()));
+        late.start();
+        fleet.runUntil(
+                () -> fleet.history(FleetScenario.METADATA).members().stream()
+                        .anyMatch(member -> member.machine() == late.machine()
+                                && !member.durable().isEmpty()),
+                30_000,
+                "the join to begin");
+        late.crash();
+        fleet.eventually(
+                () -> fleet.group(FleetScenario.METADATA)
+                                .configuration()
+                                .servers()
+                                .size()
+                        == 3,
+                "the removal");
+        fleet.runFor(5_000);
+
+        fleet.restart(late);
+
+        fleet.awaitEnrolled(List.of(late));
+    }
 }
