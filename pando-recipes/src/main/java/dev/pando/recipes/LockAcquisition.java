@@ -146,7 +146,8 @@ final class LockAcquisition {
         // Half of the usable time is about what a holder has left when it sends a regular renewal.
         long spareNanos = untilNanos - timer.nanoTime() - LeaseRenewer.usableNanos(grantNanos) / 2;
         if (spareNanos < 0) {
-            renewFirst(attempt, granted.token());
+            // A renewal cannot overtake what the application has submitted from the same thread.
+            timer.after(0, () -> renewFirst(attempt, granted.token()));
         } else if (request.leaseMs() > request.grantMs()) {
             hold(granted.token(), untilNanos, 0);
         } else {
@@ -157,19 +158,16 @@ final class LockAcquisition {
     private void renewFirst(Attempt attempt, long token) {
         long leaseNanos = Durations.toNanos(request.leaseMs());
         long sentNanos = timer.nanoTime();
-        Calls.then(
-                machine.submitAsync(new LockCommand.Renew(request.name(), token, request.leaseMs())),
-                result,
-                renewed -> {
-                    long elapsedNanos = timer.nanoTime() - sentNanos;
-                    long usableNanos = LeaseRenewer.usableNanos(leaseNanos);
-                    if (renewed.done() && elapsedNanos < usableNanos) {
-                        hold(token, sentNanos + usableNanos, LeaseRenewer.intervalNanos(leaseNanos) - elapsedNanos);
-                    } else {
-                        attempt.claim.release();
-                        rejoin(0);
-                    }
-                });
+        Calls.then(submit(new LockCommand.Renew(request.name(), token, request.leaseMs())), result, renewed -> {
+            long elapsedNanos = timer.nanoTime() - sentNanos;
+            long usableNanos = LeaseRenewer.usableNanos(leaseNanos);
+            if (renewed.done() && elapsedNanos < usableNanos) {
+                hold(token, sentNanos + usableNanos, LeaseRenewer.intervalNanos(leaseNanos) - elapsedNanos);
+            } else {
+                attempt.claim.release();
+                rejoin(0);
+            }
+        });
     }
 
     /** Joins the line again after losing a place or missing a turn, for example during a pause. */

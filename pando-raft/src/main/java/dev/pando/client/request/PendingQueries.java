@@ -325,7 +325,7 @@ final class PendingQueries {
             lastError = " " + rejection.detail();
             if (rejection.code() == Refusal.Code.HALTED) {
                 onHalted(new MachineHaltedException(rejection.detail(), 0)); // protocol level 1 carries no index
-            } else if (rejection.code() == Refusal.Code.BUSY && window == waits) {
+            } else if (rejection.code() == Refusal.Code.BUSY && waitMs() > 2 * CHECK_MS) {
                 loop.schedule(TimeUnit.MILLISECONDS.toNanos(CHECK_MS), this::sendIfPending); // thousands may be polling
             } else {
                 super.onRejection(rejection);
