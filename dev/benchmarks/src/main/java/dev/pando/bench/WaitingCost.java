@@ -7,6 +7,7 @@ import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.recipes.ReplicatedMap;
 import dev.pando.recipes.ReplicatedQueue;
+import java.lang.management.CompilationMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.DoubleSupplier;
 import java.util.function.IntFunction;
@@ -130,9 +132,10 @@ public final class WaitingCost {
                 });
     }
 
-    /** Leaves out the compiler, which is still busy with the code that started the calls. */
+    /** Returns the CPU time of all Java threads, plus the garbage collector's pauses. */
     private static double cpuOf(int count, Runnable operation) {
-        IntStream.range(0, 2 * CLIENTS).forEach(i -> operation.run()); // opens the sessions
+        IntStream.range(0, count).forEach(i -> operation.run()); // opens the sessions
+        awaitIdleCompiler();
         long[] threads = ManagementFactory.getThreadMXBean().getAllThreadIds();
         long[] before = cpuNanos(threads);
         long gcMs = gcMs();
@@ -142,6 +145,15 @@ public final class WaitingCost {
                 + IntStream.range(0, threads.length)
                         .mapToLong(i -> Math.max(0, after[i] - before[i]))
                         .sum();
+    }
+
+    /** The code that started the calls is still being compiled, which would slow only the side with many of them. */
+    private static void awaitIdleCompiler() {
+        CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
+        for (long beforeMs = 0; compiler.getTotalCompilationTime() - beforeMs > 10; ) {
+            beforeMs = compiler.getTotalCompilationTime();
+            LockSupport.parkNanos(300_000_000);
+        }
     }
 
     private static long[] cpuNanos(long[] threads) {
