@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import dev.pando.HostedGroup;
-import dev.pando.JoinException;
 import dev.pando.NoLeaderException;
 import dev.pando.StorageFailedException;
 import dev.pando.core.membership.ClusterId;
@@ -171,22 +170,14 @@ final class Enrolment {
         CompletableFuture<Boolean> launched = replica == null
                 ? run(Operation.JOIN_AS_READ_REPLICA, fleet(), via)
                 : run(Operation.RESUME, fleet(), via)
-                        .exceptionallyCompose(failure -> via.isEmpty() ? failedFuture(failure) : replace(failure, via));
+                        .exceptionallyCompose(failure ->
+                                via.isEmpty() ? failedFuture(failure) : run(Operation.REPLACE, fleet(), via));
         launched.whenComplete((done, failure) -> {
             isLaunching = false;
             if (failure != null) {
                 report(failure);
             }
         });
-    }
-
-    /** A replacement would only continue a failed join, which cannot succeed if the member was removed meanwhile. */
-    private CompletableFuture<Boolean> replace(Throwable failure, List<String> via) {
-        ReplicaView replica = host.view(GroupNames.METADATA);
-        return replica != null && Failures.unchecked(failure) instanceof JoinException
-                ? async.onLoop(host.purge(replica))
-                        .thenCompose(purged -> run(Operation.JOIN_AS_READ_REPLICA, fleet(), via))
-                : run(Operation.REPLACE, fleet(), via);
     }
 
     private CompletableFuture<Boolean> seek(Census census) {

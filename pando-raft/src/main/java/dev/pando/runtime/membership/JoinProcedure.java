@@ -4,6 +4,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
+import dev.pando.core.message.Message;
 import dev.pando.internal.EventLoop;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
@@ -294,7 +295,9 @@ final class JoinProcedure {
                 accepted(address);
                 stop();
                 node.loop().schedule(node.config().electionTimeoutNanos() * 10, JoinProcedure.this::tryNext);
-            } else if (packet instanceof Packet.Refused refused) {
+            } else if (packet instanceof Packet.Raft raft && raft.message() instanceof Message.Removed && !isFinished) {
+                lifecycle.removed();
+            } else if (packet instanceof Packet.Refused refused && !node.isStopped()) {
                 Packet.Refusal rejection = refused.refusal();
                 // The entry that added a predecessor may have been overwritten since the lookup.
                 boolean mayBeStale = predecessor != null && !predecessor.equals(rejectedPredecessor);

@@ -3,6 +3,7 @@ package dev.pando.runtime.node;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
+import dev.pando.core.message.Message;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.leadership.LeadershipTransfers;
@@ -64,6 +65,7 @@ public final class LeaderRequestRouter implements LeaderRequests {
                 batcher.add(response -> reply.accept(withId(response, read.requestId())));
             }
         } else if (request instanceof Packet.Join join) {
+            notifyIfRemoved(join, reply);
             if (node.isLeader()) {
                 components.configChanges.join(join, reply);
             } else if (!components.bootstrap.accept(join, reply)) {
@@ -93,6 +95,15 @@ public final class LeaderRequestRouter implements LeaderRequests {
             }
         } else {
             throw new IllegalArgumentException("Not a request: " + request);
+        }
+    }
+
+    /** Precedes the rejection, which alone would leave a host with a replica that fails at every start. */
+    private void notifyIfRemoved(Packet.Join join, Consumer<Packet> reply) {
+        MemberId sender = join.server().id();
+        if (components.quiescence != null && !join.forwarded() && node.core().wasRemoved(sender)) {
+            long index = node.core().committedConfiguration().index();
+            reply.accept(new Packet.Raft(new Message.Removed(node.self(), sender, node.term(), index)));
         }
     }
 
