@@ -5,6 +5,8 @@ import dev.pando.Consistency;
 import dev.pando.MachinesStatus;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.Member;
+import dev.pando.internal.HeapLimit;
+import dev.pando.internal.SharedBudget;
 import dev.pando.recipes.MapValue;
 import dev.pando.recipes.ReplicatedMap;
 import java.util.ArrayList;
@@ -25,23 +27,20 @@ import org.jspecify.annotations.Nullable;
  * value last but may skip intermediate values. Thread-safe.
  */
 final class MapChanges {
+    private static final SharedBudget BUDGET = new SharedBudget(HeapLimit.HTTP_CHANGED_KEYS.bytes());
+
     private final ReplicatedMap map;
     private final Executor executor;
 
     // Guarded by this.
     private final Map<String, Set<MapWatcher>> keyWatchers = new HashMap<>();
-    private final Set<MapWatcher> prefixWatchers = new LinkedHashSet<>();
+    private final WatchedPrefixes prefixes = new WatchedPrefixes(BUDGET);
 
     /** Keys to read in the next round: true if the key changed, false if only its current value is needed. */
     private Map<String, Boolean> due = new LinkedHashMap<>();
 
     /** For keys in {@link #due}, the resumed prefix watchers that missed a change. */
     private Map<String, List<MapWatcher>> missed = new HashMap<>();
-
-    private final ChangeHistory history = new ChangeHistory();
-
-    /** Changes are recorded only once a client has watched a prefix. */
-    private boolean isRecording;
 
     private boolean isReading;
 
@@ -64,27 +63,29 @@ final class MapChanges {
     /**
      * Adds the watcher of a prefix, which receives the keys that changed after its last event id, if it has one.
      *
-     * @return the position from which the watcher starts
      * @throws ProblemException if those keys are not known
      */
-    long addPrefixWatcher(MapWatcher watcher, @Nullable String lastEventId) {
-        long start;
+    Start addPrefixWatcher(MapWatcher watcher, @Nullable String lastEventId) {
+        Start start;
         synchronized (this) {
-            start = lastEventId == null ? history.position() : history.positionOf(lastEventId);
-            for (String key : history.changedAfter(start, watcher.watched())) {
+            WatchedPrefixes.Prefix prefix = prefixes.of(watcher.watched());
+            ChangeHistory history = prefix.history;
+            start = new Start(history, lastEventId == null ? history.position() : history.positionOf(lastEventId));
+            for (String key : history.changedAfter(start.position)) {
                 due.putIfAbsent(key, false);
                 missed.computeIfAbsent(key, absent -> new ArrayList<>()).add(watcher);
             }
-            isRecording = true;
-            prefixWatchers.add(watcher);
+            prefix.watchers.add(watcher);
         }
         read();
         return start;
     }
 
-    /** Returns the event id with which a prefix watch resumes from a position. */
-    String eventId(long position) {
-        return history.id(position);
+    /** The position from which a prefix watcher starts. */
+    record Start(ChangeHistory history, long position) {}
+
+    synchronized void close() {
+        prefixes.clear();
     }
 
     /** Ends all watches if the map is halted or retired, which it does not report as a change. Called periodically. */
@@ -104,20 +105,20 @@ final class MapChanges {
     }
 
     private synchronized boolean hasWatchers() {
-        return !keyWatchers.isEmpty() || !prefixWatchers.isEmpty();
+        return !keyWatchers.isEmpty() || prefixes.watchers().findAny().isPresent();
     }
 
     private void endAll(ProblemException why) {
         List<MapWatcher> all;
         synchronized (this) {
-            all = new ArrayList<>(prefixWatchers);
+            all = new ArrayList<>(prefixes.watchers().toList());
             keyWatchers.values().forEach(all::addAll);
         }
         executor.execute(() -> all.forEach(watcher -> watcher.fail(why)));
     }
 
     synchronized void remove(MapWatcher watcher) {
-        prefixWatchers.remove(watcher);
+        prefixes.remove(watcher);
         keyWatchers.computeIfPresent(watcher.watched(), (key, watchers) -> {
             watchers.remove(watcher);
             return watchers.isEmpty() ? null : watchers;
@@ -127,10 +128,7 @@ final class MapChanges {
     /** Records a change. Runs on the state machine thread, so it does only a few lookups and ignores unwatched keys. */
     void changed(String key) {
         synchronized (this) {
-            if (isRecording) {
-                history.add(key);
-            }
-            if (prefixWatchers.isEmpty() && !keyWatchers.containsKey(key)) {
+            if (!prefixes.record(key) && !keyWatchers.containsKey(key)) {
                 return;
             }
             due.put(key, true);
@@ -143,9 +141,8 @@ final class MapChanges {
         List<MapWatcher> overtaken;
         synchronized (this) {
             keyWatchers.keySet().forEach(key -> due.putIfAbsent(key, false));
-            overtaken = List.copyOf(prefixWatchers);
-            prefixWatchers.clear(); // these must not be given a position after the gap
-            history.addUnknown();
+            overtaken = prefixes.watchers().toList();
+            prefixes.clear(); // these must not be given a position after the gap
         }
         executor.execute(() -> overtaken.forEach(MapWatcher::snapshotInstalled));
         read();
@@ -162,28 +159,39 @@ final class MapChanges {
     }
 
     /**
-     * Reads the due keys and sends their values. Afterwards, the prefix watchers that were present at the start have
-     * been given all changes up to the history's position at that time.
+     * Reads the due keys and sends their values. Afterwards, those keys' prefix watchers from the start have
+     * been given all changes up to their history's position at that time.
      */
     private void readRound() {
         Map<String, Boolean> round;
         Map<String, List<MapWatcher>> resumed;
-        List<MapWatcher> present;
-        long position;
+        Map<String, List<Audience>> audiences = new HashMap<>();
+        Map<WatchedPrefixes.Prefix, Audience> present = new HashMap<>();
         synchronized (this) {
             round = due;
             due = new LinkedHashMap<>();
             resumed = missed;
             missed = new HashMap<>();
-            present = List.copyOf(prefixWatchers);
-            position = history.position();
+            for (String key : round.keySet()) {
+                audiences.put(
+                        key,
+                        prefixes.containing(key).stream()
+                                .map(prefix -> present.computeIfAbsent(prefix, Audience::new))
+                                .toList());
+            }
         }
         List<CompletableFuture<?>> reads = new ArrayList<>();
         round.forEach((key, isChange) -> reads.add(map.getAsync(key, Consistency.LOCAL)
                 .whenCompleteAsync(
                         (value, failure) -> {
                             List<MapWatcher> watchers = watchersOf(key);
-                            watchers.addAll(isChange ? present : resumed.getOrDefault(key, List.of()));
+                            if (isChange) {
+                                audiences
+                                        .getOrDefault(key, List.of())
+                                        .forEach(audience -> watchers.addAll(audience.watchers));
+                            } else {
+                                watchers.addAll(resumed.getOrDefault(key, List.of()));
+                            }
                             if (failure == null) {
                                 notifyWatchers(key, value, watchers);
                             } else {
@@ -194,12 +202,23 @@ final class MapChanges {
                         executor)));
         CompletableFuture<?> unused = CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
                 .whenComplete((done, failure) -> {
-                    present.forEach(watcher -> watcher.reached(position));
+                    present.values().forEach(Audience::reach);
                     synchronized (this) {
                         isReading = false;
                     }
                     read(); // keys that changed during this round
                 });
+    }
+
+    /** A prefix's watchers and position at the start of a round. */
+    private record Audience(List<MapWatcher> watchers, long position) {
+        Audience(WatchedPrefixes.Prefix prefix) {
+            this(List.copyOf(prefix.watchers), prefix.history.position());
+        }
+
+        void reach() {
+            watchers.forEach(watcher -> watcher.reached(position));
+        }
     }
 
     private static void notifyWatchers(String key, Optional<MapValue> value, List<MapWatcher> watchers) {

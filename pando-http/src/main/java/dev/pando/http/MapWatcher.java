@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,9 +17,6 @@ import org.jspecify.annotations.Nullable;
 final class MapWatcher implements StreamingResponse.Source {
     /** Stands for the version of a key whose value the client has not seen. */
     static final long UNKNOWN = -1;
-
-    /** An idle prefix watch gets a checkpoint after this many changes of other keys, so that it stays resumable. */
-    private static final int CHECKPOINT_CHANGES = ChangeHistory.MAX_CHANGES / 10;
 
     private static final int MAX_KEYS = 10_000;
     private static final long MAX_BYTES = 16 << 20;
@@ -51,8 +49,8 @@ final class MapWatcher implements StreamingResponse.Source {
     /** The position in the latest checkpoint. */
     private long sentPosition = -1;
 
-    /** Whether events were sent that the latest checkpoint may not cover. */
-    private boolean isCheckpointBehind;
+    /** The history that the positions refer to; null for a key watch. */
+    private @Nullable ChangeHistory history;
 
     /** Changes may arrive while {@link #begin} runs. They are held back until it has set the position. */
     private boolean hasBegun;
@@ -86,10 +84,11 @@ final class MapWatcher implements StreamingResponse.Source {
     void begin(StreamingResponse to, @Nullable String lastEventId) {
         outflow = to;
         if (isOfPrefix()) {
-            long start = changes.addPrefixWatcher(this, lastEventId);
+            MapChanges.Start start = changes.addPrefixWatcher(this, lastEventId);
             synchronized (this) {
-                sentPosition = start;
-                reachedPosition = Math.max(reachedPosition, start);
+                history = start.history();
+                sentPosition = start.position();
+                reachedPosition = Math.max(reachedPosition, sentPosition);
             }
         } else {
             changes.addKeyWatcher(this);
@@ -120,7 +119,7 @@ final class MapWatcher implements StreamingResponse.Source {
     }
 
     private boolean isCheckpointDue() {
-        return reachedPosition - sentPosition >= (isCheckpointBehind ? 1 : CHECKPOINT_CHANGES);
+        return reachedPosition > sentPosition;
     }
 
     /** @param version 0 if the key has no value */
@@ -195,7 +194,7 @@ final class MapWatcher implements StreamingResponse.Source {
         }
         if (pending.isEmpty() && isCheckpointDue()) {
             sentPosition = reachedPosition;
-            isCheckpointBehind = false;
+
             writeCheckpoint(out);
         }
         hasStarted = true;
@@ -205,7 +204,7 @@ final class MapWatcher implements StreamingResponse.Source {
     private void write(ByteArrayOutputStream out, Change change) {
         Format.EVENTS.write(out, change.version(), change.json());
         if (ids == null) {
-            isCheckpointBehind = true;
+
             writeCheckpoint(out);
         } else {
             out.writeBytes(ids.after(change.version()));
@@ -213,7 +212,7 @@ final class MapWatcher implements StreamingResponse.Source {
     }
 
     private void writeCheckpoint(ByteArrayOutputStream out) {
-        out.writeBytes(Format.checkpoint(changes.eventId(sentPosition)));
+        out.writeBytes(Format.checkpoint(Objects.requireNonNull(history).id(sentPosition)));
     }
 
     @Override
@@ -236,6 +235,6 @@ final class MapWatcher implements StreamingResponse.Source {
     }
 
     private StreamingResponse outflow() {
-        return java.util.Objects.requireNonNull(outflow);
+        return Objects.requireNonNull(outflow);
     }
 }

@@ -48,5 +48,6 @@ final class MemberApi implements Api {
     public void close() {
         timeline.close();
         service.map().ifPresent(map -> map.removeListener(service.group(), mapChanges.orElseThrow()));
+        mapChanges.ifPresent(MapChanges::close);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Member;
 import dev.pando.Raft;
+import dev.pando.internal.SharedBudget;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -175,14 +176,34 @@ class ResumptionTest {
 
     @Test
     void theHistoryOfChangesIsBoundedAndEndsAtASnapshot() {
-        ChangeHistory history = new ChangeHistory();
+        ChangeHistory history = new ChangeHistory(new SharedBudget(1 << 30));
         IntStream.rangeClosed(0, ChangeHistory.MAX_CHANGES).forEach(i -> history.add("key " + i));
-        assertThat(history.changedAfter(history.positionOf(history.id(1)), "")).hasSize(ChangeHistory.MAX_CHANGES);
+        assertThat(history.changedAfter(history.positionOf(history.id(1)))).hasSize(ChangeHistory.MAX_CHANGES);
         assertThatThrownBy(() -> history.positionOf(history.id(0))).hasMessageContaining("no longer kept");
 
         String latest = history.id(history.position());
         history.addUnknown();
         assertThatThrownBy(() -> history.positionOf(latest)).hasMessageContaining("no longer kept");
+    }
+
+    @Test
+    void prefixIsResumableAfterAnyNumberOfOtherChangesUntilItsBudgetIsNeeded() {
+        SharedBudget budget = new SharedBudget(10_000);
+        WatchedPrefixes prefixes = new WatchedPrefixes(budget);
+        ChangeHistory history = prefixes.of("a/").history;
+        prefixes.of("b/").watchers.add(MapWatcher.ofPrefix(null, "b/"));
+
+        assertThat(prefixes.record("a/1")).isFalse();
+        IntStream.range(0, 2 * ChangeHistory.MAX_CHANGES)
+                .forEach(i -> assertThat(prefixes.record("b/" + i)).isTrue());
+        assertThat(prefixes.containing("c/1")).isEmpty();
+        assertThat(prefixes.of("a/").history.changedAfter(history.positionOf(history.id(0))))
+                .containsExactly("a/1");
+
+        IntStream.range(0, 100).forEach(i -> prefixes.of("other " + i));
+        assertThat(prefixes.containing("a/1")).isEmpty();
+        prefixes.clear();
+        assertThat(budget.freeBytes()).isEqualTo(10_000);
     }
 
     @Test

@@ -16,6 +16,7 @@ public enum HeapLimit {
     WAITING_QUERIES(8, Long.MAX_VALUE),
     HTTP_WATCHES(16, Long.MAX_VALUE),
     HTTP_TAILS(32, Long.MAX_VALUE),
+    HTTP_CHANGED_KEYS(32, Long.MAX_VALUE),
     HTTP_BODIES(8, 64 << 20),
     HTTP_READS(8, 128 << 20);
 
