@@ -56,6 +56,8 @@ class QuotaCommandTest {
 
             assertThat(quota(member, "1.5 GB")).endsWith("used, limit 1.5 GiB");
             assertThat(cli.run(put)).isZero();
+            assertThat(quota(member, "64")).endsWith("limit 64 B");
+            assertThat(cli.err()).contains("cannot grow");
             assertThat(quota(member, "unlimited", "--json")).endsWith("\"quotaBytes\":null,\"default\":false}");
             assertThat(quota(member, "--reset")).endsWith("limit 16.0 KiB (default)");
         }

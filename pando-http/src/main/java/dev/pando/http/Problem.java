@@ -67,7 +67,10 @@ enum Problem {
             "Outcome unknown",
             "If the request had an Idempotency-Key and its session is still open, retry with the same key."
                     + " Otherwise check whether it took effect before retrying."),
-    QUOTA_EXCEEDED(507, "The map is full", "Delete keys, or raise the limit with PUT /quota or `pando quota`.");
+    QUOTA_EXCEEDED(
+            507,
+            "The map is full",
+            "Delete keys. If the heap allows it, raise the limit with `pando quota`, which also shows each shard's.");
 
     private static final String PATH = "/problems/";
 

@@ -81,6 +81,12 @@ public final class QuotaCommand extends MapCommand {
 
     private void report(@Nullable String group, Usage usage) {
         Long quota = usage.quotaBytes() == Usage.UNLIMITED ? null : usage.quotaBytes();
+        if (limit != null && usage.bytes() > usage.quotaBytes()) {
+            environment.error(
+                    "pando: the new limit is below the size of " + (group == null ? "the map" : group)
+                            + ", which therefore cannot grow",
+                    null);
+        }
         if (json) {
             ObjectNode line = group == null ? Json.object() : Json.object().put("group", group);
             print(line.put("bytes", usage.bytes()).put("quotaBytes", quota).put("default", usage.isDefaultQuota()));

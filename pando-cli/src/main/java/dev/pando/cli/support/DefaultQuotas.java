@@ -31,6 +31,7 @@ public final class DefaultQuotas {
 
     // The fields below belong to the polling thread.
     private MapBudget budget;
+    private boolean isFull;
     private long scannedNanos = System.nanoTime();
 
     /** Recent growth of the maps, which decays with a time constant of one second. */
@@ -95,6 +96,22 @@ public final class DefaultQuotas {
         growthBytes = Math.max(0, growthBytes);
         budget = budget.next(total, replicas.size(), (long) growthBytes);
         replicas.forEach(Replica::correct);
+        warnIfFull();
+    }
+
+    /** Warns again only after all maps have had a fifth of their quotas free. */
+    private void warnIfFull() {
+        double highest = replicas.stream()
+                .map(replica -> replica.usage)
+                .mapToDouble(usage -> usage == null ? 0 : usage.bytes() / (usage.quotaBytes() + 1.0))
+                .max()
+                .orElse(0);
+        if (highest > 0.9 && !isFull) {
+            LOG.warn(
+                    "The map '{}', or a shard of it, is at {}% of its quota. Delete keys, or see `pando quota` and --map-memory.",
+                    map, Math.round(100 * highest));
+        }
+        isFull = highest > (isFull ? 0.8 : 0.9);
     }
 
     private final class Replica {

@@ -78,7 +78,7 @@ public record ErrorReport(ExitCode exitCode, String message) {
             return ioMessage(io);
         }
         if (error instanceof QuotaExceededException) {
-            return message + " `pando quota` shows and changes the limit.";
+            return message + " `pando quota` shows and changes the limit. Raise it only as far as the heap allows.";
         }
         if (message != null && hasUserMessage(error)) {
             return message;
