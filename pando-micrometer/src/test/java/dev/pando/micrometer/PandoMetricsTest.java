@@ -151,8 +151,11 @@ final class PandoMetricsTest {
     void everyMetricAndLabelOfTheAlertRulesIsScraped() throws Exception {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         List<String> samples;
-        try (Member member = seed();
-                Member second = Raft.options()
+        try (Member member = UsageMetersTest.OPTIONS
+                        .segmentBytes(256 << 10)
+                        .dataDir(dir.resolve("first"))
+                        .start(":0");
+                Member second = UsageMetersTest.OPTIONS
                         .segmentBytes(256 << 10)
                         .dataDir(dir.resolve("second"))
                         .join(":0", List.of(member.self().address()))) {
