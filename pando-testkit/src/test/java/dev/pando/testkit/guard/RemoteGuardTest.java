@@ -32,7 +32,7 @@ final class RemoteGuardTest {
         GuardTest.assertCosts(Route.CLIENT_OF_FOLLOWER, """
                 in flight     syncs    writes   disk KB   packets   wire KB     tasks  wake-ups   heap KB
                        16     375.0     375.0    2458.1    1133.4    1227.1    3079.8    1068.9    6090.9
-                      256      34.9      34.9    1041.7     146.9    1151.9     326.5      98.4    3712.0
+                      256      35.8      35.8    1043.2     108.3    1149.1     293.7      93.8    3623.5
                 """);
     }
 }
