@@ -1,10 +1,5 @@
 package dev.pando.mutants;
 
-import dev.pando.core.membership.Configuration;
-import dev.pando.core.membership.Server;
-import dev.pando.core.InvariantViolation;
-import dev.pando.core.membership.MemberId;
-import dev.pando.core.HardState;
 import static dev.pando.mutants.SourceModule.CORE;
 
 import java.util.List;
