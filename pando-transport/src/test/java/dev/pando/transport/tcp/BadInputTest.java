@@ -305,9 +305,9 @@ final class BadInputTest {
     @Test
     void levelsThatDoNotMeetAreRefused() throws IOException, InterruptedException {
         try (LoopbackServer server = new LoopbackServer(patient());
-                RawPeer stranger = RawPeer.connect(server.port())) {
-            stranger.say(Handshake.encode(new Hello(4, 9, ClusterId.UNKNOWN, null, null, 0, 0, 0)));
-            assertThat(new String(stranger.hearUntilClosed(), StandardCharsets.UTF_8))
+                RawPeer peer = RawPeer.connect(server.port())) {
+            peer.say(Handshake.encode(new Hello(4, 9, ClusterId.UNKNOWN, null, null, 0, 0, 0)));
+            assertThat(new String(peer.hearUntilClosed(), StandardCharsets.UTF_8))
                     .endsWith(
                             "The member supports protocol levels 1 to 3, but the connecting side supports levels 4 to "
                                     + "9: upgrade the older one.");
