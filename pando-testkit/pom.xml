@@ -14,6 +14,11 @@
   <name>Pando testkit</name>
   <description>Deterministic simulation of Pando clusters, with fault injection, invariant checks and history checkers.</description>
 
+  <properties>
+    <!-- Also in the profile "full": most tests simulate on one thread, in virtual time. -->
+    <pando.testForks>2</pando.testForks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.pando</groupId>

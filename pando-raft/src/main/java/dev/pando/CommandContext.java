@@ -15,6 +15,14 @@ public interface CommandContext {
     long index();
 
     /**
+     * Returns the {@linkplain Term#number term} in which the command was appended. Commands are retried across leader
+     * changes, so one that a leader has prepared should carry that leader's term, and be rejected if this one differs.
+     */
+    default long term() {
+        return 0;
+    }
+
+    /**
      * Returns the replicated time in milliseconds, for uses such as expiry. Replicated time never decreases, advances
      * only while the cluster has a leader, and is unrelated to wall-clock time.
      */

@@ -19,7 +19,7 @@ public interface CompactionPolicy {
      *
      * @param logBytes the size of the entries applied since the current snapshot
      * @param entries the number of entries applied since the current snapshot
-     * @param snapshotBytes the size of the current snapshot on disk, or 0 if there is none
+     * @param snapshotBytes the size of the current snapshot on disk, without linked immutable files; 0 if there is none
      * @param age the time since the member took or received the current snapshot, or since it started
      */
     record Situation(long logBytes, long entries, long snapshotBytes, Duration age) {}

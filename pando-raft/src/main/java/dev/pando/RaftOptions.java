@@ -6,6 +6,7 @@ import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.CatalogLimits;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.internal.DirectoryFactory;
 import dev.pando.internal.Timeouts;
 import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
@@ -564,6 +565,18 @@ public final class RaftOptions {
             throw new IllegalArgumentException(violation);
         }
         return with(b -> b.machines = List.copyOf(all));
+    }
+
+    /**
+     * Like {@link #machine}, for a state machine that keeps its state in files, usually a {@link FileStateMachine}.
+     * Before each call of the factory, Pando closes the previous instance and resets the directory to the last
+     * checkpoint. The cluster rises to protocol level 3 once all members support it.
+     *
+     * @param factory opens a new instance on the files in its context's directory, which may be empty
+     */
+    public <C, R> RaftOptions machineInDirectory(
+            MachineType<C, R> type, Function<MachineContext, ? extends StateMachine<C, R>> factory) {
+        return machine(type, new DirectoryFactory<>(Objects.requireNonNull(factory, "factory")));
     }
 
     /**

@@ -10,9 +10,14 @@ import java.util.Optional;
  * all instances have the same state after applying the same commands. Register a state machine with
  * {@link RaftOptions#machine} and use it through {@link Member#machine}.
  *
- * <p>One member thread calls all methods, one at a time, so no locking is needed. Only a {@link View} is written by
- * another thread, concurrently with later calls. Slow methods delay the member's other state machines, but not
- * elections or replication. A blocking call on the member throws {@link IllegalStateException} in these methods.
+ * <p>One member thread calls all methods, one at a time, so no locking is needed. Only a {@link View}, a checkpoint's
+ * task and a {@link ConcurrentQueryable.Read} run on other threads. Slow methods delay the member's other state
+ * machines, but not elections or replication. A blocking call on the member throws {@link IllegalStateException} in
+ * these methods.
+ *
+ * <p>An instance that is {@link AutoCloseable} is closed once, when it is replaced or retired or its member stops, and
+ * after its views and reads have ended. An instance that the factory holds, as in {@code () -> instance}, or has
+ * returned twice is never closed.
  *
  * @param <C> the type of commands and queries
  * @param <R> the type of their results
@@ -38,6 +43,13 @@ public interface StateMachine<C, R> {
      *     failure. Throw it before modifying any state
      */
     R apply(CommandContext context, C command);
+
+    /**
+     * Ends a batch of commands, before their results are released, a query runs or a snapshot begins. {@link #apply}
+     * may buffer its writes until this call, provided that later commands see them. Batches differ between members, so
+     * they must not affect the state. An exception halts this state machine on this member until it restarts.
+     */
+    default void endBatch() {}
 
     /**
      * Answers a query. Must not modify the state. Whatever this method throws fails only that query, and reaches its
@@ -143,5 +155,8 @@ public interface StateMachine<C, R> {
          * other than the state machine thread.
          */
         void writeTo(OutputStream out) throws IOException;
+
+        /** Frees what the view holds. Called once, on the state machine thread, even if the view was never written. */
+        default void release() {}
     }
 }

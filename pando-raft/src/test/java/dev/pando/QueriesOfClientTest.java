@@ -214,7 +214,7 @@ final class QueriesOfClientTest {
                                 + " Use the same codecs in the client and the members.",
                         "unencodable result",
                         "Encoding the result of a query of state machine notes on the member" + threw
-                                + " Check the members' result codec.",
+                                + " Check that result, and the members' result codec.",
                         "in",
                         "Decoding the result of a query of state machine notes" + threw)
                 .forEach((query, message) -> assertFailsAlone(fragile, query, QueryFailedException.class, message));

@@ -36,6 +36,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  * module because {@code dev.pando.storage} does not read {@code jdk.jfr}.
  */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows cannot fsync a directory")
+@Tag("slow")
 final class StorageFsyncTest {
     private static final MemberId SELF = new MemberId(1, 2);
     private static final Identity IDENTITY =

@@ -2,6 +2,7 @@ package dev.pando.core;
 
 import dev.pando.core.message.Message;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -56,21 +57,22 @@ final class Outbox extends ByValue {
     }
 
     Ready drain(Ready.@Nullable Persist persist, RaftLog log) {
-        Ready ready = new Ready(
+        return new Ready(
                 persist,
-                List.copyOf(messages),
-                List.copyOf(messagesAfterPersist),
+                take(messages),
+                take(messagesAfterPersist),
                 log.commitIndex(),
                 log.takeCommitted(),
-                List.copyOf(loads),
-                List.copyOf(fetches),
-                List.copyOf(outcomes));
-        messages.clear();
-        messagesAfterPersist.clear();
-        loads.clear();
-        fetches.clear();
-        outcomes.clear();
-        return ready;
+                take(loads),
+                take(fetches),
+                take(outcomes));
+    }
+
+    /** Empties a list. Most are empty already, and iterating over that result allocates nothing. */
+    private static <T> List<T> take(List<T> list) {
+        List<T> taken = list.isEmpty() ? Collections.emptyList() : List.copyOf(list);
+        list.clear();
+        return taken;
     }
 
     @Override

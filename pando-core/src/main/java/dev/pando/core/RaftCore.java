@@ -32,10 +32,6 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class RaftCore {
-    static {
-        FailoverClasses.load();
-    }
-
     private final MemberState state;
     private final Roles roles;
     private final Elections elections;

@@ -78,6 +78,7 @@ public final class PandoMetrics implements MeterBinder {
         binding.latencies();
         binding.traffic();
         PeerMeters peers = new PeerMeters(registry, member, tags);
+        peers.follow(member.roster()); // a scrape may precede the first notification
         Member.Subscription following = member.onRoster(peers::follow);
         return () -> {
             following.close();

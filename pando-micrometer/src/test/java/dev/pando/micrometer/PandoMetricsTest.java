@@ -106,6 +106,25 @@ final class PandoMetricsTest {
     }
 
     @Test
+    void peerMetersExistWhenBindingReturns() throws Exception {
+        MeterRegistry registry = new SimpleMeterRegistry();
+        CompletableFuture<Void> checked = new CompletableFuture<>();
+        RaftOptions options = Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve("other"));
+        try (Member member = seed();
+                Member other = options.join(":0", member.self().address())) {
+            awaitVoters(member, 2);
+            member.onRoster(roster -> checked.join()); // delays later subscribers
+            new PandoMetrics(member).bindTo(registry);
+            Meter lag = registry.find("pando.peer.lag")
+                    .tag("peer", other.self().id().brief())
+                    .meter();
+            checked.complete(null);
+
+            assertThat(lag).isNotNull();
+        }
+    }
+
+    @Test
     void whatALeaderKnowsOfAnotherMemberComesAndGoesWithThat() throws Exception {
         MeterRegistry registry = new SimpleMeterRegistry();
         try (Member member = seed()) {

@@ -2,6 +2,7 @@ package dev.pando.internal;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,7 @@ public final class AppendBatcher<T> {
     private static final int MAX_MISSES = 6;
 
     private final EventLoop loop;
+    private final Executor loneExecutor;
     private final Consumer<List<T>> consumer;
 
     // Guarded by this.
@@ -40,6 +42,9 @@ public final class AppendBatcher<T> {
     /** The batch size at which the loop takes the appends. */
     private int targetSize = 1;
 
+    /** Whether the last batch was a lone append. */
+    private boolean wasLone;
+
     // The fields below belong to the loop.
 
     /** An empty list that alternates with {@link #appends}. Null while the consumer holds it. */
@@ -47,6 +52,12 @@ public final class AppendBatcher<T> {
 
     /** Ends the current wait; null while the loop is not waiting. */
     private EventLoop.@Nullable Timer timeout;
+
+    /** Whether a lone append is in flight without a timer. A timer wakes a thread, so only the next append sets it. */
+    private boolean isTimerDeferred;
+
+    /** When the deferred timer is due. */
+    private long deadlineNanos;
 
     /** Whether the loop is waiting for returning callers rather than for a batch in flight. */
     private boolean isAwaitingCallers;
@@ -59,22 +70,30 @@ public final class AppendBatcher<T> {
 
     /** @param consumer receives each batch on the loop, in a list that it must not keep */
     public AppendBatcher(EventLoop loop, Consumer<List<T>> consumer) {
+        this(loop, loop, consumer);
+    }
+
+    /** @param loneExecutor passes the task that takes a lone append to the loop */
+    public AppendBatcher(EventLoop loop, Executor loneExecutor, Consumer<List<T>> consumer) {
         this.loop = loop;
+        this.loneExecutor = loneExecutor;
         this.consumer = consumer;
     }
 
     /** Queues an append. Returns false if the batcher is closed. Called by any thread. */
     public boolean add(T append) {
         boolean isDue;
+        boolean isLone;
         synchronized (this) {
             if (closed) {
                 return false;
             }
             appends.add(append);
             isDue = appends.size() == targetSize;
+            isLone = wasLone && targetSize == 1;
         }
         if (isDue) {
-            loop.execute(this::flushIfDue);
+            (isLone ? loneExecutor : loop).execute(this::flushIfDue);
         }
         return true;
     }
@@ -107,7 +126,12 @@ public final class AppendBatcher<T> {
     }
 
     private void flushIfDue() {
-        if (size() >= targetSize()) { // otherwise the batch was taken in the meantime
+        long remainingNanos = isTimerDeferred && size() > 0 ? deadlineNanos - loop.nanoTime() : 0;
+        if (remainingNanos > 0) {
+            isTimerDeferred = false;
+            timeout = loop.schedule(remainingNanos, this::onTimeout);
+            await(FULL_BATCH);
+        } else if (size() >= targetSize()) { // otherwise the batch was taken in the meantime
             if (isAwaitingCallers) {
                 misses = 0;
             }
@@ -134,6 +158,7 @@ public final class AppendBatcher<T> {
     }
 
     private void stopWaiting() {
+        isTimerDeferred = false;
         if (timeout != null) {
             timeout.cancel();
             timeout = null;
@@ -152,9 +177,16 @@ public final class AppendBatcher<T> {
             }
             batch = appends;
             appends = spare == null ? new ArrayList<>() : spare;
-            targetSize = FULL_BATCH;
+            wasLone = batch.size() == 1;
+            isTimerDeferred = wasLone;
+            targetSize = wasLone ? 1 : FULL_BATCH;
         }
-        timeout = loop.schedule(loop.batchingDelayNanos(MAX_WAIT_NANOS), this::onTimeout);
+        long waitNanos = loop.batchingDelayNanos(MAX_WAIT_NANOS);
+        if (isTimerDeferred) {
+            deadlineNanos = loop.nanoTime() + waitNanos;
+        } else {
+            timeout = loop.schedule(waitNanos, this::onTimeout);
+        }
         spare = null;
         consumer.accept(batch);
         batch.clear();

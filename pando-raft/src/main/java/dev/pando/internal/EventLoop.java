@@ -45,6 +45,11 @@ public interface EventLoop extends Executor {
      */
     void executeHere(Runnable task);
 
+    /** Returns whether the loop has a thread of its own that has nothing to do now. */
+    default boolean hasIdleThread() {
+        return false;
+    }
+
     Timer schedule(long delayNanos, Runnable task);
 
     /**

@@ -111,6 +111,16 @@ public final class ThreadEventLoop implements EventLoop {
     }
 
     @Override
+    public boolean hasIdleThread() {
+        lock.lock();
+        try {
+            return asleep && runner == null && queue.isEmpty();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
     public void admit(long bytes, Runnable task) {
         boolean hasBatch;
         lock.lock();

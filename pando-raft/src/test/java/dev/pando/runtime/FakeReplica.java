@@ -40,11 +40,14 @@ public final class FakeReplica {
         NodeConfig config = new NodeConfig(options, CoreOptions.DEFAULT, ProtocolLevel.HIGHEST);
         RaftCore core = new RaftCore(CoreOptions.DEFAULT, 0, SELF, HardState.INITIAL, StoredLog.EMPTY, 1);
         MemberLogger log = new MemberLogger(0, true);
-        Environment environment = fake(
-                Environment.class, (proxy, method, args) -> method.getName().equals("loop") ? loop : null);
-        MemberLoops loops = new MemberLoops(environment, "replica", false);
+        Environment environment = fake(Environment.class, (proxy, method, args) -> switch (method.getName()) {
+            case "loop" -> loop;
+            case "isSilent" -> false;
+            default -> null;
+        });
+        MemberLoops loops = new MemberLoops(environment, "replica", options);
         resources = new NodeResources(
-                config, environment, loops, store, null, null, log, 1, List.of(), new CompletableFuture<>());
+                config, environment, loops, store, null, null, null, log, 1, List.of(), new CompletableFuture<>());
         node = fake(NodeContext.class, (proxy, method, args) -> switch (method.getName()) {
             case "loop" -> loop;
             case "log" -> log;

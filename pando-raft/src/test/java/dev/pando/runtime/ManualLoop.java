@@ -25,6 +25,16 @@ public final class ManualLoop implements EventLoop {
         now = nanos;
     }
 
+    /** Lets time pass while the tasks wait, as they do for a busy pool. */
+    public void stall(long nanos) {
+        now += nanos;
+    }
+
+    /** Returns how many timers are set. */
+    public int timers() {
+        return timers.size();
+    }
+
     /** Makes this a loop of a pool whose queue calls for this batching delay. */
     public void setBatchingDelayNanos(long nanos) {
         batchingDelayNanos = nanos;

@@ -74,6 +74,15 @@ public interface Disk {
     File create(Path path) throws IOException;
 
     /**
+     * Creates a hard link. One of the two paths belongs to a state machine, which uses the file system directly.
+     *
+     * @return false (the default) if no link can be made, so that the caller must copy the file
+     */
+    default boolean link(Path existing, Path link) throws IOException {
+        return false;
+    }
+
+    /**
      * Atomically renames a file within its directory, replacing any file that has the new name.
      *
      * @throws java.nio.file.AccessDeniedException on Windows, if the file to replace is open

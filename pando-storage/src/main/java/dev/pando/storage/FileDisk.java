@@ -2,6 +2,7 @@ package dev.pando.storage;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -137,7 +138,15 @@ public final class FileDisk implements Disk {
 
     @Override
     public File open(Path path) throws IOException {
-        return fileOf(path, FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE));
+        try {
+            return fileOf(path, FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE));
+        } catch (AccessDeniedException e) {
+            if (!path.toString().endsWith(".file")) {
+                throw e;
+            }
+            // A checkpoint file is never written again, and its state machine may have made it read-only.
+            return fileOf(path, FileChannel.open(path, StandardOpenOption.READ));
+        }
     }
 
     @Override
@@ -161,6 +170,19 @@ public final class FileDisk implements Disk {
                             path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE));
         } catch (IOException e) {
             throw FileDiskFile.detectDiskFull(e, path, 1);
+        }
+    }
+
+    @Override
+    public boolean link(Path existing, Path link) {
+        if (!canSyncDirectories && !Files.isWritable(existing)) {
+            return false; // Windows cannot fsync a read-only file
+        }
+        try {
+            Files.createLink(link, existing);
+            return true;
+        } catch (IOException | UnsupportedOperationException e) {
+            return false; // if the cause is a full disk or a missing file, the copy reports it
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 
 /** A read-only file of a {@link FileDisk} that is read in whole blocks with direct I/O. Thread-safe. */
 final class FileDiskDirectFile implements Disk.File {
-    private static final int BUFFER_BYTES = 256 << 10;
+    private static final int BUFFER_BYTES = 512 << 10;
 
     /** A buffer pool, because off-heap memory is freed late. Large enough for concurrent readers of several members. */
     private static final Queue<ByteBuffer> POOL = new ArrayBlockingQueue<>(8);

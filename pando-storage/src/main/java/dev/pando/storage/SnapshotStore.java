@@ -162,6 +162,16 @@ public interface SnapshotStore {
         void append(ByteBuffer piece) throws IOException;
 
         /**
+         * Skips to the next checkpoint files that this member lacks. Their offsets continue those of the snapshot file.
+         * Call it after that file, and again after each range.
+         *
+         * @return the number of bytes to append from {@link #received} on; 0 if no file is missing
+         */
+        default long nextRange() throws IOException {
+            return 0;
+        }
+
+        /**
          * Verifies the whole snapshot and makes it durable. It becomes current when {@link LogStore#write} is called
          * with a batch that resets the log to this snapshot.
          *

@@ -36,6 +36,8 @@ class FileDiskTest {
         ArchRuleDefinition.noClasses()
                 .that()
                 .haveNameNotMatching("dev\\.pando\\.storage\\.FileDisk.*")
+                .and() // these handle the state machines' own directories, which are not on the member's disk
+                .haveNameNotMatching(".*\\.snapshot\\.(Checkpoint(Import|Reader|.Stamp)?|LocalFiles|SnapshotArchive)")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage(Channel.class.getPackageName() + "..")

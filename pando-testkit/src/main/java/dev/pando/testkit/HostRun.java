@@ -18,6 +18,7 @@ import dev.pando.testkit.plan.PlanGenerator;
 import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.situation.Situations;
 import dev.pando.testkit.trace.Trace;
+import dev.pando.testkit.workload.FileMachines;
 import dev.pando.testkit.workload.GroupLoads;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
@@ -89,8 +90,7 @@ final class HostRun {
                 operators.stream().map(ReplicaOperator::placement).toList();
         loads = new GroupLoads(
                 hosts, placements, plan.workload(), options.plan().operations());
-        faults = new HostFaults(
-                hosts, supervisor, loads, reporter, plan.workload().readsByLease());
+        faults = new HostFaults(hosts, supervisor, loads, reporter, plan.workload());
         world.machines().forEach(reporter::machine);
     }
 
@@ -100,8 +100,9 @@ final class HostRun {
 
     private SimulatedHosts.Options hostOptions(SeededRandom random) {
         RaftOptions base = Run.memberOptions(plan, seed);
-        RaftOptions group =
-                GroupLoads.register(base, plan.workload()).joinTimeout(Duration.ofSeconds(random.nextInt(5, 20)));
+        FileMachines files = new FileMachines(world, plan.workload(), reached, found -> hosts.violated(found));
+        RaftOptions group = GroupLoads.register(base, plan.workload(), files)
+                .joinTimeout(Duration.ofSeconds(random.nextInt(5, 20)));
         HostOptions limits =
                 HostOptions.defaults().threads(random.nextInt(1, 4)).diskThreads(random.nextInt(1, 5));
         return new SimulatedHosts.Options(
@@ -139,6 +140,8 @@ final class HostRun {
             violation = found;
         } catch (RuntimeException | StackOverflowError broken) {
             violation = new Violation("Simulation", "uncaught exception: " + broken, broken);
+        } finally {
+            world.close();
         }
         if (violation != null) {
             reporter.violated(violation);

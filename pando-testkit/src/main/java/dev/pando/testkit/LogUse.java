@@ -12,5 +12,12 @@ public enum LogUse {
     /** State machines consume the log. The library compacts it, and clients query at every consistency level. */
     MACHINES,
     /** The application listens to the raw log and compacts it itself. */
-    RAW
+    RAW,
+    /**
+     * Like {@link #MACHINES}, with {@linkplain dev.pando.FileStateMachine state machines in files}. These are real
+     * files, in a temporary directory.
+     *
+     * @since 0.3
+     */
+    FILES
 }

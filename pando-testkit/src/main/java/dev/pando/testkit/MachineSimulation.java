@@ -1,9 +1,11 @@
 package dev.pando.testkit;
 
+import dev.pando.MachineContext;
 import dev.pando.MachineType;
 import dev.pando.QueryType;
 import dev.pando.Queryable;
 import dev.pando.StateMachine;
+import dev.pando.internal.DirectoryFactory;
 import dev.pando.testkit.machine.QuerySource;
 import dev.pando.testkit.machine.Subject;
 import dev.pando.testkit.machine.Trial;
@@ -25,8 +27,9 @@ import java.util.random.RandomGenerator;
  * }</pre>
  *
  * <p>Each seed runs a simulated cluster under faults, with frequent snapshots, and compares the members' results. Its
- * log is then replayed on new instances: at a later wall-clock time, with restores between commands, and with and
- * without queries. Results, rejections, deadlines and states must be the same each time.
+ * log is then replayed on new instances: at a later wall-clock time, with restores between commands, in batches of
+ * varying length, and with and without queries. Results, rejections, deadlines and states must be the same each time.
+ * Every instance is closed, and every view released.
  *
  * <p>Results and snapshots may differ in their bytes. Results are then decoded, and are the same if they are equal or
  * have the same fields; their {@linkplain dev.pando.Codec#resultChecksum checksums} must be equal too. Snapshots are
@@ -92,6 +95,20 @@ public final class MachineSimulation<C, R> {
     }
 
     /**
+     * Like {@link #of}, for the factory of {@link dev.pando.RaftOptions#machineInDirectory}. Each instance gets a
+     * temporary directory. Files and fields are not compared, so add {@link #queries} that show the state.
+     *
+     * @param factory opens a state machine on its directory; called dozens of times per seed
+     * @since 0.3
+     */
+    public static <C, R> MachineSimulation<C, R> inDirectory(
+            MachineType<C, R> type,
+            Function<MachineContext, ? extends StateMachine<C, R>> factory,
+            Function<RandomGenerator, ? extends C> commands) {
+        return of(type, new DirectoryFactory<>(Objects.requireNonNull(factory, "factory")), commands);
+    }
+
+    /**
      * Runs a generated query after each command. Instances must agree on its result, and it must not change the state.
      * Without a generator, a few commands are tried as queries, only to see whether a snapshot has lost a field.
      */
@@ -146,9 +163,10 @@ public final class MachineSimulation<C, R> {
      * @return the result of each seed, all without a violation
      * @throws Violation an {@link AssertionError} whose message has the first differing command, both results or
      *     states, and the seed. {@link Violation#what} is {@code Divergence}, {@code IncompleteSnapshot},
-     *     {@code MutableView}, {@code MutatingQuery}, {@code SharedState}, {@code StateMachineThrew},
-     *     {@code SnapshotFailed}, {@code RestoreFailed}, {@code CodecFailed}, {@code FactoryFailed} or
-     *     {@code GeneratorFailed}. Any other name is one of the simulator's checks of Pando itself
+     *     {@code MutableView}, {@code MutatingQuery}, {@code BatchDependence}, {@code UnpinnedRead},
+     *     {@code SharedState}, {@code StateMachineThrew}, {@code SnapshotFailed}, {@code RestoreFailed},
+     *     {@code CodecFailed}, {@code FactoryFailed} or {@code GeneratorFailed}. Any other name is one of the
+     *     simulator's checks of Pando itself
      * @throws IllegalArgumentException if a {@link QueryType} was given, but the state machine is not {@link Queryable}
      */
     public List<SimulationResult> run() {

@@ -106,7 +106,8 @@ final class Run implements Cluster.Host {
         defects = new LocalDefects(world, cluster, history, reached, this::violated);
         MistakeFaults mistakeFaults = null;
         if (application == null) {
-            registrations = new Registrations(world, plan.workload(), defects, reached, this::violated);
+            registrations =
+                    new Registrations(world, plan.workload(), cluster.disks(), defects, reached, this::violated);
             mistakes = new Mistakes(world, cluster, history, plan, defects, reached, this::violated);
             mistakeFaults = new MistakeFaults(
                     world, cluster, history, registrations, mistakes, defects, reporter, reached, this::violated);
@@ -118,13 +119,7 @@ final class Run implements Cluster.Host {
             load = application.create(world, cluster, history, plan.workload(), this::violated);
         }
         faults = new ClusterFaults(
-                world,
-                cluster,
-                history,
-                reporter,
-                mistakeFaults,
-                load::enlargeNextWrite,
-                plan.workload().readsByLease());
+                world, cluster, history, reporter, mistakeFaults, load::enlargeNextWrite, plan.workload());
         fingerprint = new Fingerprint(world);
         Invariants.of(history, world.time()::nowNanos, plan.electionTimeoutMs() / CoreOptions.DEFAULT.electionTicks())
                 .forEach(history::add);
@@ -184,6 +179,8 @@ final class Run implements Cluster.Host {
             violated(found);
         } catch (RuntimeException | StackOverflowError broken) {
             violated(new Violation("Simulation", "uncaught exception: " + broken, broken));
+        } finally {
+            world.close();
         }
         Violation found = violation;
         if (found != null) {

@@ -72,6 +72,8 @@ final class ArchitectureTest {
         noClasses()
                 .that()
                 .resideOutsideOfPackage("dev.pando.testkit.trace..")
+                .and() // the directories of state machines are real
+                .haveNameNotMatching(".*\\.(TemporaryDirectory|StateFiles|Directories)")
                 .should()
                 .dependOnClassesThat()
                 .haveFullyQualifiedName("java.lang.Thread")

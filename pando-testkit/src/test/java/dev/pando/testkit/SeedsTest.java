@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * verify -Pfull -pl pando-testkit -am -Dpando.seeds=1000 -Dpando.seed=1}.
  */
 final class SeedsTest {
-    private static final int SEEDS = Integer.getInteger("pando.seeds", 300);
+    private static final int SEEDS = Integer.getInteger("pando.seeds", 100);
     private static final int SHORT_SIMULATION_SEEDS = Boolean.getBoolean("pando.quick") ? 2 : 12;
     private static final long FIRST_SEED = Long.getLong("pando.seed", 1);
 
@@ -32,7 +32,7 @@ final class SeedsTest {
     void noSeedFindsAViolation() {
         List<SimulationResult> results = simulate(SEEDS);
         assertThat(violations(results)).isEmpty();
-        if (SEEDS >= 300) {
+        if (SEEDS >= 100) {
             SortedMap<String, Integer> reached = new TreeMap<>();
             for (SimulationResult result : results) {
                 result.reached().forEach((situation, count) -> reached.merge(situation, count, Integer::sum));

@@ -31,6 +31,7 @@ final class Catalogue {
                     HealthMutants.ALL,
                     PagingMutants.ALL,
                     RecipeResourceMutants.ALL,
+                    CheckpointMutants.ALL,
                     RecipeMutants.ALL,
                     HttpMutants.ALL,
                     GroupClientMutants.ALL,

@@ -12,7 +12,10 @@ final class MachineMutants {
             Mutant.of(
                     "s18-machines-begin-empty",
                     "Machines that begin from a snapshot begin with nothing.",
-                    RAFT.edit("runtime/statemachine/HostedMachines", "machine.restore(content);", "content.skip(0);")),
+                    RAFT.edit(
+                            "runtime/statemachine/HostedMachines",
+                            "machine.restore(content, reader.checkpoints().hasCheckpointOf(id));",
+                            "content.skip(0);")),
             Mutant.of(
                     "s19-read-before-it-was-carried-out",
                     "A read is answered when its index is committed, carried out here or not.",
@@ -27,13 +30,9 @@ final class MachineMutants {
             Mutant.of(
                     "s26-machines-snapshot-has-later-sessions",
                     "What a snapshot of machines holds of sessions goes on while it is written.",
-                    RAFT.edit(
-                            "runtime/statemachine/SnapshotScheduler", "state.sessions().copy();", "state.sessions();")),
+                    RAFT.edit("runtime/statemachine/SnapshotJob", "state.sessions().copy();", "state.sessions();")),
             Mutant.of(
                     "s26-results-are-not-in-the-snapshot",
                     "Whoever sends a command again after a snapshot gets no result.",
-                    RAFT.edit(
-                            "runtime/statemachine/SnapshotScheduler",
-                            "List<ResultCache.Result> results = machines.results().all();",
-                            "List<ResultCache.Result> results = List.of();")));
+                    RAFT.edit("runtime/statemachine/SnapshotJob", "machines.results().all();", "new ArrayList<>();")));
 }

@@ -61,7 +61,7 @@ final class PagingMutants {
                     HTTP.edit(
                             "MapEndpoints",
                             "page.cursor().isPresent()",
-                            "page.cursor().isPresent() && entries.size() == exchange.queryNumber(\"limit\", 1, MAX_PAGE_KEYS).orElse(DEFAULT_PAGE_KEYS)")),
+                            "page.cursor().isPresent() && entries.size() == exchange.pageLimit()")),
             Mutant.of(
                     "paging-http-log-ends-after-one-chunk",
                     "A range of the log ends after its first chunk.",

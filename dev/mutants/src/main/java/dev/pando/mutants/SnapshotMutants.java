@@ -71,9 +71,9 @@ final class SnapshotMutants {
                     "s18-log-is-dropped-before-its-snapshot-is-durable",
                     "A snapshot has its name before its content is synced.",
                     STORAGE.edit("snapshot/format/SnapshotOutput", """
-                            put(end);
+                            }
                             file.sync();
-                            """, "put(end);")),
+                            """, "}")),
             Mutant.of(
                     "s18-log-is-dropped-before-the-name-is-durable",
                     "The folder with a snapshot's name is not synced before the log that it covers is dropped.",

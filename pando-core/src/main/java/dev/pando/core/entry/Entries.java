@@ -215,7 +215,7 @@ public final class Entries extends AbstractList<LogEntry> {
 
         private void add(EntryRun run) {
             if (runCount == runs.length) {
-                runs = Arrays.copyOf(runs, Math.max(2, 2 * runCount));
+                runs = Arrays.copyOf(runs, Math.max(1, 2 * runCount));
             }
             runs[runCount++] = run;
         }

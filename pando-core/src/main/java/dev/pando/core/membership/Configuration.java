@@ -34,11 +34,11 @@ public record Configuration(
     public static final Configuration EMPTY = of();
 
     public Configuration {
-        voters = voters.stream().sorted().toList();
-        outgoing = outgoing.stream().sorted().toList();
-        learners = learners.stream().sorted().toList();
-        replicas = replicas.stream().sorted().toList();
-        machines = machines.stream().sorted().toList();
+        voters = sorted(voters);
+        outgoing = sorted(outgoing);
+        learners = sorted(learners);
+        replicas = sorted(replicas);
+        machines = sorted(machines);
         if (level < ProtocolLevel.LOWEST || level > ProtocolLevel.MAX) {
             throw new IllegalArgumentException(
                     "The cluster configuration has the invalid protocol level " + level + ".");
@@ -58,6 +58,10 @@ public record Configuration(
     /** Creates a configuration at the lowest protocol level. */
     public Configuration(List<Server> voters, List<Server> outgoing, List<Server> learners, List<Server> replicas) {
         this(voters, outgoing, learners, replicas, ProtocolLevel.LOWEST);
+    }
+
+    private static <T extends Comparable<T>> List<T> sorted(List<T> list) {
+        return list.size() < 2 ? List.copyOf(list) : list.stream().sorted().toList();
     }
 
     /** Returns a configuration of voters only, as in a newly bootstrapped cluster. */

@@ -28,6 +28,9 @@ public final class ProtocolLevel {
     /** The highest level that a cluster reaches by itself. It rises further only for a command that needs that. */
     public static final int AUTOMATIC = 2;
 
+    /** The level from which a snapshot may have checkpoint files. */
+    public static final int CHECKPOINTS = 3;
+
     /** The highest level that this release supports. */
     public static final int HIGHEST = 3;
 

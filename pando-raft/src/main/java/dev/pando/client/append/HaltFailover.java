@@ -90,7 +90,9 @@ final class HaltFailover {
     }
 
     void onDisconnected() {
-        halts.values().forEach(reports -> reports.isFromThisConnection = false);
+        for (Reports reports : halts.values()) {
+            reports.isFromThisConnection = false;
+        }
         if (timer != null) {
             timer.cancel();
             timer = null;

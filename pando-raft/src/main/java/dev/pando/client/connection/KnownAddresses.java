@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -327,10 +326,10 @@ public final class KnownAddresses {
     }
 
     private void updateErrors() {
-        errors = failures.values().stream()
-                        .map(reason -> " " + reason.detail())
-                        .distinct()
-                        .collect(Collectors.joining())
-                + lookupProblem;
+        Set<String> details = new LinkedHashSet<>();
+        for (CloseReason reason : failures.values()) { // linking a stream would delay the first failover
+            details.add(" " + reason.detail());
+        }
+        errors = String.join("", details) + lookupProblem;
     }
 }

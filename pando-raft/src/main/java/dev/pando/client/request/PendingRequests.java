@@ -115,7 +115,9 @@ public final class PendingRequests {
     }
 
     public void onDisconnected() {
-        List.copyOf(pending.values()).forEach(Request::onDisconnected);
+        for (Request request : List.copyOf(pending.values())) {
+            request.onDisconnected();
+        }
     }
 
     /** Passes a response to its request. Ignores other packets, and responses to requests that are not pending. */

@@ -102,6 +102,7 @@ public final class MemberSession {
     }
 
     /**
+     * @param loneExecutor see {@link AppendBatcher}
      * @param callbacks completes the callers' futures, off the node's loop
      * @param random supplies 64 random bits, not 0
      * @param opener asks the leader to open a session
@@ -110,6 +111,7 @@ public final class MemberSession {
      */
     public MemberSession(
             EventLoop loop,
+            Executor loneExecutor,
             Executor callbacks,
             LongSupplier random,
             int retryTicks,
@@ -117,7 +119,7 @@ public final class MemberSession {
             LongConsumer opener,
             Consumer<Packet.Append> sender,
             Consumer<List<CommittedCommands>> resultWaiters) {
-        this.batcher = new AppendBatcher<>(loop, this::add);
+        this.batcher = new AppendBatcher<>(loop, loneExecutor, this::add);
         this.callbacks = callbacks;
         this.random = random;
         this.retryTicks = retryTicks;
@@ -305,6 +307,11 @@ public final class MemberSession {
                     reason.code() == Packet.Refusal.Code.BUSY ? Math.min(MAX_BACKOFF_TICKS, 2 * backoffTicks) : 1;
             ticksUntilRetry = backoffTicks;
         }
+    }
+
+    /** Retries at the next tick, because the reason for the rejections has gone. */
+    public void endBackoff() {
+        ticksUntilRetry = Math.min(ticksUntilRetry, 1);
     }
 
     /** Retries all appends in flight, because the leader or the connection to it has changed. */

@@ -13,13 +13,15 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.NodeConfig;
-import dev.pando.runtime.snapshot.SnapshotCodec;
+import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.statemachine.BackupReplay;
+import dev.pando.runtime.statemachine.MachineDirectories;
 import dev.pando.storage.LogStore;
-import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.directory.Admission;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
+import dev.pando.storage.snapshot.FileSnapshotStore;
+import dev.pando.storage.snapshot.SnapshotArchive;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Restores a backup as the only member of a new cluster. The whole backup is verified before anything is written, and
  * the directory becomes usable only once the restore is complete. Runs on the thread that starts the member.
  */
-public final class BackupRestorer {
+public final class BackupRestorer implements AutoCloseable {
     /** Keeps indexes exact in JSON readers that use doubles, even after several restores. */
     static final long MAX_ADVANCE = 1_000_000_000_000_000L;
 
@@ -71,10 +73,11 @@ public final class BackupRestorer {
      *
      * @throws InvalidDataException if the backup cannot be replayed with these options
      */
-    public BackupRestorer advancing(long by, RaftOptions options) throws IOException {
+    public BackupRestorer advancing(long by, RaftOptions options, Environment environment) throws IOException {
         if (by > 0) {
             requireEmptyDirectory();
-            replay = BackupReplay.of(source, summary, options);
+            replay = new BackupReplay(source, summary, options, new MachineDirectories(environment, directory.path()));
+            replay.run();
             advanceBy = by;
             replay.advanceTo(lastIndex());
         }
@@ -109,10 +112,7 @@ public final class BackupRestorer {
         if (replay == null) {
             copy(store);
         } else {
-            try (SnapshotStore.Writer writer = store.snapshots().create(replay.pointAt(lastIndex()))) {
-                replay.writeTo(writer);
-                writer.finish();
-            }
+            replay.writeTo(FileSnapshotStore.of(store), lastIndex());
             beginAfterSnapshot(store);
         }
         store.write(List.of(new Ready.Persist(null, 0, List.of(singleMemberEntry(term, identity)), lastIndex())));
@@ -135,10 +135,7 @@ public final class BackupRestorer {
     private void copy(LogStore store) throws IOException {
         try (BackupReader reader = BackupReader.open(source)) {
             if (reader.snapshot().index() > 0) {
-                try (SnapshotStore.Writer writer = store.snapshots().create(reader.snapshot())) {
-                    reader.snapshotContent().transferTo(SnapshotCodec.stream(writer));
-                    writer.finish();
-                }
+                new SnapshotArchive(reader.snapshotContent()).copyTo(FileSnapshotStore.of(store), reader.snapshot());
                 beginAfterSnapshot(store);
             }
             List<LogEntry> batch = readBatch(reader);
@@ -180,5 +177,12 @@ public final class BackupRestorer {
                 term.term(),
                 summary.lastTimeMs(),
                 Proposal.configuration(alone.encode()));
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (replay != null) {
+            replay.close();
+        }
     }
 }

@@ -30,6 +30,8 @@ import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
 import dev.pando.storage.offline.ReplayedDirectory;
 import dev.pando.storage.offline.TrialStart;
+import dev.pando.storage.snapshot.FileSnapshotReader;
+import dev.pando.storage.snapshot.FileSnapshotStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -197,11 +199,16 @@ public final class LocalRecovery implements Recovery {
         }
     }
 
-    /** Reads the whole log, so that corruption is found now and not after the other copies are gone. */
+    /** Reads the log and the checkpoint files, so that corruption is found before the other copies are gone. */
     private static void readAll(LogStore store) throws IOException {
         long next = store.baseIndex() + 1;
         while (next <= store.lastIndex()) {
             next += store.read(next, Long.MAX_VALUE, READ_BYTES).size();
+        }
+        try (FileSnapshotReader snapshot = FileSnapshotStore.of(store).open()) {
+            if (snapshot != null) {
+                snapshot.checkpoints().verify(() -> {});
+            }
         }
     }
 

@@ -161,6 +161,7 @@ public final class MemberBootstrap {
                 decision.complete(new Discovered(Intent.RESUME, PeerList.others(options, address)));
             } else {
                 loop.execute(discovery::start);
+                FailoverRehearsal.schedule(environment.rehearsalThreads(), loop, decision::isCompletedExceptionally);
             }
             return decision;
         });
@@ -201,8 +202,7 @@ public final class MemberBootstrap {
         cleanup.push(listening::close);
         String advertised = ListenAddresses.toAdvertise(listen, listening.port(), options);
         Path path = dataDir(listening::port);
-        MemberLoops loops = new MemberLoops(
-                environment, "pando-" + listening.port(), !options.machines().isEmpty());
+        MemberLoops loops = new MemberLoops(environment, "pando-" + listening.port(), options);
         cleanup.push(loops::close);
         try {
             if (backup != null) {
@@ -231,6 +231,7 @@ public final class MemberBootstrap {
                     environment,
                     loops,
                     store,
+                    path,
                     environment.diskBudget(path, loops.node),
                     identityStore,
                     log,
@@ -251,7 +252,10 @@ public final class MemberBootstrap {
             if (environment.watchesDataDirectory()) {
                 watchdog.schedule();
             }
-            return new Started(member, launch(node, resources, acceptor, identity, intent), watchdog::checkOnce);
+            CompletableFuture<Void> ready = launch(node, resources, acceptor, identity, intent);
+            ready.thenRun(
+                    () -> FailoverRehearsal.schedule(environment.rehearsalThreads(), loops.reader, closed::isDone));
+            return new Started(member, ready, watchdog::checkOnce);
         } catch (CorruptLogException e) {
             log.warn("{} The member can't start until it has fetched the missing data from other members.", e.damage());
             throw e;
@@ -300,10 +304,11 @@ public final class MemberBootstrap {
         try (DataDirectory directory = open(path, Intent.START, loops.preallocator)) {
             MemberId member = new MemberId(environment.random(), environment.random());
             ClusterId cluster = environment.newCluster();
-            new BackupRestorer(directory, backup, config.highestLevel())
-                    .advancing(advanceBy, options)
-                    .limitedTo(config.maxEntryBytes())
-                    .run(member, cluster, advertised);
+            try (BackupRestorer restorer = new BackupRestorer(directory, backup, config.highestLevel())) {
+                restorer.advancing(advanceBy, options, environment)
+                        .limitedTo(config.maxEntryBytes())
+                        .run(member, cluster, advertised);
+            }
         }
     }
 

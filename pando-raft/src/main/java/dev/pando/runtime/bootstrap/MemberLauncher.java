@@ -195,7 +195,7 @@ public final class MemberLauncher implements AutoCloseable {
         return new PooledEnvironment(name, threads, disk(options), transport(options, listen, threads), hostOptions);
     }
 
-    private static ThreadFactory threads(RaftOptions options) {
+    public static ThreadFactory threads(RaftOptions options) {
         return options.threadFactory() != null ? options.threadFactory() : MemberLauncher::daemon;
     }
 

@@ -12,6 +12,7 @@ import dev.pando.storage.directory.DataDirectory;
 import dev.pando.transport.Transport;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -41,7 +42,8 @@ record MemberShutdown(
         TransportCleanup.run(resources.environment()::close, resources.log());
         MemberLoops loops = resources.loops();
         // Pass through each loop that uses the disk, so that its queued work finishes before the data is closed.
-        loops.machines.execute(
+        Executor afterMachines = components.machines == null ? loops.machines : components.machines::closeInstances;
+        afterMachines.execute(
                 () -> loops.snapshots.execute(() -> loops.reader.execute(() -> loops.writer.execute(() -> {
                     closeData();
                     loops.callbacks.execute(() -> {

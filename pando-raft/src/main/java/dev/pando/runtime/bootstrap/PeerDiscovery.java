@@ -215,7 +215,11 @@ public final class PeerDiscovery {
         probes.put(peer, new StatusProbe(loop, transport, peer, incarnation, timeoutNanos, result -> {
             Packet.StatusReply status = result.status();
             if (others.contains(peer)) {
+                boolean wasEmpty = !obstacles.containsKey(peer);
                 listedResponded(peer, requestedAt, hasPeerListened, result);
+                if (hasPeerListened || (wasEmpty && obstacles.containsKey(peer))) {
+                    backoff.reset(); // the peer may be about to have a leader
+                }
             } else if (status != null && status.cluster().equals(unlisted.get(peer))) {
                 acceptor.claimedBy(status.cluster());
             } else {

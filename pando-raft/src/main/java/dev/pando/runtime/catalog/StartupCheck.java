@@ -108,6 +108,6 @@ public final class StartupCheck {
                         + ". It has: "
                         + registered.stream().map(Packet.MachineRef::name).collect(Collectors.joining(", "))
                         + ". Register the same state machines as before, with RaftOptions.machine or a recipe's"
-                        + " register() (in the CLI, --map NAME).";
+                        + " register() (in the CLI, --map, --locks, --queue or --counter).";
     }
 }

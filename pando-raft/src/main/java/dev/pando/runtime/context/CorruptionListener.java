@@ -25,6 +25,9 @@ public interface CorruptionListener {
     /** Reports that another member needs the snapshot, which is corrupt. */
     void onSnapshotRequested();
 
+    /** Reports that another member needs a snapshot that covers an index, which the current one does not. */
+    default void onNewerSnapshotRequested(long index) {}
+
     /** Reports a new snapshot, so that repairs that wait for one continue. Called on the node's loop. */
     void onNewSnapshot();
 }

@@ -2,6 +2,8 @@ package dev.pando.runtime.context;
 
 import dev.pando.RaftOptions;
 import dev.pando.core.CoreOptions;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.internal.DirectoryFactory;
 import dev.pando.internal.Timeouts;
 import dev.pando.runtime.env.Environment;
 import java.time.Duration;
@@ -34,6 +36,12 @@ public record NodeConfig(RaftOptions options, CoreOptions core, int highestLevel
         int known = environment.highestLevel();
         int cap = options.maxProtocolLevel();
         return new NodeConfig(options, core, cap == 0 ? known : Math.min(known, cap));
+    }
+
+    /** The protocol level that the cluster reaches without a command that needs it. */
+    public int automaticLevel() {
+        return Math.min(
+                highestLevel, DirectoryFactory.isUsedBy(options) ? ProtocolLevel.CHECKPOINTS : ProtocolLevel.AUTOMATIC);
     }
 
     public int maxEntryBytes() {

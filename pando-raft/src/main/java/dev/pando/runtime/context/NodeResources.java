@@ -6,6 +6,7 @@ import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.storage.LogStore;
 import dev.pando.transport.Backoff;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -23,6 +24,7 @@ public record NodeResources(
         Environment environment,
         MemberLoops loops,
         LogStore store,
+        Path dataDirectory,
         DiskBudget diskBudget,
         IdentityStore identity,
         MemberLogger log,

@@ -32,12 +32,15 @@ public final class SeedWriteGate {
         hasFormed = mayHaveShrunk || stored.stream().anyMatch(at -> isFormed(at.configuration()));
     }
 
-    /** Handles a committed configuration. */
-    public void applied(Configuration configuration) {
+    /** Handles a committed configuration. Returns whether it ends the holding back of writes. */
+    public boolean applied(Configuration configuration) {
+        boolean wasClosed =
+                !hasFormed && node.isLeader() && node.config().options().peers().size() > 1;
         hasFormed |= isFormed(configuration);
         if (hasFormed) {
             identity.formed();
         }
+        return wasClosed && hasFormed;
     }
 
     /**

@@ -10,7 +10,9 @@ import dev.pando.storage.journal.DeferredSync;
 import dev.pando.storage.journal.JournalEvent;
 import dev.pando.storage.journal.JournalOptions;
 import dev.pando.transport.Transport;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,16 @@ public interface Environment extends AutoCloseable {
     }
 
     Disk disk();
+
+    /**
+     * Returns a real directory for the files of a member's state machines, which do not go through {@link #disk}. The
+     * member creates, empties and deletes it. Called only for a member that needs one.
+     *
+     * @param usual the place for it in the data directory
+     */
+    default Path machineDirectory(Path usual) throws IOException {
+        return usual;
+    }
 
     /** Lets the log's writes share fsyncs with other members on the disk; null if each write syncs by itself. */
     default @Nullable DeferredSync deferredSync() {
@@ -99,7 +111,12 @@ public interface Environment extends AutoCloseable {
     /** Observes a host's journal; see {@link JournalOptions#events}. */
     default void observe(JournalEvent event) {}
 
-    /** Whether the member logs nothing. Simulated faults would otherwise fill the log of an application's tests. */
+    /** Creates the thread of the JVM's failover rehearsal; null if this member starts none. */
+    default @Nullable ThreadFactory rehearsalThreads() {
+        return null;
+    }
+
+    /** Whether the member is simulated, and so emits neither log lines nor Flight Recorder events. */
     default boolean isSilent() {
         return false;
     }

@@ -16,12 +16,16 @@ public final class HostBudgets {
     /** How many snapshots the host fetches at once. */
     public static final int MAX_SNAPSHOT_FETCHES = 4;
 
+    /** How many replicas take checkpoints at once. */
+    public static final int MAX_CHECKPOINTS = 4;
+
     private static final String WHOLE_HOST = "";
 
     private final MemoryBudgets memory;
     private final Permits catchUps = new Permits(MAX_CATCH_UP_REQUESTS);
     private final Permits fetches = new Permits(MAX_SNAPSHOT_FETCHES);
     private final Permits scrubs = new Permits(1);
+    private final Permits checkpoints = new Permits(MAX_CHECKPOINTS);
 
     /** When the snapshot chunks reserved so far will have been sent; null before the first. Guarded by this. */
     private @Nullable Long snapshotsSentNanos;
@@ -43,6 +47,10 @@ public final class HostBudgets {
     /** Returns the permit to fetch a snapshot, or null if too many are being fetched. */
     public @Nullable Permit tryStartFetch() {
         return fetches.tryAcquire(WHOLE_HOST);
+    }
+
+    public Permit requestCheckpoint(Consumer<Permit> onGranted) {
+        return checkpoints.request(WHOLE_HOST, onGranted);
     }
 
     /** Requests the permit to scrub. One replica at a time has it, so the scrub rate is that of the host. */

@@ -14,6 +14,8 @@ public enum LoopKind {
     MACHINES,
     /** Runs state machines that the application has declared as blocking. */
     BLOCKING_MACHINES,
+    /** Runs the concurrent reads of state machines. */
+    QUERIES,
     /** Completes futures and feeds listeners. */
     DELIVERY,
     /** Calls subscribers, which may block for any time. */

@@ -1,18 +1,23 @@
 package dev.pando.runtime.env;
 
 import dev.pando.RaftException;
+import dev.pando.RaftOptions;
 import dev.pando.StorageFailedException;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.ApplicationLoop;
 import dev.pando.internal.ApplicationLoop.Work;
 import dev.pando.internal.BlockingGuard;
+import dev.pando.internal.DirectoryFactory;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -41,6 +46,8 @@ public final class MemberLoops {
     public final BlockingGuard snapshotsGuard;
 
     private final boolean withMachines;
+    private final Supplier<EventLoop> queryLoopFactory;
+    private final List<EventLoop> queries = new CopyOnWriteArrayList<>();
     private volatile @Nullable Owner owner;
 
     /** Why the member stopped; null while it runs. */
@@ -52,17 +59,18 @@ public final class MemberLoops {
             BiConsumer<IOException, Runnable> readFailed,
             MemberLogger log) {}
 
-    /** @param withMachines whether the member runs state machines, which then get their own loop */
-    public MemberLoops(Environment environment, String name, boolean withMachines) {
+    public MemberLoops(Environment environment, String name, RaftOptions options) {
+        this.withMachines = !options.machines().isEmpty();
+        LoopKind machineKind = DirectoryFactory.isUsedBy(options) ? LoopKind.BLOCKING_MACHINES : LoopKind.MACHINES;
         this.node = environment.loop(LoopKind.RAFT, name + "-node", this::failMember);
         this.writer = environment.loop(LoopKind.LOG_WRITER, name + "-writer", this::failMember);
         this.reader = environment.loop(LoopKind.DISK, name + "-reader", this::failMember);
         this.callbacks = environment.loop(LoopKind.DELIVERY, name + "-delivery", this::callbackFailed);
         this.preallocator = environment.loop(LoopKind.DISK, name + "-filler", this::failMember);
         this.snapshots = environment.loop(LoopKind.SNAPSHOTS, name + "-snapshots", this::failMember);
-        this.machines =
-                withMachines ? environment.loop(LoopKind.MACHINES, name + "-machines", this::failMember) : snapshots;
-        this.withMachines = withMachines;
+        this.machines = withMachines ? environment.loop(machineKind, name + "-machines", this::failMember) : snapshots;
+        this.queryLoopFactory =
+                () -> environment.loop(LoopKind.QUERIES, name + "-queries-" + (queries.size() + 1), this::failMember);
         this.notifier = new Notifier(
                 () -> watched(
                         environment.loop(LoopKind.NOTIFIER, name + "-notifier", this::callbackFailed),
@@ -76,6 +84,9 @@ public final class MemberLoops {
                 .rejecting(
                         () -> withMachines && machines.isRunningHere(),
                         "one of this member's state machines (apply, query, snapshot, restore, a factory or a codec)")
+                .rejecting(
+                        () -> !queries.isEmpty() && queries.stream().anyMatch(EventLoop::isRunningHere),
+                        "a concurrent read of this member")
                 .rejecting(node::isRunningHere, "code on this member's consensus loop")
                 .rejecting(
                         () -> callbacks.needsCurrentThread()
@@ -110,6 +121,26 @@ public final class MemberLoops {
      */
     public void isolateCodecs() {
         watched(node, Work.CONSENSUS);
+    }
+
+    /**
+     * Runs a task that leads to a log write on the node's loop. An idle writer's thread runs it, so that one thread is
+     * woken instead of two. If a write begins just then, the task waits for the next task or tick at most.
+     */
+    public void executeBeforeWrite(Runnable task) {
+        if (writer.hasIdleThread()) {
+            node.gather(0, task);
+            writer.execute(node::flush);
+        } else {
+            node.execute(task);
+        }
+    }
+
+    /** Creates a loop for concurrent reads. */
+    public EventLoop newQueryLoop() {
+        EventLoop loop = queryLoopFactory.get();
+        queries.add(loop);
+        return loop;
     }
 
     /** Has the loop report stalls. The snapshot loop is not watched, since long tasks are its purpose. */
@@ -190,6 +221,7 @@ public final class MemberLoops {
         preallocator.close();
         snapshots.close();
         machines.close();
+        queries.forEach(EventLoop::close);
         callbacks.close();
         notifier.close();
     }

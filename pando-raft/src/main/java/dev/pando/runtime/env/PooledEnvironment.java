@@ -7,6 +7,8 @@ import dev.pando.internal.LoopPool.Mode;
 import dev.pando.internal.LoopTimer;
 import dev.pando.storage.Disk;
 import dev.pando.transport.Transport;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -46,7 +48,12 @@ public final class PooledEnvironment implements Environment {
             case DISK -> new Pool("disk", options.diskThreads(), Mode.BLOCKING);
             case SNAPSHOTS -> new Pool("snapshots", options.threads(), Mode.BLOCKING);
             case MACHINES -> new Pool("machines", options.threads(), Mode.BLOCKING);
-            case BLOCKING_MACHINES -> new Pool("blocking", Math.max(1, options.blockingThreads()), Mode.BLOCKING);
+            case BLOCKING_MACHINES ->
+                new Pool(
+                        "blocking",
+                        options.blockingThreads() > 0 ? options.blockingThreads() : Math.max(4, options.threads()),
+                        Mode.BLOCKING);
+            case QUERIES -> new Pool("queries", Math.max(4, options.threads()), Mode.BLOCKING);
             case DELIVERY -> new Pool("delivery", options.threads(), Mode.BLOCKING);
             case NOTIFIER -> new Pool("notifier", NOTIFIER_THREADS, Mode.ELASTIC);
         };
@@ -65,6 +72,11 @@ public final class PooledEnvironment implements Environment {
     @Override
     public boolean watchesDataDirectory() {
         return system.watchesDataDirectory();
+    }
+
+    @Override
+    public Path machineDirectory(Path usual) throws IOException {
+        return system.machineDirectory(usual);
     }
 
     @Override

@@ -3,10 +3,13 @@ package dev.pando.runtime.env;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.ThreadEventLoop;
 import dev.pando.storage.Disk;
+import dev.pando.storage.snapshot.LocalFiles;
 import dev.pando.transport.Transport;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 
@@ -18,8 +21,8 @@ public final class SystemEnvironment implements Environment {
     private final Transport transport;
     private final ReplicaBudgets budgets = MemoryBudgets.PROCESS.share(null);
 
-    /** The loops created so far. Only the thread that starts the member creates loops. */
-    private final List<EventLoop> loops = new ArrayList<>();
+    /** The loops created so far. */
+    private final List<EventLoop> loops = new CopyOnWriteArrayList<>();
 
     public SystemEnvironment(ThreadFactory threads, Disk disk, Transport transport) {
         this.threads = threads;
@@ -34,7 +37,9 @@ public final class SystemEnvironment implements Environment {
             loops.add(loop);
             return loop;
         } catch (RuntimeException | Error e) {
-            loops.forEach(EventLoop::close); // the start fails before the earlier loops have an owner
+            if (kind != LoopKind.QUERIES) {
+                loops.forEach(EventLoop::close); // the start fails before the earlier loops have an owner
+            }
             throw e;
         }
     }
@@ -48,6 +53,11 @@ public final class SystemEnvironment implements Environment {
     }
 
     @Override
+    public ThreadFactory rehearsalThreads() {
+        return threads;
+    }
+
+    @Override
     public Disk disk() {
         return disk;
     }
@@ -55,6 +65,11 @@ public final class SystemEnvironment implements Environment {
     @Override
     public boolean watchesDataDirectory() {
         return !(disk instanceof InMemoryDisk);
+    }
+
+    @Override
+    public Path machineDirectory(Path usual) throws IOException {
+        return disk instanceof InMemoryDisk ? LocalFiles.temporary() : LocalFiles.orTemporary(usual);
     }
 
     @Override

@@ -17,6 +17,7 @@ import dev.pando.internal.Failures;
 import dev.pando.internal.Futures;
 import dev.pando.internal.Interrupts;
 import dev.pando.internal.PendingCalls;
+import dev.pando.runtime.bootstrap.FailoverRehearsal;
 import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.runtime.bootstrap.PeerLauncher;
 import dev.pando.runtime.env.Environment;
@@ -78,6 +79,8 @@ public final class LocalHost implements Host {
             host.close();
             throw e;
         }
+        EventLoop timer = host.runtime.resources.loop(LoopKind.DISK, "pando-host-rehearsal");
+        FailoverRehearsal.schedule(MemberLauncher.threads(options), timer, host.closed::isDone);
         return host;
     }
 

@@ -16,6 +16,7 @@ import dev.pando.storage.host.ReplicaRecord;
 import dev.pando.storage.journal.DeferredSync;
 import dev.pando.storage.journal.JournaledDisk;
 import dev.pando.transport.Transport;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +76,11 @@ final class ReplicaEnvironment implements Environment {
     @Override
     public boolean quiesces() {
         return true;
+    }
+
+    @Override
+    public Path machineDirectory(Path usual) throws IOException {
+        return host.environment.machineDirectory(usual);
     }
 
     @Override

@@ -5,10 +5,8 @@ import dev.pando.NotDoneException;
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.UnknownGroupException;
-import dev.pando.internal.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.internal.GroupNames;
-import dev.pando.runtime.env.LoopKind;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.host.ReplicaRecord;
 import java.io.IOException;
@@ -65,8 +63,8 @@ final class ReplicaTable {
 
     /**
      * Recovers every listed name, a few at a time, so that the replicas that already run and the journal's checkpoints
-     * also get turns in the disk pool. Each next recovery waits for a turn in the writer and Raft pools, so that
-     * replicas do not start faster than they catch up, which would make the host look stalled. Any other operation for a name lets its recovery skip the queue.
+     * also get turns in the disk pool. A {@link RecoveryPacer} times each next recovery. Any other operation for a name
+     * lets its recovery skip the queue.
      */
     synchronized CompletableFuture<Void> recoverAll() {
         replicas.keySet().forEach(group -> unrecovered.put(group, new CompletableFuture<>()));
@@ -81,18 +79,9 @@ final class ReplicaTable {
 
     private synchronized void recoverNext() {
         if (!unrecovered.isEmpty()) {
-            recoverIfDue(
-                    unrecovered.firstKey(),
-                    () -> afterTurn(LoopKind.LOG_WRITER, () -> afterTurn(LoopKind.RAFT, this::recoverNext)));
+            RecoveryPacer pacer = new RecoveryPacer(pool -> host.loop(pool, "pando-host-recovery"));
+            recoverIfDue(unrecovered.firstKey(), () -> pacer.whenDue(this::recoverNext));
         }
-    }
-
-    private void afterTurn(LoopKind pool, Runnable task) {
-        EventLoop loop = host.loop(pool, "pando-host-recovery");
-        loop.execute(() -> {
-            loop.close();
-            task.run();
-        });
     }
 
     /** @param then runs when the recovery has released its thread */

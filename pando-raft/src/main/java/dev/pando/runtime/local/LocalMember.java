@@ -68,6 +68,8 @@ public final class LocalMember implements Member {
      */
     private static final long MIN_STOP_TIMEOUT_MS = 10_000;
 
+    private static final long LAST_CHECKPOINT_TIMEOUT_NANOS = 5_000_000_000L;
+
     private final NodeContext node;
     private final NodeComponents components;
     private final LocalLog log;
@@ -486,7 +488,7 @@ public final class LocalMember implements Member {
         if ((options.leavesOnClose() || options.isEphemeral()) && !closed.isDone()) {
             tryToLeave(options.leavesOnClose() ? timeoutMs : 2L * node.config().electionTimeoutMs());
         }
-        afterAbandoningWaits(components.lifecycle::stopGracefully);
+        afterWindingDown(components.lifecycle::stopGracefully);
         awaitStop();
         loops.notifier.awaitLastNotifications();
     }
@@ -515,17 +517,24 @@ public final class LocalMember implements Member {
             node.loop().schedule(TimeUnit.MILLISECONDS.toNanos(limitMs), components.lifecycle::stopGracefully);
             leaveAsync().whenComplete((left, failure) -> node.loop().execute(components.lifecycle::stopGracefully));
         } else {
-            afterAbandoningWaits(components.lifecycle::stopGracefully);
+            afterWindingDown(components.lifecycle::stopGracefully);
         }
     }
 
-    /** Runs a task on the node's loop once this member's waiting callers are cleaned up, or after an election timeout. */
-    private void afterAbandoningWaits(Runnable task) {
+    /** Runs a task on the node's loop after the waiting callers' cleanup and a last checkpoint, or their timeouts. */
+    private void afterWindingDown(Runnable task) {
         CompletableFuture<?> done = abandonWaits();
         if (!done.isDone()) {
             node.loop().schedule(node.config().electionTimeoutNanos(), () -> done.cancel(false));
         }
-        done.whenComplete((result, failure) -> node.loop().execute(task));
+        CompletableFuture<?> checkpoint = components.machines == null
+                ? completedFuture(true)
+                : components.machines.snapshots().takeLastCheckpoint();
+        if (!checkpoint.isDone()) {
+            node.loop().schedule(LAST_CHECKPOINT_TIMEOUT_NANOS, () -> checkpoint.cancel(false));
+        }
+        CompletableFuture.allOf(done, checkpoint)
+                .whenComplete((result, failure) -> node.loop().execute(task));
     }
 
     private CompletableFuture<?> abandonWaits() {

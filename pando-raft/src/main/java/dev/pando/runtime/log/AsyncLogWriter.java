@@ -247,8 +247,8 @@ public final class AsyncLogWriter {
         if (space.isFull() && !space.isRetryDue(node.nanoTime())) {
             return nextVote();
         }
-        List<Work> batch = new ArrayList<>();
-        List<Ready.Persist> persists = new ArrayList<>();
+        List<Work> batch = new ArrayList<>(2);
+        List<Ready.Persist> persists = new ArrayList<>(2);
         long bytes = 0;
         long maxBytes = space.isFull() ? Math.min(space.bytesToTry(), MAX_WRITE_BYTES) : MAX_WRITE_BYTES;
         while (!(held.isEmpty() && waiting.isEmpty()) && (batch.isEmpty() || bytes < maxBytes)) {

@@ -94,6 +94,6 @@ public final class ClusterBootstrap {
     }
 
     private int level() {
-        return Math.min(node.config().highestLevel(), ProtocolLevel.AUTOMATIC);
+        return node.config().automaticLevel();
     }
 }

@@ -183,7 +183,9 @@ public final class MembershipLifecycle {
 
     /** Handles a committed configuration. All earlier entries have been applied. */
     public void applied(long index, Configuration configuration) {
-        seedGate.applied(configuration);
+        if (seedGate.applied(configuration)) {
+            memberSession.endBackoff();
+        }
         if (configuration.contains(node.self())) {
             lastMemberIndex = index;
             if (hasFinalRole(configuration)) {

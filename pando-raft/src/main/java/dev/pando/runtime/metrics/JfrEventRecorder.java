@@ -5,6 +5,7 @@ import jdk.jfr.Category;
 import jdk.jfr.DataAmount;
 import jdk.jfr.Description;
 import jdk.jfr.Event;
+import jdk.jfr.FlightRecorder;
 import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
@@ -13,10 +14,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Emits a member's JDK Flight Recorder events, which {@code docs/operations/monitoring.md} describes. Thread-safe. */
 final class JfrEventRecorder implements EventRecorder {
-    /** Used only to check whether a recording is running, so that no event is allocated otherwise. */
-    private static final SyncEvent SYNC = new SyncEvent();
-
-    private static final CommitEvent COMMIT = new CommitEvent();
+    /**
+     * Used only to check whether a recording is running, so that no event is allocated otherwise. Initializing an event
+     * class takes hundreds of milliseconds, so that waits until Flight Recorder is in use.
+     */
+    private static final class Probes {
+        static final SyncEvent SYNC = new SyncEvent();
+        static final CommitEvent COMMIT = new CommitEvent();
+    }
 
     private final String member;
     private final long group;
@@ -28,7 +33,7 @@ final class JfrEventRecorder implements EventRecorder {
 
     @Override
     public @Nullable Write write() {
-        if (!SYNC.isEnabled()) {
+        if (!FlightRecorder.isInitialized() || !Probes.SYNC.isEnabled()) {
             return null;
         }
         SyncEvent event = new SyncEvent();
@@ -40,7 +45,7 @@ final class JfrEventRecorder implements EventRecorder {
 
     @Override
     public void committed(long lastIndex, long entries, long nanos) {
-        if (COMMIT.isEnabled()) {
+        if (FlightRecorder.isInitialized() && Probes.COMMIT.isEnabled()) {
             CommitEvent event = new CommitEvent();
             event.member = member;
             event.group = group;
@@ -53,6 +58,9 @@ final class JfrEventRecorder implements EventRecorder {
 
     @Override
     public void happened(MemberEvent happened) {
+        if (!FlightRecorder.isInitialized()) {
+            return;
+        }
         ClusterEvent event = new ClusterEvent();
         event.member = member;
         event.group = group;

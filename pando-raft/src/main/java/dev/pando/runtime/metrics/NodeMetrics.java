@@ -8,6 +8,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.EventLoop;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.snapshot.FileSnapshotStore;
 import dev.pando.transport.Transport;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -115,7 +116,7 @@ public final class NodeMetrics {
                         store.lastIndex(),
                         store.logBytes(),
                         snapshot == null ? 0 : snapshot.point().index(),
-                        snapshot == null ? 0 : snapshot.fileBytes(),
+                        snapshot == null ? 0 : FileSnapshotStore.of(store).totalBytes(),
                         snapshotsTaken.get(),
                         snapshotsReceived.get(),
                         scrubbedBytes.get(),

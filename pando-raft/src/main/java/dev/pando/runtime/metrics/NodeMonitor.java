@@ -45,7 +45,9 @@ public final class NodeMonitor {
                 resources.store(),
                 resources.environment().transport());
         this.events = new EventHistory(metrics::uptimeMs, resources.loops().notifier);
-        this.recorder = EventRecorder.of(node.self().brief(), node.group());
+        this.recorder = resources.environment().isSilent()
+                ? EventRecorder.NONE
+                : EventRecorder.of(node.self().brief(), node.group());
         this.log = resources.log();
         this.writeTimes = new WriteLatencyTracker(resources.loops().writer, metrics.writes(), recorder);
         this.commitTimes = new CommitLatencyTracker(resources.loops().node, metrics.commits(), recorder);
@@ -129,12 +131,12 @@ public final class NodeMonitor {
         }
     }
 
-    public void tookSnapshot(SnapshotStore.Snapshot snapshot) {
+    public void tookSnapshot(SnapshotStore.Snapshot snapshot, long bytes) {
         metrics.tookSnapshot();
         record(
                 MemberEvent.Kind.SNAPSHOT_TAKEN,
                 null,
-                "Took a snapshot up to entry " + snapshot.point().index() + ": " + snapshot.fileBytes() + " bytes.");
+                "Took a snapshot up to entry " + snapshot.point().index() + ": " + bytes + " bytes.");
     }
 
     public void receivedSnapshot(MemberId from, SnapshotPoint point) {

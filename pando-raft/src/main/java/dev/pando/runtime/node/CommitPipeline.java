@@ -132,7 +132,7 @@ final class CommitPipeline implements SnapshotListener {
     private String describeMismatch(String found) {
         return found + ", but this member's state machines are: " + components.registry.machineNames()
                 + ". Register the same state machines as on the other members, with RaftOptions.machine"
-                + " (in the CLI, --map).";
+                + " (in the CLI, --map, --locks, --queue or --counter).";
     }
 
     @Override

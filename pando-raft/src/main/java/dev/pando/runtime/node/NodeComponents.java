@@ -183,6 +183,7 @@ public final class NodeComponents {
         stalledLeader = new StalledLeaderMonitor(node);
         memberSession = new MemberSession(
                 loops.node,
+                loops::executeBeforeWrite,
                 loops.callbacks,
                 resources.environment()::random,
                 config.electionTicks(),

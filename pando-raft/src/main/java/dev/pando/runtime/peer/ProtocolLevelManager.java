@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the cluster's protocol level: the version of the messages and log entries that members may use. On the leader,
- * it raises the level once all members support a higher one; beyond {@link ProtocolLevel#AUTOMATIC}, only on demand.
+ * it raises the level once all members support a higher one; beyond {@code NodeConfig.automaticLevel}, only on demand.
  * It disconnects members that do not support the current
  * level. Runs on the node's loop, except where a method says otherwise.
  */
@@ -25,6 +25,7 @@ public final class ProtocolLevelManager {
     private final NodeContext node;
     private final PeerConnections peers;
     private final int highest;
+    private final int automatic;
 
     private volatile int current;
     private volatile int committed;
@@ -37,6 +38,7 @@ public final class ProtocolLevelManager {
         this.node = node;
         this.peers = peers;
         this.highest = highest;
+        this.automatic = node.config().automaticLevel();
         this.current = node.configuration().level();
         this.committed = node.committedLevel();
     }
@@ -75,7 +77,7 @@ public final class ProtocolLevelManager {
 
     /** @param catalog supplies the state machines for the next level, or null while the level must not rise */
     public void tick(Supplier<@Nullable List<CatalogEntry>> catalog) {
-        if (current < Math.min(highest, ProtocolLevel.AUTOMATIC) && node.isLeader()) {
+        if (current < automatic && node.isLeader()) {
             raise(catalog);
         }
     }
@@ -112,7 +114,7 @@ public final class ProtocolLevelManager {
 
     private void raise(Supplier<@Nullable List<CatalogEntry>> catalog) {
         Set<MemberId> others = new TreeSet<>();
-        int common = Math.min(highest, ProtocolLevel.AUTOMATIC);
+        int common = automatic;
         for (FollowerStatus follower : node.core().followers()) {
             others.add(follower.member());
             common = Math.min(common, peers.level(follower.member()));

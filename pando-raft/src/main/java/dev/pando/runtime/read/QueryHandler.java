@@ -94,7 +94,7 @@ public final class QueryHandler {
 
     private void read(StateMachineRunner machines, QueryResponder.Slot slot, Packet.Query query, long index) {
         CompletableFuture<QueryOutcome> result = slot.newResult();
-        result.whenComplete((outcome, failure) -> { // on the state machine loop
+        result.whenComplete((outcome, failure) -> { // on the thread of the query
             if (result.isCancelled()) {
                 slot.defer(() -> read(machines, slot, query, index));
             } else if (failure != null) {

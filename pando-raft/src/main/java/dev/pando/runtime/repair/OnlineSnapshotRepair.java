@@ -56,8 +56,8 @@ final class OnlineSnapshotRepair {
 
     private @Nullable SnapshotCopy copy;
 
-    /** Whether another member has requested the snapshot. */
-    private boolean isRequestedByPeer;
+    /** Whether another member has requested the snapshot, or this one can take no other. */
+    private boolean isRecheckUseful;
 
     /** The number of rounds after which the snapshot is verified again. It doubles each time. */
     private int roundsUntilRecheck;
@@ -122,7 +122,7 @@ final class OnlineSnapshotRepair {
      * can use its own log or snapshot.
      */
     void onRequestedByPeer() {
-        isRequestedByPeer = true;
+        isRecheckUseful = true;
         long now = node.loop().nanoTime();
         if (node.isLeader() && now - nextTransferNanos >= 0) {
             nextTransferNanos = now + TRANSFER_INTERVAL * node.config().electionTimeoutNanos();
@@ -134,6 +134,14 @@ final class OnlineSnapshotRepair {
                     node.log().info("Could not transfer leadership: {}", refused.detail());
                 }
             });
+        }
+    }
+
+    /** Takes a checkpoint for a peer, which cannot repair its own files. An idle cluster would never take one. */
+    void onNewerRequestedByPeer(long index) {
+        StateMachineRunner machines = runner.get();
+        if (machines != null && machines.snapshots().takesCheckpoints() && machines.canSnapshot()) {
+            machines.snapshots().request(index);
         }
     }
 
@@ -154,6 +162,7 @@ final class OnlineSnapshotRepair {
             return;
         }
         rounds.cancelRetry();
+        StateMachineRunner machines = runner.get();
         if (!store.isDamaged()) {
             activeCorruption = null;
             isApplicationWaiting = false;
@@ -161,14 +170,17 @@ final class OnlineSnapshotRepair {
             List<Runnable> all = List.copyOf(readers);
             readers.clear();
             all.forEach(Runnable::run);
+            if (machines != null) {
+                machines.snapshotRepaired();
+            }
             return;
         }
-        StateMachineRunner machines = runner.get();
         long covered = Objects.requireNonNull(store.current()).point().index();
         if (machines != null && machines.snapshots().request(covered)) {
             retryLater();
             return;
         }
+        isRecheckUseful |= machines != null && machines.hasCorruptFile();
         mayGetSnapshot = false;
         rounds.startRound();
         tryNextPeer();
@@ -223,8 +235,8 @@ final class OnlineSnapshotRepair {
         boolean isNeeded = !readers.isEmpty() || (isApplicationWaiting && mayOthersHelp);
         if (conclusiveRounds >= MAX_ROUNDS && isNeeded && corruption != null) {
             resources.loops().snapshots.execute(() -> giveUp(corruption, mayOthersHelp));
-        } else if (conclusiveRounds >= roundsUntilRecheck && isRequestedByPeer) {
-            isRequestedByPeer = false; // set again by the next request
+        } else if (conclusiveRounds >= roundsUntilRecheck && isRecheckUseful) {
+            isRecheckUseful = false; // set again by the next request
             roundsUntilRecheck *= 2;
             resources.loops().snapshots.execute(this::recheck);
         } else {

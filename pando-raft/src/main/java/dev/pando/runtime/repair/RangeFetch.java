@@ -300,6 +300,10 @@ final class RangeFetch implements RepairConnection.Handler {
     }
 
     private void continueSnapshot(SnapshotReceiver download) throws IOException {
+        SnapshotReceiver.Range range = download.hasAllChunks() ? download.nextRange() : null;
+        if (range != null) {
+            download.continueWith(range);
+        }
         if (!download.hasAllChunks()) {
             listener.received(download.receivedBytes());
             connection.restartTimeout();

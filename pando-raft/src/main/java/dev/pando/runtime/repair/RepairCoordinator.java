@@ -75,6 +75,11 @@ public final class RepairCoordinator implements CorruptionListener {
     }
 
     @Override
+    public void onNewerSnapshotRequested(long index) {
+        snapshots.onNewerRequestedByPeer(index);
+    }
+
+    @Override
     public void onNewSnapshot() {
         snapshots.onNewSnapshot();
         segments.onNewSnapshot();

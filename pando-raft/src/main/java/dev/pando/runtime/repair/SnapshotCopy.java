@@ -33,6 +33,9 @@ final class SnapshotCopy implements RepairConnection.Handler {
     /** Null until the member offers a usable snapshot. */
     private @Nullable SnapshotReceiver receiver;
 
+    /** A throttled source serves one request in several chunks. Only the last write may continue the transfer. */
+    private int pendingWrites;
+
     private boolean isEnded;
 
     enum Result {
@@ -104,9 +107,14 @@ final class SnapshotCopy implements RepairConnection.Handler {
 
     private void writeThenContinue(SnapshotReceiver download, DiskTask write) {
         connection.cancelTimeout(); // local disk time does not count against the other member
+        pendingWrites++;
         onDisk(() -> {
             write.run();
-            node.loop().execute(() -> requestNext(download));
+            node.loop().execute(() -> {
+                if (--pendingWrites == 0) {
+                    requestNext(download);
+                }
+            });
         });
     }
 
@@ -115,14 +123,26 @@ final class SnapshotCopy implements RepairConnection.Handler {
             return;
         }
         if (download.hasAllChunks()) {
+            onDisk(() -> {
+                SnapshotReceiver.Range range = download.nextRange();
+                node.loop().execute(() -> continueWith(download, range));
+            });
+        } else {
+            connection.restartTimeout();
+            download.requestChunks(connection::send);
+        }
+    }
+
+    private void continueWith(SnapshotReceiver download, SnapshotReceiver.@Nullable Range range) {
+        if (range != null) {
+            download.continueWith(range);
+            requestNext(download);
+        } else if (!isEnded) {
             connection.close();
             onDisk(() -> {
                 Result result = download.complete() == null ? Result.RETRY : Result.COPIED;
                 node.loop().execute(() -> finish(result));
             });
-        } else {
-            connection.restartTimeout();
-            download.requestChunks(connection::send);
         }
     }
 

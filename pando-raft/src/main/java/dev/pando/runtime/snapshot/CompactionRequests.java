@@ -72,7 +72,10 @@ public final class CompactionRequests {
         } else if (snapshotMachines != null) {
             snapshotMachines.accept(then(result, () -> deleteCovered(snapshotIndex(), result)));
         } else if (!retention.isRaw()) {
-            reject(result, "This member lacks the cluster's state machines. Register them (in the CLI, --map).");
+            reject(
+                    result,
+                    "This member lacks the cluster's state machines. Register them"
+                            + " (in the CLI, --map, --locks, --queue or --counter).");
         } else if (upTo == CompactionIndex.NONE) {
             reject(
                     result,

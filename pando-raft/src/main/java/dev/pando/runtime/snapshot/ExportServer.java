@@ -12,6 +12,8 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.log.EntryDispatcher;
 import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.snapshot.FileSnapshotReader;
+import dev.pando.storage.snapshot.FileSnapshotStore;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class ExportServer {
     private final NodeContext node;
     private final EventLoop readerLoop;
-    private final SnapshotStore snapshots;
+    private final FileSnapshotStore snapshots;
     private final CorruptionListener corruption;
     private final EntryDispatcher dispatcher;
     private final BackupRetention retention;
@@ -46,7 +48,7 @@ public final class ExportServer {
             BackupRetention retention) {
         this.node = node;
         this.readerLoop = resources.loops().reader;
-        this.snapshots = resources.store().snapshots();
+        this.snapshots = FileSnapshotStore.of(resources.store());
         this.corruption = corruption;
         this.dispatcher = dispatcher;
         this.retention = retention;
@@ -166,14 +168,14 @@ public final class ExportServer {
 
         private Packet openSnapshot(Packet.ExportOpen request) throws IOException {
             closeSnapshot();
-            SnapshotStore.Reader opened = snapshots.open();
+            FileSnapshotReader opened = snapshots.open();
             reader = opened;
             if (opened == null) {
                 return new Packet.ExportOpened(request.requestId(), SnapshotPoint.NONE, 0, false);
             }
             boolean hasStateMachines = false;
             if (request.forBackup()) {
-                content = SnapshotCodec.stream(opened);
+                content = SnapshotCodec.stream(opened.asArchive());
             } else {
                 SnapshotCodec.Input in = new SnapshotCodec.Input(opened);
                 in.sessions();

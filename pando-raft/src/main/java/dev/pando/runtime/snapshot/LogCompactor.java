@@ -13,6 +13,7 @@ import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageFullException;
+import dev.pando.storage.snapshot.FileSnapshotStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -299,7 +300,7 @@ public final class LogCompactor {
         if (current.point().index() > snapshotIndex) {
             previousSnapshotIndex = snapshotIndex;
             snapshotIndex = current.point().index();
-            monitor.tookSnapshot(current);
+            monitor.tookSnapshot(current, FileSnapshotStore.of(store).totalBytes());
             retention.releaseAbsent();
         }
         corruption.onNewSnapshot();

@@ -7,7 +7,7 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.DiskBudget;
 import dev.pando.storage.LogStore;
-import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.snapshot.FileSnapshotStore;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -76,8 +76,7 @@ public final class PressureCompaction implements DiskBudget.Compactable {
 
     @Override
     public long snapshotBytes() {
-        SnapshotStore.Snapshot current = store.snapshots().current();
-        return current == null ? 0 : current.fileBytes();
+        return FileSnapshotStore.of(store).copiedBytes();
     }
 
     @Override

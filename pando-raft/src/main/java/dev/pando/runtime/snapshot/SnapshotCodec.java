@@ -42,9 +42,6 @@ public final class SnapshotCodec {
 
     private SnapshotCodec() {}
 
-    /** A state machine's name in the snapshot, and the view that writes its state. */
-    public record Content(String name, StateMachine.View view) {}
-
     /**
      * Writes a complete snapshot of events that the application supplies.
      *
@@ -71,42 +68,48 @@ public final class SnapshotCodec {
         out.flush();
     }
 
-    /**
-     * Writes a complete snapshot of state machines.
-     *
-     * @param abortCheck runs for every write of a state machine, and abandons the snapshot by throwing
-     */
-    public static void write(
-            SnapshotStore.Writer writer,
-            SessionTable sessions,
-            List<ResultCache.Result> results,
-            List<Content> machines,
-            Runnable abortCheck)
-            throws IOException {
-        DataOutputStream out = begin(writer, sessions, TYPE_MACHINES);
-        out.writeInt(results.size());
-        for (ResultCache.Result result : results) {
-            out.writeLong(result.session());
-            out.writeLong(result.sequence());
-            out.writeInt(result.encoded().length);
-            out.write(result.encoded());
+    /** Writes a snapshot of state machines, one after the other. One thread at a time uses it. */
+    public static final class MachineOutput {
+        private final DataOutputStream out;
+        private final Runnable abortCheck;
+
+        /** @param abortCheck runs for every write of a state machine, and abandons the snapshot by throwing */
+        public MachineOutput(
+                SnapshotStore.Writer writer,
+                SessionTable sessions,
+                List<ResultCache.Result> results,
+                int machineCount,
+                Runnable abortCheck)
+                throws IOException {
+            this.abortCheck = abortCheck;
+            this.out = begin(writer, sessions, TYPE_MACHINES);
+            out.writeInt(results.size());
+            for (ResultCache.Result result : results) {
+                out.writeLong(result.session());
+                out.writeLong(result.sequence());
+                out.writeInt(result.encoded().length);
+                out.write(result.encoded());
+            }
+            out.writeInt(machineCount);
         }
-        out.writeInt(machines.size());
-        for (Content machine : machines) {
+
+        public void write(String name, StateMachine.View view) throws IOException {
             abortCheck.run();
-            out.writeUTF(machine.name());
+            out.writeUTF(name);
             BlockOutputStream blocks = new BlockOutputStream(out, abortCheck);
             try {
-                machine.view().writeTo(blocks);
+                view.writeTo(blocks);
             } catch (StorageException e) {
                 throw e;
             } catch (IOException e) {
-                throw new UncheckedIOException(
-                        "State machine '" + machine.name() + "' failed to write its snapshot.", e);
+                throw new UncheckedIOException("State machine '" + name + "' failed to write its snapshot.", e);
             }
             blocks.end();
         }
-        out.flush();
+
+        public void flush() throws IOException {
+            out.flush();
+        }
     }
 
     /** Writes a complete snapshot with the events of another, which has not been read yet, and with other sessions. */

@@ -73,7 +73,7 @@ final class SnapshotFetcher {
         AWAITING_OFFER,
         OPENING_FILE,
         RECEIVING,
-        /** All chunks have arrived, and the snapshot is being verified. */
+        /** All chunks of a range have arrived, and the next range is being chosen or the snapshot verified. */
         COMPLETING
     }
 
@@ -194,10 +194,9 @@ final class SnapshotFetcher {
         if (offset > 0) {
             node.log()
                     .info(
-                            "Resuming the transfer of the snapshot up to index {} at byte {} of {}.",
+                            "Resuming the transfer of the snapshot up to index {} at byte {}.",
                             download.snapshot().point().index(),
-                            offset,
-                            download.snapshot().fileBytes());
+                            offset);
         }
         if (download.hasAllChunks()) {
             complete(from, download);
@@ -250,6 +249,17 @@ final class SnapshotFetcher {
     private void complete(MemberId from, SnapshotReceiver download) {
         state = State.COMPLETING;
         onDisk(() -> {
+            SnapshotReceiver.Range range = download.nextRange();
+            if (range != null) {
+                node.loop().execute(() -> {
+                    if (receiver == download) {
+                        state = State.RECEIVING;
+                        download.continueWith(range);
+                        requestChunks(from, download);
+                    }
+                });
+                return;
+            }
             SnapshotPoint point = download.complete();
             if (point == null) {
                 return; // the write that failed has reported the full disk

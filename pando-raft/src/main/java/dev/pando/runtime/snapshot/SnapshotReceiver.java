@@ -29,6 +29,9 @@ public final class SnapshotReceiver implements AutoCloseable {
     /** The offset of the next chunk to accept. */
     private long receivedTo;
 
+    /** The end of the current range. The snapshot file is the first, and missing checkpoint files follow. */
+    private long end;
+
     /** Null until {@link #open} succeeds. Used only on the disk loop. */
     private SnapshotStore.@Nullable Transfer transfer;
 
@@ -41,6 +44,7 @@ public final class SnapshotReceiver implements AutoCloseable {
     public SnapshotReceiver(Packet.SnapshotOffer offer, long windowBytes) {
         this.snapshot = new SnapshotStore.Snapshot(offer.point(), offer.snapshot(), offer.fileBytes());
         this.windowBytes = windowBytes;
+        this.end = snapshot.fileBytes();
     }
 
     public SnapshotStore.Snapshot snapshot() {
@@ -59,16 +63,31 @@ public final class SnapshotReceiver implements AutoCloseable {
         receivedTo = offset;
     }
 
+    /** Bytes to request. */
+    public record Range(long offset, long bytes) {}
+
+    /** Returns what is still missing after all chunks were written, or null if it is time to {@link #complete}. */
+    public @Nullable Range nextRange() throws IOException {
+        long bytes = transfer().nextRange();
+        return bytes == 0 ? null : new Range(transfer().received(), bytes);
+    }
+
+    public void continueWith(Range range) {
+        resumeAt(range.offset());
+        end = range.offset() + range.bytes();
+    }
+
     /**
      * Requests as many chunks as the window allows.
      *
      * @param sender builds each request from a request id, and sends it
      */
     public void requestChunks(Consumer<LongFunction<Packet>> sender) {
-        while (requestedTo < snapshot.fileBytes() && requestedTo - receivedTo < windowBytes) {
+        while (requestedTo < end && requestedTo - receivedTo < windowBytes) {
             long offset = requestedTo;
-            requestedTo += Packet.SnapshotRead.MAX_BYTES;
-            sender.accept(id -> new Packet.SnapshotRead(id, snapshot.id(), offset, Packet.SnapshotRead.MAX_BYTES));
+            int bytes = (int) Math.min(Packet.SnapshotRead.MAX_BYTES, end - offset);
+            requestedTo += bytes;
+            sender.accept(id -> new Packet.SnapshotRead(id, snapshot.id(), offset, bytes));
         }
     }
 
@@ -80,11 +99,11 @@ public final class SnapshotReceiver implements AutoCloseable {
     /**
      * Counts a chunk as received. The caller must then {@link #write} it.
      *
-     * @return false if the chunk is not the next one, is empty, or extends past the end of the snapshot
+     * @return false if the chunk is not the next one, is empty, or extends past the end of the range
      */
     public boolean accept(Packet.SnapshotPiece chunk) {
         int bytes = chunk.bytes().remaining();
-        if (!isNext(chunk) || bytes == 0 || receivedTo + bytes > snapshot.fileBytes()) {
+        if (!isNext(chunk) || bytes == 0 || receivedTo + bytes > end) {
             return false;
         }
         receivedTo += bytes;
@@ -95,9 +114,9 @@ public final class SnapshotReceiver implements AutoCloseable {
         return receivedTo;
     }
 
-    /** Returns whether every chunk has been accepted. Some may not be written yet. */
+    /** Returns whether every chunk of the range has been accepted. Some may not be written yet. */
     public boolean hasAllChunks() {
-        return receivedTo == snapshot.fileBytes();
+        return receivedTo >= end;
     }
 
     /** Writes an accepted chunk. Returns false, and writes nothing, if an earlier chunk did not fit on the disk. */

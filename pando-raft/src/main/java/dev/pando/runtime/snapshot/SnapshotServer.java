@@ -6,6 +6,7 @@ import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.HostBudgets;
 import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.snapshot.FileSnapshotReader;
 import dev.pando.transport.Packet;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -56,17 +57,30 @@ final class SnapshotServer {
 
     private static final class Transfer {
         final SnapshotStore.Reader reader;
+        final long fileBytes;
+
+        /** The checkpoint files follow the snapshot file. */
+        final long totalBytes;
+
         final Deque<PendingRead> pending = new ArrayDeque<>();
         long expiryTick;
 
         /**
-         * Whether the last chunk was requested. A member that then requests the first chunk has discarded its copy, and
+         * Whether the snapshot file's end was requested. A member that then requests the first chunk has discarded its copy, and
          * should fetch the current snapshot instead.
          */
         boolean isReadToEnd;
 
+        /** Whether data follows the last requested chunk. */
+        boolean expectsRequests = true;
+
         Transfer(SnapshotStore.Reader reader) {
             this.reader = reader;
+            this.fileBytes = reader.snapshot().fileBytes();
+            this.totalBytes = fileBytes
+                    + (reader instanceof FileSnapshotReader files
+                            ? files.checkpoints().bytes()
+                            : 0);
         }
     }
 
@@ -102,6 +116,7 @@ final class SnapshotServer {
     private void opened(
             MemberId from, Packet.SnapshotQuery query, SnapshotStore.@Nullable Reader reader, Consumer<Packet> reply) {
         if (reader == null) {
+            corruption.onNewerSnapshotRequested(query.minIndex());
             reply.accept(rejection(query.requestId(), "This member has no snapshot."));
             return;
         }
@@ -109,6 +124,7 @@ final class SnapshotServer {
         end(from); // in case the member sent the query twice
         if (node.isStopped() || snapshot.point().index() < query.minIndex()) {
             closeLater(reader);
+            corruption.onNewerSnapshotRequested(query.minIndex());
             reply.accept(rejection(
                     query.requestId(),
                     "This member's snapshot only covers the log up to index "
@@ -146,15 +162,17 @@ final class SnapshotServer {
                     rejection(read.requestId(), "This snapshot is no longer being served; request the current one."));
             return;
         }
-        if (read.position() > transfer.reader.snapshot().fileBytes()) {
+        if (read.position() > transfer.totalBytes) {
             reply.accept(
                     rejection(read.requestId(), "Offset " + read.position() + " is past the end of the snapshot."));
             return;
         }
         renew(transfer);
-        long remaining = transfer.reader.snapshot().fileBytes() - read.position();
+        long remaining =
+                (read.position() < transfer.fileBytes ? transfer.fileBytes : transfer.totalBytes) - read.position();
         int bytes = (int) Math.min(remaining, Math.min(read.maxBytes(), Packet.SnapshotRead.MAX_BYTES));
-        transfer.isReadToEnd |= bytes == remaining;
+        transfer.isReadToEnd |= read.position() + bytes >= transfer.fileBytes;
+        transfer.expectsRequests = read.position() + bytes < transfer.totalBytes;
         PendingRead pending = new PendingRead(read.requestId(), read.position(), bytes, reply);
         if (bytesPerSecond == 0) {
             serveChunk(transfer, pending, bytes);
@@ -181,6 +199,9 @@ final class SnapshotServer {
             return;
         }
         isVerifying = true;
+        if (reader instanceof FileSnapshotReader files) {
+            files.includeFiles();
+        }
         verifyNext(reader, ByteBuffer.allocate(64 << 10));
     }
 
@@ -285,7 +306,7 @@ final class SnapshotServer {
     void tick(Predicate<MemberId> isInTransit) {
         ticks++;
         transfers.forEach((member, transfer) -> {
-            if (isInTransit.test(member) && !transfer.isReadToEnd) {
+            if (isInTransit.test(member) && transfer.expectsRequests) {
                 renew(transfer); // the member requests more only when a chunk is complete
             }
         });

@@ -43,7 +43,10 @@ final class AppliedIndexWaiters {
     }
 
     void completeUpTo(long index) {
-        drain(waiting.headMap(index, true)).forEach(waiter -> waiter.onApplied().run());
+        if (!waiting.isEmpty()) {
+            drain(waiting.headMap(index, true))
+                    .forEach(waiter -> waiter.onApplied().run());
+        }
     }
 
     void failAll(RaftException failure) {

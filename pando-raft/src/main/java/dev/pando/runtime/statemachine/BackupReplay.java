@@ -1,6 +1,7 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.InvalidDataException;
+import dev.pando.MachineContext;
 import dev.pando.RaftOptions;
 import dev.pando.RegisteredMachine;
 import dev.pando.backup.BackupReader;
@@ -18,17 +19,21 @@ import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.SnapshotCodec;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.snapshot.FileSnapshotStore;
+import dev.pando.storage.snapshot.FileSnapshotWriter;
+import dev.pando.storage.snapshot.SnapshotArchive;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Computes the state at the end of a backup without running a member: restores the backup's snapshot into new instances
@@ -36,7 +41,12 @@ import org.jspecify.annotations.Nullable;
  * fails. Runs on the thread that starts the member.
  */
 public final class BackupReplay {
+    private static final int BATCH_BYTES = 1 << 20;
+
     private final BackupReader.Source source;
+    private final MachineDirectories directories;
+    private final int level;
+    private final Map<Integer, MachineContext> contexts = new TreeMap<>();
     private final RaftOptions options;
     private final boolean ignoresRawEntries;
     private final Map<Integer, CatalogEntry> catalog = new TreeMap<>();
@@ -47,7 +57,13 @@ public final class BackupReplay {
     private ResultCache results = new ResultCache();
     private boolean hasEventSnapshot;
 
-    private BackupReplay(BackupReader.Source source, BackupReader.Summary summary, RaftOptions options) {
+    public BackupReplay(
+            BackupReader.Source source,
+            BackupReader.Summary summary,
+            RaftOptions options,
+            MachineDirectories directories) {
+        this.directories = directories;
+        this.level = summary.level();
         this.source = source;
         this.options = options;
         this.ignoresRawEntries =
@@ -56,19 +72,74 @@ public final class BackupReplay {
     }
 
     /** @throws InvalidDataException if the backup's state cannot be computed, or cannot be stored as a snapshot */
-    public static BackupReplay of(BackupReader.Source source, BackupReader.Summary summary, RaftOptions options)
-            throws IOException {
-        BackupReplay replay = new BackupReplay(source, summary, options);
-        replay.findSkips();
-        try (BackupReader reader = BackupReader.open(source)) {
-            if (reader.snapshot().index() > 0) {
-                replay.restore(reader);
-            }
-            for (LogEntry entry = reader.next(); entry != null; entry = reader.next()) {
-                replay.apply(entry);
+    public void run() throws IOException {
+        findSkips();
+        for (RegisteredMachine<?, ?> spec : options.machines()) {
+            MachineContext context = directories.prepare(spec);
+            if (context != null) {
+                contexts.put(spec.type().id(), context);
             }
         }
-        return replay;
+        try (BackupReader reader = BackupReader.open(source)) {
+            if (reader.snapshot().index() > 0) {
+                restore(reader);
+            }
+            long batchBytes = 0;
+            for (LogEntry entry = reader.next(); entry != null; entry = reader.next()) {
+                apply(entry);
+                batchBytes += entry.length();
+                if (batchBytes >= BATCH_BYTES) {
+                    endBatch();
+                    batchBytes = 0;
+                }
+            }
+            endBatch();
+        }
+    }
+
+    private void endBatch() {
+        for (HostedMachine<?, ?> machine : machines.values()) {
+            Throwable failure = machine.endBatch();
+            if (failure != null) {
+                throw machineFailed(machine, "end a batch", failure);
+            }
+        }
+    }
+
+    /** Closes the instances, and deletes their directories. */
+    public void close() throws IOException {
+        for (HostedMachine<?, ?> machine : machines.values()) {
+            try {
+                if (!isReused(machine)) {
+                    machine.close();
+                }
+            } catch (Exception e) {
+                LoggerFactory.getLogger(BackupReplay.class).warn("State {} could not be closed.", machine.type(), e);
+            }
+        }
+        directories.deleteAll();
+    }
+
+    /** Returns whether the factory returns this instance again, so that the restored member will use it. */
+    private boolean isReused(HostedMachine<?, ?> machine) {
+        if (machine.directory() != null || !machine.holdsResources()) {
+            return false;
+        }
+        try {
+            HostedMachine<?, ?> second = HostedMachine.create(
+                    options.machines().stream()
+                            .filter(spec -> spec.type().id() == machine.id())
+                            .findAny()
+                            .orElseThrow(),
+                    null);
+            if (second.machine() == machine.machine()) {
+                return true;
+            }
+            second.close();
+        } catch (Exception e) {
+            // The first instance may hold a lock that the factory needs.
+        }
+        return false;
     }
 
     /** Reads the skip requests ahead, because each follows the entry that it skips, which may be another request. */
@@ -94,7 +165,10 @@ public final class BackupReplay {
 
     private void restore(BackupReader reader) throws IOException {
         long index = reader.snapshot().index();
-        SnapshotCodec.Input in = new SnapshotCodec.Input(reader.snapshotContent(), index);
+        SnapshotArchive archive = new SnapshotArchive(reader.snapshotContent());
+        Map<Integer, Path> targets = new TreeMap<>();
+        contexts.forEach((id, context) -> targets.put(id, context.directory()));
+        SnapshotCodec.Input in = new SnapshotCodec.Input(archive.extract(targets), index);
         state = AppliedState.of(reader.snapshot(), in.sessions());
         hasEventSnapshot = !in.hasStateMachines();
         if (hasEventSnapshot) {
@@ -112,7 +186,7 @@ public final class BackupReplay {
             } else if (!isRetired(id)) {
                 HostedMachine<?, ?> machine = create(id, "'" + name + "'");
                 try {
-                    machine.restore(content);
+                    machine.restore(content, archive.hasCheckpointOf(id));
                 } catch (Exception | Error e) {
                     throw machineFailed(machine, "restore the snapshot up to index " + index, e);
                 }
@@ -185,8 +259,9 @@ public final class BackupReplay {
         CatalogEntry entry = catalog.get(id);
         throw failure("it uses the state machine " + (entry == null ? description : "'" + entry.name() + "'")
                 + (entry == null || entry.kind().isEmpty() ? "" : " of kind '" + entry.kind() + "'")
-                + ". Register the same state machines as in the original cluster. The CLI can register only one"
-                + " map (--map NAME); restore anything else from the application, with RaftOptions.restore.");
+                + ". Register the same state machines as in the original cluster. The CLI can register one map,"
+                + " one lock table, queues and counters (--map, --locks, --queue, --counter);"
+                + " restore anything else from the application, with RaftOptions.restore.");
     }
 
     private @Nullable HostedMachine<?, ?> createIfRegistered(int id) {
@@ -197,7 +272,7 @@ public final class BackupReplay {
                             && MachineRegistry.areCompatible(
                                     entry.kind(), spec.type().kind()));
             if (spec.type().id() == id && fits) {
-                HostedMachine<?, ?> machine = HostedMachines.instantiate(spec);
+                HostedMachine<?, ?> machine = HostedMachine.create(spec, contexts.get(id));
                 machines.put(id, machine);
                 return machine;
             }
@@ -232,6 +307,7 @@ public final class BackupReplay {
             if (machine != null) {
                 try {
                     machine.machine().onIndexAdvanced(index);
+                    machine.machine().endBatch();
                 } catch (Exception | Error e) {
                     throw machineFailed(machine, "advance to index " + index, e);
                 }
@@ -240,30 +316,46 @@ public final class BackupReplay {
     }
 
     /** Returns the point of a snapshot that holds this state and covers the log up to a later index. */
-    public SnapshotPoint pointAt(long index) {
+    private SnapshotPoint pointAt(long index) {
         SnapshotPoint last = state.point();
         return new SnapshotPoint(index, last.term(), last.timeMs(), last.configuration(), last.removed());
     }
 
-    /** Writes the state as a snapshot's content. */
-    public void writeTo(SnapshotStore.Writer writer) throws IOException {
+    /** Stores the state as a snapshot that covers the log up to a later index. */
+    public void writeTo(FileSnapshotStore store, long index) throws IOException {
+        boolean hasFiles = machines.values().stream().anyMatch(machine -> machine.takesCheckpointsAt(level));
+        try (FileSnapshotWriter writer = store.create(pointAt(index), hasFiles)) {
+            writeTo(writer);
+            writer.finish();
+        }
+    }
+
+    private void writeTo(FileSnapshotWriter writer) throws IOException {
         if (hasEventSnapshot) {
             copyEvents(writer);
         } else if (options.machines().isEmpty()) {
             SnapshotCodec.write(writer, state.sessions(), List.of(), () -> {});
         } else {
-            List<SnapshotCodec.Content> contents = new ArrayList<>();
-            contents.add(new SnapshotCodec.Content(SkipRegistry.TYPE.name(), skips::snapshot));
+            SnapshotCodec.MachineOutput output = new SnapshotCodec.MachineOutput(
+                    writer, state.sessions(), results.all(), 1 + machines.size(), () -> {});
+            output.write(SkipRegistry.TYPE.name(), skips::snapshot);
             for (HostedMachine<?, ?> machine : machines.values()) {
-                contents.add(new SnapshotCodec.Content(machine.type().name(), out -> snapshot(machine, out)));
+                output.write(machine.type().name(), out -> snapshot(machine, writer, out));
             }
-            SnapshotCodec.write(writer, state.sessions(), results.all(), contents, () -> {});
+            output.flush();
         }
     }
 
-    private void snapshot(HostedMachine<?, ?> machine, OutputStream out) throws StorageException {
+    private void snapshot(HostedMachine<?, ?> machine, FileSnapshotWriter writer, OutputStream out)
+            throws StorageException {
         try {
-            machine.machine().snapshot(out);
+            if (machine.takesCheckpointsAt(level)) {
+                PendingCheckpoint checkpoint = new PendingCheckpoint(new MachineUse(machine));
+                checkpoint.begin();
+                checkpoint.writeTo(writer, () -> {});
+            } else {
+                machine.machine().snapshot(out);
+            }
         } catch (StorageException e) {
             throw e;
         } catch (Exception | Error e) {

@@ -103,6 +103,8 @@ final class ClientResultSender {
     private void addToBatch(long session, Batch batch, long sequence, byte[] outcome) {
         byte[] sendable = outcome.length > maxOutcomeBytes ? UNAVAILABLE : outcome;
         if (!batch.isFollowedBy(sequence, sendable.length)) {
+            machines.all().forEach(HostedMachine::endBatch); // any failure is handled after this batch of entries
+
             gather(session, batch);
             sendGathered();
         }

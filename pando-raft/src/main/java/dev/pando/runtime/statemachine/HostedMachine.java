@@ -3,19 +3,27 @@ package dev.pando.runtime.statemachine;
 import dev.pando.Codec;
 import dev.pando.CommandContext;
 import dev.pando.CommandRejectedException;
+import dev.pando.FileStateMachine;
+import dev.pando.MachineContext;
 import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.NotDoneException;
 import dev.pando.Queryable;
+import dev.pando.RegisteredMachine;
 import dev.pando.StateMachine;
 import dev.pando.Usage;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.Async;
 import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.DirectoryFactory;
+import dev.pando.internal.Failures;
 import dev.pando.runtime.divergence.ResultChecksums;
+import dev.pando.storage.snapshot.LocalFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -28,6 +36,7 @@ final class HostedMachine<C, R> {
     private final MachineType<C, R> type;
     private final int id;
     private final StateMachine<C, R> machine;
+    private final @Nullable Path directory;
     private final Context context = new Context();
     private ResultChecksums checksums;
 
@@ -46,11 +55,81 @@ final class HostedMachine<C, R> {
     /** Read by any thread. */
     private volatile Optional<Usage> usage = Optional.empty();
 
-    HostedMachine(MachineType<C, R> type, StateMachine<C, R> machine) {
+    /** The value of {@link #changes} at the end of the last batch. */
+    private long batchedChanges;
+
+    private @Nullable Throwable batchFailure;
+
+    private HostedMachine(MachineType<C, R> type, StateMachine<C, R> machine, @Nullable Path directory) {
+        this.directory = directory;
         this.type = type;
         this.id = type.id();
         this.machine = machine;
         this.checksums = new ResultChecksums(type.name());
+    }
+
+    /** @param context null unless the state machine is registered with a directory */
+    @SuppressWarnings("unchecked") // a registered factory has the types of its state machine
+    static <C, R> HostedMachine<C, R> create(RegisteredMachine<C, R> spec, @Nullable MachineContext context) {
+        StateMachine<C, R> machine = Failures.callApplication(() -> context == null
+                ? spec.factory().get()
+                : ((DirectoryFactory<C, R>) spec.factory()).function().apply(context));
+        Objects.requireNonNull(machine, "The factory of " + spec.type() + " returned null instead of a state machine.");
+        HostedMachine<C, R> hosted =
+                new HostedMachine<>(spec.type(), machine, context == null ? null : context.directory());
+        try {
+            if (context == null && machine instanceof FileStateMachine) {
+                throw new IllegalArgumentException(
+                        "State " + spec.type()
+                                + " is a FileStateMachine. Register it with machineInDirectory(), and keep its files in the directory that the factory receives.");
+            }
+            hosted.updateDeadline();
+            return hosted;
+        } catch (RuntimeException e) {
+            try {
+                hosted.close();
+            } catch (Exception another) {
+                e.addSuppressed(another);
+            }
+            throw e;
+        }
+    }
+
+    @Nullable Path directory() {
+        return directory;
+    }
+
+    boolean takesCheckpointsAt(int level) {
+        return level >= ProtocolLevel.CHECKPOINTS && machine instanceof FileStateMachine;
+    }
+
+    boolean holdsResources() {
+        return directory != null || machine instanceof AutoCloseable;
+    }
+
+    void close() throws Exception {
+        try {
+            if (machine instanceof AutoCloseable closeable) {
+                closeable.close();
+            }
+        } finally {
+            if (directory != null) {
+                LocalFiles.delete(directory);
+            }
+        }
+    }
+
+    /** Ends the batch if it has changed anything. Returns what the state machine threw, now or at an earlier call. */
+    @Nullable Throwable endBatch() {
+        if (batchedChanges != changes && batchFailure == null) {
+            batchedChanges = changes;
+            try {
+                machine.endBatch();
+            } catch (Exception | Error e) {
+                batchFailure = e;
+            }
+        }
+        return batchFailure;
     }
 
     int id() {
@@ -110,6 +189,9 @@ final class HostedMachine<C, R> {
     }
 
     private void handleDeadline() {
+        if (batchFailure != null) {
+            throw new IllegalStateException("endBatch() has failed: " + batchFailure, batchFailure);
+        }
         hasState = true;
         changes++;
         if (deadlineMs <= context.timeMs) {
@@ -125,10 +207,16 @@ final class HostedMachine<C, R> {
         }
     }
 
-    void restore(InputStream in) throws IOException {
+    /** @param isCheckpoint whether the state is in files, which the factory has already opened, and not in the stream */
+    void restore(InputStream in, boolean isCheckpoint) throws IOException {
         hasState = true;
-        changes++;
-        machine.restore(in);
+        if (!isCheckpoint) {
+            machine.restore(in);
+            changes++;
+        } else if (directory == null) {
+            throw new IllegalStateException(
+                    "The snapshot holds a checkpoint of files. Register the state machine with machineInDirectory(), as on the member that took it.");
+        }
         updateDeadline();
     }
 
@@ -240,6 +328,11 @@ final class HostedMachine<C, R> {
         @Override
         public long index() {
             return index;
+        }
+
+        @Override
+        public long term() {
+            return term;
         }
 
         @Override

@@ -4,11 +4,10 @@ import dev.pando.InvalidDataException;
 import dev.pando.MachineType;
 import dev.pando.RaftException;
 import dev.pando.RegisteredMachine;
-import dev.pando.StateMachine;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
-import dev.pando.internal.Failures;
+import dev.pando.internal.DirectoryFactory;
 import dev.pando.internal.LongMap;
 import dev.pando.internal.MachineIds;
 import dev.pando.runtime.context.MachineRegistry;
@@ -17,8 +16,11 @@ import dev.pando.runtime.context.OperatorEntries;
 import dev.pando.runtime.session.ResultCache;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.SnapshotCodec;
+import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.snapshot.FileSnapshotReader;
+import dev.pando.storage.snapshot.FileSnapshotStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -44,6 +46,8 @@ final class HostedMachines {
     private final NodeResources resources;
     private final HaltController halts;
     private final MachineMemory memory;
+    private final MachineLifecycle lifecycle;
+    private final FileSnapshotStore store;
     private final SkipRegistry skips = new SkipRegistry();
 
     /** The instances by id. A state machine has none if it is retired, discarded or not registered. */
@@ -67,6 +71,9 @@ final class HostedMachines {
     /** The configuration at the last applied entry. Read by any thread. */
     private volatile Configuration configuration = Configuration.EMPTY;
 
+    /** The last corruption of a shared file after which the instances were rebuilt. Read by any thread. */
+    private volatile @Nullable CorruptLogException repaired;
+
     private volatile boolean isLoaded;
     private volatile @Nullable RaftException stopReason;
 
@@ -74,16 +81,18 @@ final class HostedMachines {
         this.resources = resources;
         this.halts = halts;
         this.memory = new MachineMemory(resources, this);
+        this.lifecycle = new MachineLifecycle(resources, this::isCaughtUp);
+        this.store = FileSnapshotStore.of(resources.store());
     }
 
     /**
      * Brings the instances up to the current snapshot: all of them if it is ahead of the applied index, and otherwise
-     * those that were discarded or need compacted entries.
+     * those that were discarded or need compacted entries. It creates none while the {@link #lifecycle} is busy.
      *
      * @return whether all were replaced
      */
     boolean recover() throws IOException {
-        SnapshotStore.Snapshot snapshot = resources.store().snapshots().current();
+        SnapshotStore.Snapshot snapshot = store.current();
         long covered = snapshot == null ? 0 : snapshot.point().index();
         long baseIndex = resources.store().baseIndex();
         replayFrom.keySet().stream()
@@ -93,13 +102,30 @@ final class HostedMachines {
         halts.all().stream()
                 .filter(halt -> halt.awaitsSnapshot() && halt.index() <= covered)
                 .forEach(halt -> discard(halt.machine()));
+        discardIfFilesWereRepaired();
         if (state != null && covered <= state.index() && discarded.isEmpty()) {
             return false;
         }
-        try (SnapshotStore.Reader reader = resources.store().snapshots().open()) {
+        try (FileSnapshotReader reader = store.open()) {
             SnapshotPoint point =
                     reader == null ? SnapshotPoint.NONE : reader.snapshot().point();
             boolean isAhead = state == null || point.index() > state.index();
+            if (isAhead) {
+                state = null; // reads wait until loading completes
+                isLoaded = false;
+            }
+            sorted.stream()
+                    .map(HostedMachine::id)
+                    .filter(id -> isAhead || discarded.contains(id))
+                    .toList()
+                    .forEach(this::remove);
+            publishInstances();
+            if (lifecycle.isBusy()) {
+                return false;
+            }
+            if (reader != null && corruptFile() != null) {
+                reader.checkpoints().verify(resources.loops()::checkNotStopped);
+            }
             if (isAhead) {
                 loadAll(reader, point);
             } else {
@@ -109,32 +135,101 @@ final class HostedMachines {
         }
     }
 
-    private void loadAll(SnapshotStore.@Nullable Reader reader, SnapshotPoint point) throws IOException {
-        state = null; // reads wait until loading completes
-        isLoaded = false;
+    /** Returns the corruption of a file that the instances may have read; null if there is none. Called by any thread. */
+    @Nullable CorruptLogException corruptFile() {
+        CorruptLogException latest = store.sharedCorruption();
+        return Objects.equals(latest, repaired) ? null : latest;
+    }
+
+    void checkFilesAreIntact() throws CorruptLogException {
+        CorruptLogException corruption = corruptFile();
+        if (corruption != null) {
+            throw corruption;
+        }
+    }
+
+    private void discardIfFilesWereRepaired() {
+        CorruptLogException corruption = corruptFile();
+        if (corruption == null || store.isDamaged()) {
+            return;
+        }
+        repaired = corruption;
+        for (RegisteredMachine<?, ?> spec : resources.config().options().machines()) {
+            if (spec.factory() instanceof DirectoryFactory && !isExcluded(spec.type())) {
+                halts.end(halt ->
+                        halt.machine() == spec.type().id() && !halt.awaitsSnapshot()); // may recur in the replay
+                discard(spec.type().id());
+            }
+        }
+    }
+
+    private void remove(int id) {
+        HostedMachine<?, ?> machine = byId.get(id);
+        if (machine != null) {
+            byId.remove(id);
+            lifecycle.end(machine);
+        }
+    }
+
+    /** Ends the batch of each state machine, and halts those that fail to. */
+    void endBatch() {
+        List<HostedMachine<?, ?>> all = sorted;
+        for (int i = 0; i < all.size(); i++) { // allocates no iterator
+            HostedMachine<?, ?> machine = all.get(i);
+            Throwable failure = machine.endBatch();
+            if (failure == null) {
+                continue;
+            }
+            if (halts.of(machine.id()) == null) {
+                haltWithoutState(
+                        machine.id(),
+                        "failed in endBatch(): " + failure
+                                + ". No command is lost. Remove the cause, and restart the member.",
+                        failure);
+            }
+            remove(machine.id());
+            replayFrom.remove(machine.id());
+            publishInstances();
+            HostedMachine.rethrowFatal(failure);
+        }
+        lifecycle.closeUnused();
+    }
+
+    /** Closes all instances, and then runs a task. */
+    void close(Runnable then) {
+        state = null;
+        lifecycle.stop(sorted, then);
+    }
+
+    MachineLifecycle lifecycle() {
+        return lifecycle;
+    }
+
+    private void loadAll(@Nullable FileSnapshotReader reader, SnapshotPoint point) throws IOException {
         halts.end(halt -> true);
 
         discarded.clear();
         replayFrom.clear();
-        byId.clear();
-        sorted = List.of();
+
         configuration = point.configuration().configuration();
-        create(id -> true);
+        create(id -> true, reader);
         AppliedState loaded = AppliedState.beginning();
         results = memory.newResultCache();
         if (reader != null) {
             SnapshotCodec.Input in = memory.restoreFrom(reader);
             loaded = AppliedState.of(point, in.sessions());
             results = readResults(in, point);
-            restore(in, point, id -> true);
+            restore(in, reader, id -> halts.of(id) == null);
         }
         state = loaded;
         isLoaded = true;
     }
 
-    private void rebuildDiscarded(SnapshotStore.@Nullable Reader reader, SnapshotPoint point) throws IOException {
+    private void rebuildDiscarded(@Nullable FileSnapshotReader reader, SnapshotPoint point) throws IOException {
         halts.end(halt -> discarded.contains(halt.machine()) && halt.index() <= point.index());
-        List.copyOf(discarded).forEach(this::recreate);
+        for (int id : List.copyOf(discarded)) {
+            recreate(id, reader);
+        }
         if (reader != null) {
             SnapshotCodec.Input in = new SnapshotCodec.Input(reader);
             in.sessions();
@@ -142,16 +237,18 @@ final class HostedMachines {
             readResults(in, point)
                     .all()
                     .forEach(result -> results.replace(result.session(), result.sequence(), result.encoded()));
-            restore(in, point, id -> discarded.contains(id) || id == OperatorEntries.MACHINE);
+            restore(in, reader, id -> discarded.contains(id) || id == OperatorEntries.MACHINE);
         }
         discarded.forEach(id -> replay(id, point.index() + 1));
         discarded.clear();
     }
 
     /** Creates a discarded state machine again. If its factory fails, it stays halted and the others continue. */
-    private void recreate(int id) {
+    private void recreate(int id, @Nullable FileSnapshotReader reader) throws CorruptLogException {
         try {
-            create(other -> other == id);
+            create(other -> other == id, reader);
+        } catch (CorruptLogException e) {
+            throw e;
         } catch (Exception | Error e) {
             HostedMachine.rethrowFatal(e);
             discarded.remove(id);
@@ -176,21 +273,34 @@ final class HostedMachines {
         return in.results(memory.newResultCache());
     }
 
-    private void create(IntPredicate which) {
-        for (RegisteredMachine<?, ?> spec : resources.config().options().machines()) {
-            if (which.test(spec.type().id()) && !isExcluded(spec.type())) {
-                byId.put(spec.type().id(), instantiate(spec));
+    private void create(IntPredicate which, @Nullable FileSnapshotReader reader) throws IOException {
+        try {
+            for (RegisteredMachine<?, ?> spec : resources.config().options().machines()) {
+                if (which.test(spec.type().id()) && !isExcluded(spec.type())) {
+                    create(spec, reader);
+                }
             }
+        } finally {
+            publishInstances();
         }
-        publishInstances();
     }
 
-    static <C, R> HostedMachine<C, R> instantiate(RegisteredMachine<C, R> spec) {
-        StateMachine<C, R> machine = Failures.callApplication(spec.factory());
-        Objects.requireNonNull(machine, "The factory of " + spec.type() + " returned null instead of a state machine.");
-        HostedMachine<C, R> hosted = new HostedMachine<>(spec.type(), machine);
-        hosted.updateDeadline();
-        return hosted;
+    /** A factory that cannot open its checkpoint halts only its state machine, as a failed {@code restore()} does. */
+    private void create(RegisteredMachine<?, ?> spec, @Nullable FileSnapshotReader reader) throws IOException {
+        int id = spec.type().id();
+        try {
+            byId.put(id, lifecycle.create(spec, reader == null ? null : reader.checkpoints()));
+        } catch (RuntimeException | Error e) {
+            HostedMachine.rethrowFatal(e);
+            if (state != null
+                    || isStopped()
+                    || reader == null
+                    || !(spec.factory() instanceof DirectoryFactory)
+                    || !reader.checkpoints().hasCheckpointOf(id)) {
+                throw e;
+            }
+            haltAtRestore(id, spec.type().name(), reader.snapshot().point().index(), e);
+        }
     }
 
     /** Returns whether the catalog has retired a registered type, or has another state machine under its id. */
@@ -209,7 +319,7 @@ final class HostedMachines {
     }
 
     /** Restores the selected state machines that the snapshot contains. The others stay unchanged. */
-    private void restore(SnapshotCodec.Input in, SnapshotPoint point, IntPredicate which) throws IOException {
+    private void restore(SnapshotCodec.Input in, FileSnapshotReader reader, IntPredicate which) throws IOException {
         for (String name = in.machine(); name != null; name = in.machine()) {
             int id = MachineIds.of(name);
             InputStream content = in.content(resources.loops()::checkNotStopped);
@@ -217,13 +327,14 @@ final class HostedMachines {
             if (id == OperatorEntries.MACHINE) {
                 skips.restore(content);
             } else if (which.test(id)) {
-                restore(id, name, content, point.index());
+                restore(id, name, content, reader);
             }
             content.transferTo(OutputStream.nullOutputStream()); // restore() may not have read to the end
         }
     }
 
-    private void restore(int id, String name, InputStream content, long index) throws IOException {
+    private void restore(int id, String name, InputStream content, FileSnapshotReader reader) throws IOException {
+        long index = reader.snapshot().point().index();
         HostedMachine<?, ?> machine = byId.get(id);
         if (machine == null || !machine.type().name().equals(name)) {
             String message = "The snapshot up to index " + index + " contains " + describeMissing(id, name);
@@ -238,15 +349,19 @@ final class HostedMachines {
             return;
         }
         try {
-            machine.restore(content);
+            machine.restore(content, reader.checkpoints().hasCheckpointOf(id));
         } catch (Exception | Error e) {
             HostedMachine.rethrowFatal(e);
             rethrowStorageFailure(e);
             content.transferTo(OutputStream.nullOutputStream()); // reports corruption that the exception may hide
-            String message = "State machine " + name + " failed to restore the snapshot up to index " + index
-                    + ", and is halted on this member: " + e;
-            halts.add(new Halt(id, name, index, Halt.Reason.NO_STATE, message, e));
+            haltAtRestore(id, name, index, e);
         }
+    }
+
+    private void haltAtRestore(int id, String name, long index, Throwable cause) {
+        String message = "State machine " + name + " failed to restore the snapshot up to index " + index
+                + ", and is halted on this member: " + cause;
+        halts.add(new Halt(id, name, index, Halt.Reason.NO_STATE, message, cause));
     }
 
     /** Rethrows a storage failure that the state machine may have wrapped, so that it can be repaired. */
@@ -269,12 +384,12 @@ final class HostedMachines {
                 + ". Register the same state machines on all members, then resume this member.";
     }
 
-    /** Adopts an applied configuration: drops the instances that it excludes, and creates those that it readmits. */
+    /** Adopts an applied configuration: drops the instances that it excludes, and has those rebuilt that it readmits. */
     void configure(Configuration next) {
         configuration = next;
         for (HostedMachine<?, ?> machine : sorted) {
             if (isExcluded(machine.type())) {
-                byId.remove(machine.id());
+                remove(machine.id());
                 if (used.contains(machine.id()) && !isRetired(machine.id())) { // a snapshot must not omit it
                     haltWithoutState(
                             machine.id(), "is registered with another name or kind than in the cluster.", null);
@@ -283,12 +398,18 @@ final class HostedMachines {
         }
         halts.end(halt -> isRetired(halt.machine()));
 
-        create(id -> byId.get(id) == null && !used.contains(id));
+        publishInstances();
+        for (RegisteredMachine<?, ?> spec : resources.config().options().machines()) {
+            int id = spec.type().id();
+            if (byId.get(id) == null && !used.contains(id) && !isExcluded(spec.type())) {
+                discard(id);
+            }
+        }
     }
 
     /** Drops a state machine's instance, whose state may be partly changed. {@link #recover} rebuilds it. */
     void discard(int id) {
-        byId.remove(id);
+        remove(id);
         replayFrom.remove(id);
         discarded.add(id);
         publishInstances();

@@ -3,6 +3,7 @@ package dev.pando.runtime.statemachine;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.ClosedException;
+import dev.pando.ConcurrentQueryable;
 import dev.pando.Member;
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
@@ -19,13 +20,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Queries a state machine once it has applied a given index. Called by any thread; the queries run on the state machine
- * loop.
+ * loop, or begin there and continue in {@link ConcurrentReads}.
  */
 public final class MachineReader {
     private final EventLoop loop;
@@ -34,6 +34,7 @@ public final class MachineReader {
     private final HaltController halts;
     private final AppliedIndexWaiters waiters;
     private final WaitingQueries waiting;
+    private final ConcurrentReads concurrent;
 
     /** The results of pending reads, in request order. Guarded by itself. */
     private final Map<Long, CompletableFuture<?>> pending = new LinkedHashMap<>();
@@ -51,6 +52,7 @@ public final class MachineReader {
         this.machines = machines;
         this.halts = halts;
         this.waiters = waiters;
+        this.concurrent = new ConcurrentReads(resources.loops(), machines.lifecycle());
         this.waiting = new WaitingQueries(
                 loop,
                 machines,
@@ -85,30 +87,26 @@ public final class MachineReader {
                 localWaits.remove(id);
             }
         });
-        start(
-                query,
-                /* isEncoded= */ false,
-                index,
-                result,
-                failure -> fail(result, failure),
-                (machine, isLast) -> {
-                    R value;
-                    try {
-                        value = cast(machine.queries(query.isTyped()).run(query.query()));
-                    } catch (Throwable thrown) {
-                        fail(result, QueryFailures.ofQuery(machine.type(), thrown));
-                        return true;
-                    }
-                    if (value == null && !isLast) {
-                        return false;
-                    }
-                    callbackLoop.executeHere(() -> result.complete(value));
-                    return true;
-                });
+        new Read(query, /* isEncoded= */ false, result) {
+            @Override
+            void succeed(QueryTarget<?, ?> target, @Nullable Object value) {
+                callbackLoop.executeHere(() -> result.complete(cast(value)));
+            }
+
+            @Override
+            void queryFailed(RuntimeException failure) {
+                fail(result, failure);
+            }
+
+            @Override
+            void notRun(RaftException reason) {
+                fail(result, reason);
+            }
+        }.start(index);
     }
 
     /**
-     * Like {@link #read}, but with an encoded query and result. {@code result} completes on the state machine loop.
+     * Like {@link #read}, but with an encoded query and result. {@code result} completes on the thread of the query.
      *
      * @param hasCapacity asked just before the query would run. If false, {@code result} is cancelled instead
      */
@@ -117,29 +115,30 @@ public final class MachineReader {
             long index,
             BooleanSupplier hasCapacity,
             CompletableFuture<QueryOutcome> result) {
-        start(
-                query,
-                /* isEncoded= */ true,
-                index,
-                result,
-                result::completeExceptionally,
-                (machine, isLast) -> {
-                    if (!hasCapacity.getAsBoolean()) {
-                        result.cancel(false);
-                        return true;
-                    }
-                    QueryOutcome outcome;
-                    try {
-                        outcome = machine.queries(query.isTyped()).runEncoded(query.query());
-                    } catch (Throwable thrown) { // a query changes nothing, so even an Error is only its outcome
-                        outcome = QueryOutcome.failed(QueryFailures.ofQuery(machine.type(), thrown));
-                    }
-                    if (outcome.equals(QueryOutcome.NULL) && !isLast) {
-                        return false;
-                    }
-                    result.complete(outcome);
-                    return true;
-                });
+        new Read(query, /* isEncoded= */ true, result) {
+            @Override
+            boolean isWanted() {
+                if (!hasCapacity.getAsBoolean()) {
+                    result.cancel(false);
+                }
+                return super.isWanted();
+            }
+
+            @Override
+            void succeed(QueryTarget<?, ?> target, @Nullable Object value) {
+                result.complete(target.encode(value));
+            }
+
+            @Override
+            void queryFailed(RuntimeException failure) {
+                result.complete(QueryOutcome.failed(failure));
+            }
+
+            @Override
+            void notRun(RaftException reason) {
+                result.completeExceptionally(reason);
+            }
+        }.start(index);
     }
 
     /** Sets the member that submits the commands of abandoned queries. */
@@ -196,57 +195,43 @@ public final class MachineReader {
         waiting.runChanged();
     }
 
-    private void start(
-            MachineQuery<?> query,
-            boolean isEncoded,
-            long index,
-            CompletableFuture<?> result,
-            Consumer<RaftException> onFailure,
-            Attempt attempt) {
-        Read read = new Read(query, isEncoded, result, onFailure, attempt);
-        loop.execute(() -> read.whenApplied(index, () -> read.begin(index)));
-    }
-
-    /** One run of a query. */
-    private interface Attempt {
-        /**
-         * Runs the query and reports its outcome, unless that is null and the query may wait.
-         *
-         * @return whether the outcome was reported
-         */
-        boolean run(HostedMachine<?, ?> machine, boolean isLast);
-    }
-
     /** A read, from its first run to its outcome. Runs on the state machine loop. */
-    private final class Read extends WaitLines.Waiter {
+    private abstract class Read extends WaitLines.Waiter {
         private final MachineQuery<?> query;
         private final boolean isEncoded;
         private final CompletableFuture<?> result;
-        private final Consumer<RaftException> onFailure;
-        private final Attempt attempt;
 
         /** Set when the outcome is reported, which may complete {@link #result} later and on another loop. */
         private boolean isReported;
 
-        Read(
-                MachineQuery<?> query,
-                boolean isEncoded,
-                CompletableFuture<?> result,
-                Consumer<RaftException> onFailure,
-                Attempt attempt) {
+        Read(MachineQuery<?> query, boolean isEncoded, CompletableFuture<?> result) {
             this.query = query;
             this.isEncoded = isEncoded;
             this.result = result;
-            this.onFailure = onFailure;
-            this.attempt = attempt;
+        }
+
+        // A concurrent read calls these three methods on its worker.
+
+        boolean isWanted() {
+            return !result.isDone();
+        }
+
+        abstract void succeed(QueryTarget<?, ?> target, @Nullable Object value);
+
+        abstract void queryFailed(RuntimeException failure);
+
+        abstract void notRun(RaftException reason);
+
+        void start(long index) {
+            loop.execute(() -> whenApplied(index, () -> begin(index)));
         }
 
         void whenApplied(long index, Runnable task) {
             RaftException stopReason = machines.stopReason();
             if (stopReason != null) {
-                onFailure.accept(stopReason);
+                notRun(stopReason);
             } else {
-                waiters.await(index, task, onFailure);
+                waiters.await(index, task, this::notRun);
             }
         }
 
@@ -286,13 +271,78 @@ public final class MachineReader {
                 return;
             }
             RaftException obstacle = obstacle(query.machine(), index);
-            if (obstacle == null) {
-                isReported = attempt.run(Objects.requireNonNull(machines.get(query.machine())), isLast);
-            } else {
-                isReported = true;
-                onFailure.accept(obstacle);
+            isReported = true;
+            if (obstacle != null) {
+                notRun(obstacle);
+                return;
+            }
+            if (!isWanted()) {
+                return;
+            }
+            HostedMachine<?, ?> machine = Objects.requireNonNull(machines.get(query.machine()));
+            try {
+                QueryTarget<?, ?> target = machine.queries(query.isTyped());
+                if (query.isTyped()
+                        && query.waitUntilNanos().isEmpty()
+                        && machine.machine() instanceof ConcurrentQueryable<?, ?> queryable) {
+                    runConcurrently(machine, queryable, target, index);
+                    return;
+                }
+                Object value = target.run(query.query(), isEncoded);
+                isReported = value != null || isLast;
+                if (isReported) {
+                    succeed(target, value);
+                }
+            } catch (Throwable thrown) { // a query changes nothing, so even an Error is only its outcome
+                queryFailed(QueryFailures.ofQuery(machine.type(), thrown));
             }
         }
+
+        private void runConcurrently(
+                HostedMachine<?, ?> machine,
+                ConcurrentQueryable<?, ?> queryable,
+                QueryTarget<?, ?> target,
+                long index) {
+            if (concurrent.isFull()) {
+                concurrent.postpone(
+                        () -> whenApplied(index, () -> {
+                            isReported = false;
+                            run(index, true);
+                        }),
+                        result);
+                return;
+            }
+            concurrent.run(
+                    machine,
+                    target.begin(queryable, query.query(), isEncoded),
+                    (read, use) -> {
+                        try {
+                            if (isWanted()) {
+                                succeed(target, read.call());
+                            }
+                        } catch (Throwable thrown) {
+                            if (!use.isCancelled()) {
+                                queryFailed(QueryFailures.ofQuery(machine.type(), thrown));
+                            }
+                        }
+                    },
+                    () -> loop.execute(() -> notRun(whyCancelled(machine))));
+        }
+    }
+
+    private RaftException whyCancelled(HostedMachine<?, ?> machine) {
+        RaftException stopReason = machines.stopReason();
+        Halt halt = halts.of(machine.id());
+        if (stopReason != null) {
+            return Failures.closed("The member has stopped.", stopReason);
+        }
+        return halt != null
+                ? halt.exception()
+                : new NotDoneException(
+                        "The read was interrupted, because state " + machine.type() + " was closed on this member"
+                                + (machines.isRetired(machine.id())
+                                        ? ": it is retired."
+                                        : ", to be rebuilt from a snapshot. Retry the read."));
     }
 
     /** Returns why a state machine cannot serve a read that must see this index, or null if it can. */

@@ -1,6 +1,7 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.Codec;
+import dev.pando.ConcurrentQueryable;
 import dev.pando.MachineType;
 import dev.pando.QueryFailedException;
 import dev.pando.QueryType;
@@ -29,39 +30,48 @@ record QueryTarget<Q, A>(
         return new QueryTarget<>(type, codecs.queries(), codecs.results(), machine::read, machine::waitKeyOfRead);
     }
 
-    /** Runs a query of a caller in this process. Any exception comes from the state machine. */
+    /** Returns a query as the state machine takes it. */
     @SuppressWarnings("unchecked") // a query of another type fails in the state machine, and so only its own read
-    @Nullable Object run(Object query) {
-        return method.apply((Q) query);
+    private Q decode(Object query, boolean isEncoded) {
+        try {
+            return isEncoded ? queries.decode((byte[]) query) : (Q) query;
+        } catch (Throwable thrown) {
+            throw codecFailed("Decoding a query", thrown, "Use the same codecs in the client and the members.");
+        }
+    }
+
+    @Nullable A run(Object query, boolean isEncoded) {
+        return method.apply(decode(query, isEncoded));
+    }
+
+    @SuppressWarnings("unchecked") // this target was made from that state machine
+    ConcurrentQueryable.Read<A> begin(ConcurrentQueryable<?, ?> machine, Object query, boolean isEncoded) {
+        return Objects.requireNonNull(
+                ((ConcurrentQueryable<Q, A>) machine).beginRead(decode(query, isEncoded)),
+                "beginRead() returned null.");
     }
 
     /** Returns the key of a query that has just returned null. Any exception comes from the state machine or its codec. */
-    @SuppressWarnings("unchecked") // the query has run
     Optional<String> waitKey(Object query, boolean isEncoded) {
-        return Objects.requireNonNull(waitKeys.apply(isEncoded ? queries.decode((byte[]) query) : (Q) query));
+        return Objects.requireNonNull(waitKeys.apply(decode(query, isEncoded)));
     }
 
-    /** Runs an encoded query. Throws only what the state machine throws; a codec's failure is the outcome. */
-    QueryOutcome runEncoded(byte[] encoded) {
-        Q query;
-        try {
-            query = queries.decode(encoded);
-        } catch (Throwable thrown) {
-            return codecFailed("Decoding a query", thrown, "Use the same codecs in the client and the members.");
-        }
-        A result = method.apply(query);
+    /** Called by any thread. */
+    @SuppressWarnings("unchecked") // the result is one of this target
+    QueryOutcome encode(@Nullable Object result) {
         if (result == null) {
             return QueryOutcome.NULL;
         }
         try {
-            return QueryOutcome.of(Objects.requireNonNull(results.encode(result), "It returned no bytes."));
+            return QueryOutcome.of(Objects.requireNonNull(results.encode((A) result), "It returned no bytes."));
         } catch (Throwable thrown) {
-            return codecFailed("Encoding the result of a query", thrown, "Check the members' result codec.");
+            throw codecFailed(
+                    "Encoding the result of a query", thrown, "Check that result, and the members' result codec.");
         }
     }
 
-    private QueryOutcome codecFailed(String operation, Throwable thrown, String remedy) {
+    private QueryFailedException codecFailed(String operation, Throwable thrown, String remedy) {
         String problem = QueryFailures.describe(operation + " of state " + type + " on the member", thrown);
-        return QueryOutcome.failed(new QueryFailedException(problem + " " + remedy, thrown));
+        return new QueryFailedException(problem + " " + remedy, thrown);
     }
 }

@@ -3,28 +3,26 @@ package dev.pando.runtime.statemachine;
 import dev.pando.CompactionPolicy;
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
-import dev.pando.StateMachine;
-import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.EntryRun;
-import dev.pando.internal.CommandOutcome;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Failures;
+import dev.pando.internal.Permits;
 import dev.pando.internal.SizePolicy;
+import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
-import dev.pando.runtime.session.ResultCache;
-import dev.pando.runtime.session.SessionTable;
+import dev.pando.runtime.env.HostBudgets;
+import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.LogCompactor;
-import dev.pando.runtime.snapshot.SnapshotCodec;
+import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageFullException;
+import dev.pando.storage.snapshot.FileSnapshotStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -33,8 +31,7 @@ import org.slf4j.event.Level;
 
 /**
  * Takes snapshots of the state machines when one is due. Runs on the state machine loop, except where a method says
- * otherwise. If every state machine provides a {@link StateMachine.View} of its state, the snapshot is written on the
- * snapshot loop while commands continue to be applied.
+ * otherwise. A {@link SnapshotJob} writes each snapshot.
  */
 public final class SnapshotScheduler {
     /** The interval between checks for a due snapshot, in addition to the check after applying commands. */
@@ -56,15 +53,18 @@ public final class SnapshotScheduler {
     /** The limit for a policy that makes a snapshot due by age. */
     private static final long AGED_HALT_LIMIT_BYTES = 1 << 30;
 
+    /** A shorter log is replayed so quickly that a member closes without a checkpoint. */
+    private static final long LAST_CHECKPOINT_BYTES = 4 << 20;
+
     private final NodeContext node;
     private final EventLoop loop;
-    private final SnapshotStore store;
+    private final FileSnapshotStore store;
     private final CompactionPolicy policy;
     private final LogCompactor compactor;
     private final HostedMachines machines;
     private final HaltController halts;
     private final AppliedIndexWaiters applied;
-    private final Runnable abortCheck;
+    private final MemberLoops loops;
     private final boolean quiesces;
 
     /** Copies the leader's snapshot if it covers an index. Called on the node's loop. */
@@ -104,6 +104,11 @@ public final class SnapshotScheduler {
     /** Whether a snapshot is in progress. Read by any thread. */
     private volatile boolean inProgress;
 
+    private @Nullable SnapshotJob job;
+
+    /** The host's permit for the checkpoint in progress, granted or awaited; otherwise null. */
+    private Permits.@Nullable Permit permit;
+
     /** The minimum index of a snapshot that was requested regardless of the policy; -1 if none was. */
     private long requestedIndex = -1;
 
@@ -126,35 +131,15 @@ public final class SnapshotScheduler {
         this.isReplaying = isReplaying;
         this.node = node;
         this.loop = resources.loops().machines;
-        this.store = resources.store().snapshots();
+        this.store = FileSnapshotStore.of(resources.store());
         this.policy = resources.config().options().compaction();
         this.compactor = compactor;
         this.machines = machines;
         this.halts = halts;
         this.applied = applied;
-        this.abortCheck = resources.loops()::checkNotStopped;
+        this.loops = resources.loops();
         this.quiesces = resources.environment().quiesces();
         this.sinceNanos = loop.nanoTime();
-    }
-
-    /** A snapshot whose content is already on disk and that waits to be made current. */
-    private record Written(SnapshotStore.Writer writer) implements LogCompactor.SnapshotTask {
-        @Override
-        public boolean take(SnapshotStore snapshots) throws IOException {
-            try (writer) {
-                return writer.finish();
-            }
-        }
-
-        @Override
-        public boolean usesDiskSpace() {
-            return true;
-        }
-
-        @Override
-        public void abandon() throws IOException {
-            writer.close();
-        }
     }
 
     /** Checks periodically, because a snapshot can become due by age while nothing is applied. */
@@ -215,7 +200,10 @@ public final class SnapshotScheduler {
      * @return false if the state machines cannot take such a snapshot now
      */
     public boolean request(long upTo) {
-        boolean canTake = machines.isLoaded() && applied.highestApplied() >= upTo && halts.isEmpty();
+        boolean canTake = machines.isLoaded()
+                && applied.highestApplied() >= upTo
+                && halts.isEmpty()
+                && machines.corruptFile() == null;
         if (canTake) {
             loop.execute(() -> {
                 requestOnLoop(upTo);
@@ -245,8 +233,7 @@ public final class SnapshotScheduler {
         awaiting.clear();
         AppliedState state = machines.state();
         if (state == null || !machines.isCaughtUp() || !halts.isEmpty()) {
-            report(new NotDoneException("A state machine is halted or being restored, so no snapshot can be taken."
-                    + " Check the member's status. Nothing has changed."));
+            report(unavailable());
             return;
         }
         if (!machines.used().isEmpty()) {
@@ -257,6 +244,35 @@ public final class SnapshotScheduler {
         } else {
             report(null);
         }
+    }
+
+    private static NotDoneException unavailable() {
+        return new NotDoneException("A state machine is halted or being restored, so no snapshot can be taken."
+                + " Check the member's status. Nothing has changed.");
+    }
+
+    /** Returns whether a snapshot would have checkpoint files. Called by any thread. */
+    public boolean takesCheckpoints() {
+        return machines.all().stream()
+                .anyMatch(machine ->
+                        machine.takesCheckpointsAt(machines.configuration().level()));
+    }
+
+    /** Takes a checkpoint for a closing member, if that costs less than the next start's replay. Called by any thread. */
+    public CompletableFuture<Void> takeLastCheckpoint() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        if (!takesCheckpoints() || policy.equals(CompactionPolicy.never())) {
+            done.complete(null);
+            return done;
+        }
+        loop.execute(() -> {
+            if (logBytes >= Math.max(LAST_CHECKPOINT_BYTES, store.copiedBytes()) && !isReplaying.getAsBoolean()) {
+                takeNow(done);
+            } else {
+                done.complete(null);
+            }
+        });
+        return done;
     }
 
     private void report(@Nullable Throwable failure) {
@@ -324,9 +340,8 @@ public final class SnapshotScheduler {
 
     /** Asks the policy about a fraction of the log since the current snapshot. */
     private boolean isDue(int divisor, Duration age) {
-        SnapshotStore.Snapshot current = store.current();
-        CompactionPolicy.Situation situation = new CompactionPolicy.Situation(
-                logBytes / divisor, entries / divisor, current == null ? 0 : current.fileBytes(), age);
+        CompactionPolicy.Situation situation =
+                new CompactionPolicy.Situation(logBytes / divisor, entries / divisor, store.copiedBytes(), age);
         return Failures.callApplication(() -> policy.isDue(situation));
     }
 
@@ -370,7 +385,13 @@ public final class SnapshotScheduler {
                 inProgress = false;
                 return;
             }
-            take(state);
+            HostBudgets host = node.budgets().host();
+            if (host != null && takesCheckpoints()) {
+                startedIndex = 0;
+                permit = host.requestCheckpoint(granted -> loop.execute(this::take));
+            } else {
+                take();
+            }
         } catch (Exception | Error e) { // taking a snapshot changes no state, so even an Error is only a failed attempt
             finished(e);
         }
@@ -380,35 +401,17 @@ public final class SnapshotScheduler {
         return logBytes < notBeforeBytes && loop.nanoTime() - retryAtNanos < 0;
     }
 
-    private void take(AppliedState state) throws IOException {
-        SnapshotPoint point = state.point();
-        startedIndex = point.index();
-        SessionTable sessions = state.sessions().copy();
-        List<ResultCache.Result> results = machines.results().all();
-        results.removeIf(result -> CommandOutcome.haltIn(result.encoded()) != null); // true only on this member
-        Map<String, StateMachine<?, ?>> included = new LinkedHashMap<>();
-        included.put(SkipRegistry.TYPE.name(), machines.skips());
-        for (HostedMachine<?, ?> machine : machines.all()) {
-            if (machine.hasState()) { // a member that lacks an unused state machine can still restore the snapshot
-                included.put(machine.type().name(), machine.machine());
-            }
+    private void take() {
+        AppliedState state = machines.state();
+        if (state == null || !machines.isCaughtUp() || !halts.isEmpty() || machines.isStopped()) {
+            finished(unavailable());
+            return;
         }
-        List<SnapshotCodec.Content> views = new ArrayList<>();
-        included.forEach((name, machine) -> Failures.callApplication(machine::view)
-                .ifPresent(view -> views.add(new SnapshotCodec.Content(name, view))));
+        SnapshotJob started = new SnapshotJob(store, machines, state, loops::checkNotStopped);
+        job = started;
+        startedIndex = state.index();
         long takenBytes = logBytes;
         long takenEntries = entries;
-        LogCompactor.SnapshotTask task;
-        if (views.size() == included.size()) {
-            task = snapshots -> {
-                try (SnapshotStore.Writer writer = snapshots.create(point)) {
-                    SnapshotCodec.write(writer, sessions, results, views, abortCheck);
-                    return writer.finish();
-                }
-            };
-        } else {
-            task = new Written(writeBlocking(point, sessions, results, included));
-        }
         CompletableFuture<Void> done = new CompletableFuture<>();
         done.whenComplete((nothing, failure) -> loop.execute(() -> {
             if (failure == null) {
@@ -418,32 +421,57 @@ public final class SnapshotScheduler {
             }
             finished(failure);
         }));
-        node.loop().execute(() -> compactor.begin(point.index(), task, done));
+        if (started.begin()) {
+            loops.snapshots.execute(() -> {
+                started.write();
+                loop.execute(() -> written(started, done));
+            });
+        } else {
+            started.write();
+            written(started, done);
+        }
     }
 
-    /** Writes all state machines on the current thread, blocking commands. Used if any of them provides no view. */
-    private SnapshotStore.Writer writeBlocking(
-            SnapshotPoint point,
-            SessionTable sessions,
-            List<ResultCache.Result> results,
-            Map<String, StateMachine<?, ?>> included)
-            throws IOException {
-        List<SnapshotCodec.Content> contents = new ArrayList<>();
-        included.forEach((name, machine) -> contents.add(new SnapshotCodec.Content(name, machine::snapshot)));
-        SnapshotStore.Writer writer = store.create(point);
-        boolean written = false;
-        try {
-            SnapshotCodec.write(writer, sessions, results, contents, abortCheck);
-            written = true;
-            return writer;
-        } finally {
-            if (!written) {
-                writer.close();
-            }
+    private void written(SnapshotJob written, CompletableFuture<Void> done) {
+        releasePermit();
+        Throwable failure = written.release();
+        if (failure instanceof CorruptLogException corruption) {
+            loops.readFailed(corruption, CorruptionListener.NO_RETRY);
+            finished(new NotDoneException(
+                    corruption.damage()
+                            + " This member takes no snapshot until it has copied an intact one from another member.",
+                    corruption));
+        } else if (failure instanceof StorageFullException) {
+            finished(new NotDoneException("Not enough disk space for a snapshot: " + failure.getMessage(), failure));
+        } else if (failure != null) {
+            finished(failure);
+        } else {
+            node.loop().execute(() -> {
+                if (!node.isStopped()) {
+                    compactor.begin(written.point.index(), written, done);
+                }
+            });
+        }
+    }
+
+    private void releasePermit() {
+        if (permit != null) {
+            permit.release();
+            permit = null;
+        }
+    }
+
+    /** Deletes a snapshot that will not become current, because the member has stopped. */
+    void close() {
+        releasePermit();
+        if (job != null) {
+            loops.snapshots.execute(job::discard);
         }
     }
 
     private void finished(@Nullable Throwable failure) {
+        releasePermit();
+        job = null;
         inProgress = false;
         report(failure);
         if (!awaiting.isEmpty()) {
@@ -455,7 +483,7 @@ public final class SnapshotScheduler {
         }
         notBeforeBytes = logBytes + logBytes / 4;
         retryAtNanos = loop.nanoTime() + RETRY_DELAY_NANOS;
-        if (failure instanceof IOException storage && !(failure instanceof StorageFullException)) {
+        if (failure instanceof IOException storage) {
             node.loop().execute(() -> node.storageFailed(storage));
         } else {
             node.log().log(

@@ -1,5 +1,6 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.ClosedException;
 import dev.pando.CompactedException;
 import dev.pando.MachinesStatus;
 import dev.pando.RaftException;
@@ -7,6 +8,7 @@ import dev.pando.StateMachine;
 import dev.pando.Usage;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.fleet.metadata.Progress;
+import dev.pando.internal.DirectoryFactory;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.internal.MachineIds;
@@ -26,6 +28,8 @@ import dev.pando.runtime.session.Session;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.LogCompactor;
 import dev.pando.runtime.snapshot.PressureCompaction;
+import dev.pando.storage.snapshot.FileSnapshotReader;
+import dev.pando.storage.snapshot.FileSnapshotStore;
 import dev.pando.transport.Packet;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -54,6 +58,7 @@ public final class StateMachineRunner
                 DivergenceDetector.Machines,
                 PressureCompaction.Machines {
     private final NodeContext node;
+    private final NodeResources resources;
     private final IdentityStore identity;
     private final CorruptionListener corruption;
     private final EventLoop loop;
@@ -71,6 +76,7 @@ public final class StateMachineRunner
     private final EntryDispatcher dispatcher;
 
     private EntryDispatcher.@Nullable Feed feed;
+    private List<Halt> verifiedHalts = List.of();
 
     /** Whether a state machine is being restored, or is replaying entries that the others have applied. */
     private volatile boolean isRestoring = true;
@@ -90,6 +96,7 @@ public final class StateMachineRunner
             BiConsumer<Long, Packet> toClient) {
         this.replayIndex = resources.store().lastIndex();
         this.node = node;
+        this.resources = resources;
         this.identity = resources.identity();
         this.corruption = corruption;
         this.loop = resources.loops().machines;
@@ -120,6 +127,7 @@ public final class StateMachineRunner
     public void begin() {
         loop.execute(() -> {
             machines.memory().open();
+            machines.lifecycle().start();
             recover();
         });
         snapshots.scheduleCheck();
@@ -343,6 +351,50 @@ public final class StateMachineRunner
         });
     }
 
+    /** Closes the state machines after {@link #close}, and then runs a task on their loop. */
+    public void closeInstances(Runnable then) {
+        loop.execute(() -> machines.close(() -> {
+            snapshots.close();
+            then.run();
+        }));
+    }
+
+    /** Returns whether a state machine may have read a corrupt file, so that only a peer can repair the snapshot. */
+    public boolean hasCorruptFile() {
+        return machines.corruptFile() != null;
+    }
+
+    /** Rebuilds the state machines that shared a corrupt file with the snapshot, which has been replaced. */
+    public void snapshotRepaired() {
+        loop.execute(() -> {
+            if (hasCorruptFile()) {
+                recover();
+            }
+        });
+    }
+
+    /** A corrupt file may be the cause of a new halt, and the scrubber could take hours to reach it. */
+    private void verifyFilesAfterHalt() {
+        if (halts.isEmpty() || halts.all().equals(verifiedHalts)) {
+            return;
+        }
+        verifiedHalts = halts.all();
+        if (DirectoryFactory.isUsedBy(node.config().options())) {
+            resources.loops().snapshots.execute(() -> {
+                try (FileSnapshotReader current =
+                        FileSnapshotStore.of(resources.store()).open()) {
+                    if (current != null) {
+                        current.checkpoints().verify(resources.loops()::checkNotStopped);
+                    }
+                } catch (IOException e) {
+                    corruption.found(e, CorruptionListener.NO_RETRY);
+                } catch (ClosedException e) {
+                    // The member has stopped.
+                }
+            });
+        }
+    }
+
     /** Restores the state machines that need it from the current snapshot, and feeds them the log after it. */
     private void recover() {
         if (machines.isStopped()) {
@@ -360,6 +412,10 @@ public final class StateMachineRunner
             return;
         } catch (RuntimeException e) {
             node.loop().execute(() -> node.fail(e));
+            return;
+        }
+        if (machines.lifecycle().isBusy()) {
+            machines.lifecycle().whenUnused(this::recover);
             return;
         }
         AppliedState state = Objects.requireNonNull(machines.state());
@@ -415,6 +471,8 @@ public final class StateMachineRunner
      * Notifies the callers that wait for the applied entries, once no state machine is being rebuilt or catching up.
      */
     private void progressed(AppliedState state) {
+        machines.endBatch();
+        verifyFilesAfterHalt();
         machines.all().forEach(HostedMachine::publishUsage);
         indexWaiters.setHighestApplied(state.index()); // before any caller is notified
         isRestoring = !machines.isCaughtUp();

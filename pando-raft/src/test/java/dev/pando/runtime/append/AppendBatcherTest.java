@@ -165,4 +165,20 @@ class AppendBatcherTest {
         loop.runUntil(10_000 * US);
         assertThat(taken).isEmpty();
     }
+
+    @Test
+    void loneAppendSetsNoTimerUntilAnotherWaitsBehindIt() {
+        round(0, 5);
+        assertThat(loop.timers()).isZero();
+
+        round(0, 100);
+        assertThat(loop.timers()).isOne();
+    }
+
+    @Test
+    void appendAfterALoneAppendsDeadlineIsTakenAtOnce() {
+        round(0, 5, 600);
+
+        assertThat(taken).containsExactly("1 at 5", "1 at 600");
+    }
 }

@@ -35,6 +35,7 @@ final class PendingBytesLimiterTest {
     private final MemberSession session = new MemberSession(
             new ManualLoop(),
             Runnable::run,
+            Runnable::run,
             () -> SESSION,
             100,
             (machine, payload) -> null,

@@ -22,6 +22,7 @@ import dev.pando.storage.internal.DirectoryCheck;
 import dev.pando.storage.internal.DurableFiles;
 import dev.pando.storage.internal.HostLayout;
 import dev.pando.storage.internal.Remedies;
+import dev.pando.storage.snapshot.LocalFiles;
 import dev.pando.storage.wal.SegmentedLog;
 import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.repair.OfflineLogRepair;
@@ -55,6 +56,7 @@ import org.jspecify.annotations.Nullable;
  * groups/GROUP/snapshots/         the group's snapshots
  * groups/GROUP/store-version      with a custom log store, instead of the vote and the segments
  * log-store/                      with a custom log store, for any files that it keeps
+ * state-machines/                 the live files of state machines; rebuilt at each start
  * before-rejoin/                  a copy of the data of the last member that left and joined again
  * </pre>
  *
@@ -166,6 +168,9 @@ public final class DataDirectory implements AutoCloseable {
         if (disk.exists(directory)) {
             disk.delete(directory.resolve(IDENTITY));
             disk.syncDirectory(directory);
+            if (disk.exists(directory.resolve(LocalFiles.FOLDER))) {
+                LocalFiles.delete(directory.resolve(LocalFiles.FOLDER)); // it may hold the application's symbolic links
+            }
             DurableFiles.delete(disk, directory);
         }
     }

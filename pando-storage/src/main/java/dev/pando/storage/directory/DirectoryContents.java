@@ -6,6 +6,7 @@ import dev.pando.storage.custom.CustomLogOpener;
 import dev.pando.storage.internal.HostLayout;
 import dev.pando.storage.internal.LockFiles;
 import dev.pando.storage.internal.Remedies;
+import dev.pando.storage.snapshot.LocalFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -19,8 +20,13 @@ final class DirectoryContents {
     /**
      * Names allowed in an empty directory: leftovers of an earlier attempt, and what a file system puts in its root.
      */
-    private static final Set<String> EMPTY =
-            Set.of(LockFiles.LOCK, LockFiles.OWNER, NEW_IDENTITY, JournalBarrier.FILE_NAME, FolderCopy.LOST_AND_FOUND);
+    private static final Set<String> EMPTY = Set.of(
+            LockFiles.LOCK,
+            LockFiles.OWNER,
+            NEW_IDENTITY,
+            JournalBarrier.FILE_NAME,
+            LocalFiles.FOLDER,
+            FolderCopy.LOST_AND_FOUND);
 
     private DirectoryContents() {}
 

@@ -95,6 +95,11 @@ final class ReplicaDisk implements Disk {
     }
 
     @Override
+    public boolean link(Path existing, Path link) throws IOException {
+        return disk.link(existing, link);
+    }
+
+    @Override
     public void rename(Path from, Path to) throws IOException {
         changeName(from, to);
     }

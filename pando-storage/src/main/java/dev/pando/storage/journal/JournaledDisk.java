@@ -137,6 +137,11 @@ public final class JournaledDisk implements Disk, DeferredSync {
     }
 
     @Override
+    public boolean link(Path existing, Path link) throws IOException {
+        return disk.link(existing, link);
+    }
+
+    @Override
     public void rename(Path from, Path to) throws IOException {
         beforeNameChange(from);
         beforeNameChange(to);

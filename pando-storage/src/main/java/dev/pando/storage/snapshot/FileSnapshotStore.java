@@ -4,9 +4,11 @@ import dev.pando.core.SnapshotPoint;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
+import dev.pando.storage.LogStore;
 import dev.pando.storage.Notices;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.snapshot.format.Manifest;
 import dev.pando.storage.snapshot.format.SnapshotHeader;
 import dev.pando.storage.snapshot.format.SnapshotNames;
 import java.io.IOException;
@@ -21,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Stores a group's snapshots as files under {@code snapshots/}. See {@code docs/reference/storage-format.md}.
  *
  * <p>The methods beyond {@link SnapshotStore} serve the write-ahead log, which validates, installs and scrubs
- * snapshots.
+ * snapshots, and the state machines that have checkpoints.
  *
  * <p>Thread-safe, with two locks: first the monitor of {@link SnapshotDirectory}, then that of {@link CurrentSnapshot}.
  */
@@ -32,7 +34,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
 
     private final SnapshotDirectory directory;
     private final Notices notices;
-    private final CurrentSnapshot current = new CurrentSnapshot();
+    private final CurrentSnapshot current;
     private final SnapshotTransfers transfers;
     private final SnapshotQuarantine quarantine;
 
@@ -49,6 +51,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
 
     private FileSnapshotStore(SnapshotDirectory directory) throws IOException {
         this.directory = directory;
+        this.current = directory.current;
         this.notices = directory.options.notices();
         this.transfers = new SnapshotTransfers(directory, current);
         this.quarantine = new SnapshotQuarantine(directory, current, this::makeCurrent);
@@ -56,7 +59,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         List<SnapshotNames.Named> names = SnapshotDirectory.list(directory.disk, directory.folder);
         for (int i = names.size() - 1; i >= 0 && current.get() == null; i--) {
             try {
-                current.set(directory.read(names.get(i)));
+                directory.load(names.get(i));
             } catch (CorruptLogException e) {
                 notices.warn("{}", e.getMessage());
                 newestCorrupt =
@@ -124,15 +127,41 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     public void install(SnapshotPoint point) throws IOException {
         synchronized (directory) {
             if (!point.equals(written)) {
-                makeCurrent(transfers.install(point));
+                transfers.install(point, this::makeCurrent);
             }
             written = null;
         }
     }
 
     /** Like {@link #open}, but for verification: bypasses the page cache where possible. */
-    public @Nullable Reader openToCheck() throws IOException {
+    public @Nullable FileSnapshotReader openToCheck() throws IOException {
         return open(true);
+    }
+
+    // ---- checkpoints ----
+
+    /** Returns a log's snapshots. Every log keeps them in files, even a custom one. */
+    public static FileSnapshotStore of(LogStore log) {
+        return (FileSnapshotStore) log.snapshots();
+    }
+
+    /** Returns the size of the current snapshot with its checkpoint files; 0 if there is none. */
+    public long totalBytes() {
+        return directory.files.totalBytes();
+    }
+
+    /** Like {@link #totalBytes}, without the files that cost only a link. */
+    public long copiedBytes() {
+        return directory.files.copiedBytes();
+    }
+
+    /** Returns the latest corruption of an immutable file, even if it is repaired. A state machine may have shared it. */
+    public @Nullable CorruptLogException sharedCorruption() {
+        return directory.files.sharedCorruption();
+    }
+
+    CheckpointFiles files() {
+        return directory.files;
     }
 
     // ---- SnapshotStore ----
@@ -159,7 +188,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
 
     @Override
     public void checkAgain() throws IOException {
-        try (Reader reader = open()) {
+        try (FileSnapshotReader reader = open()) {
             if (reader != null) {
                 quarantine.recheck(reader);
             }
@@ -175,16 +204,21 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
 
     @Override
     public Writer create(SnapshotPoint point) throws IOException {
+        return create(point, false);
+    }
+
+    /** @param hasFiles whether at least one checkpoint will be added */
+    public FileSnapshotWriter create(SnapshotPoint point, boolean hasFiles) throws IOException {
         if (point.index() < 1 || point.term() < 1) {
             throw new IllegalArgumentException("A snapshot must cover at least one entry: " + point);
         }
         directory.create();
-        return new FileSnapshotWriter(directory, current, this::makeWrittenCurrent, point);
+        return new FileSnapshotWriter(directory, current, this::makeWrittenCurrent, point, hasFiles);
     }
 
-    private void makeWrittenCurrent(Snapshot snapshot) {
+    private void makeWrittenCurrent(Snapshot snapshot, Manifest manifest) {
         boolean isFirst = current.get() == null;
-        makeCurrent(snapshot);
+        makeCurrent(snapshot, manifest);
         written = isFirst ? snapshot.point() : null;
     }
 
@@ -194,17 +228,22 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     }
 
     @Override
-    public @Nullable Reader open() throws IOException {
+    public @Nullable FileSnapshotReader open() throws IOException {
         return open(false);
     }
 
-    private @Nullable Reader open(boolean bypassCache) throws IOException {
-        Snapshot snapshot = current.retain(directory::pathOf);
-        if (snapshot == null) {
-            return null;
+    private @Nullable FileSnapshotReader open(boolean bypassCache) throws IOException {
+        Snapshot snapshot;
+        CheckpointReader checkpoints;
+        synchronized (directory.files) {
+            snapshot = current.retain(directory::pathOf);
+            if (snapshot == null) {
+                return null;
+            }
+            checkpoints = new CheckpointReader(directory);
         }
         Path path = directory.pathOf(snapshot);
-        @Nullable Reader reader = null;
+        @Nullable FileSnapshotReader reader = null;
         try {
             // A failure to open does not imply that the file is corrupt.
             Disk.File file = directory.openSnapshots.open(snapshot, path, bypassCache);
@@ -214,8 +253,9 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
                         path,
                         file,
                         directory.group,
+                        checkpoints,
                         () -> current.markCorrupt(snapshot),
-                        () -> release(path));
+                        () -> release(path, checkpoints));
                 return reader;
             } finally {
                 if (reader == null) {
@@ -227,13 +267,14 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
             throw new CorruptLogException(path, 0, 0, "the file is missing.");
         } finally {
             if (reader == null) {
-                release(path);
+                release(path, checkpoints);
             }
         }
     }
 
     /** Unregisters a reader, and deletes its file if that has become obsolete. */
-    private void release(Path path) {
+    private void release(Path path, CheckpointReader checkpoints) {
+        directory.files.unpin(checkpoints);
         current.release(path);
         synchronized (directory) {
             if (!directory.isClosed()) {
@@ -247,8 +288,8 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     }
 
     /** Makes a snapshot current once it is durable under its final name. The caller holds the directory lock. */
-    private void makeCurrent(Snapshot snapshot) {
-        current.set(snapshot);
+    private void makeCurrent(Snapshot snapshot, Manifest manifest) {
+        directory.files.setCurrent(snapshot, manifest);
         written = null;
         try {
             deleteStale();

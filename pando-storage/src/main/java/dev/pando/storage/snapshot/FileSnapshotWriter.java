@@ -8,34 +8,44 @@ import dev.pando.storage.SnapshotStore.Snapshot;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.StorageFullException;
 import dev.pando.storage.internal.Failures;
+import dev.pando.storage.snapshot.format.Manifest;
 import dev.pando.storage.snapshot.format.SnapshotHeader;
 import dev.pando.storage.snapshot.format.SnapshotOutput;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes a local snapshot under a temporary name, and renames it once it is durable. One thread at a time uses it. */
-final class FileSnapshotWriter implements SnapshotStore.Writer {
+public final class FileSnapshotWriter implements SnapshotStore.Writer {
     private final SnapshotDirectory directory;
     private final CurrentSnapshot current;
-    private final Consumer<Snapshot> makeCurrent;
+    private final BiConsumer<Snapshot, Manifest> makeCurrent;
     private final SnapshotHeader header;
     private final Path path;
     private final SnapshotOutput output;
+    private final CheckpointImport files;
     private @Nullable IOException failure;
     private boolean done;
 
+    /** Whether the snapshot may have its final name despite a failure, so that its files must stay. */
+    private boolean isRenamed;
+
     /** @param makeCurrent called under the directory lock, once the snapshot is durable under its final name */
     FileSnapshotWriter(
-            SnapshotDirectory directory, CurrentSnapshot current, Consumer<Snapshot> makeCurrent, SnapshotPoint point)
+            SnapshotDirectory directory,
+            CurrentSnapshot current,
+            BiConsumer<Snapshot, Manifest> makeCurrent,
+            SnapshotPoint point,
+            boolean hasFiles)
             throws IOException {
         this.directory = directory;
         this.current = current;
         this.makeCurrent = makeCurrent;
         this.header =
-                new SnapshotHeader(directory.group, directory.options.random().nextLong(), point);
+                new SnapshotHeader(directory.group, directory.options.random().nextLong(), point, hasFiles);
         this.path = directory.unfinishedPath(point);
         try {
             Disk.File file = directory.disk.create(path);
@@ -48,6 +58,29 @@ final class FileSnapshotWriter implements SnapshotStore.Writer {
             }
         } catch (DiskFullException e) {
             throw new StorageFullException(directory.folder, header.encode().capacity(), e);
+        }
+        this.files = new CheckpointImport(directory, header.id());
+    }
+
+    /**
+     * Adds a completed checkpoint, whose directory may then be deleted.
+     *
+     * @throws CorruptLogException if a file that it shares with the current snapshot is corrupt
+     */
+    public void add(Checkpoint checkpoint, Runnable abortCheck) throws IOException {
+        checkUsable();
+        try {
+            files.add(checkpoint, abortCheck);
+        } catch (DiskFullException e) {
+            throw fail(e, 1);
+        }
+    }
+
+    void add(Manifest.Item item, InputStream content) throws IOException {
+        try {
+            files.add(item, content);
+        } catch (DiskFullException e) {
+            throw fail(e, 1);
         }
     }
 
@@ -83,7 +116,10 @@ final class FileSnapshotWriter implements SnapshotStore.Writer {
     public boolean finish() throws IOException {
         checkUsable();
         try {
-            output.finish();
+            if (header.hasFiles()) {
+                directory.disk.syncDirectory(directory.folder);
+            }
+            output.finish(files.manifest());
             output.close();
             return publish(new Snapshot(header.point(), header.id(), output.position()));
         } catch (StorageException e) {
@@ -101,9 +137,12 @@ final class FileSnapshotWriter implements SnapshotStore.Writer {
             long currentIndex = current.point().index();
             boolean newer = index > currentIndex || (index == currentIndex && current.isCorrupt());
             if (newer) {
+                files.checkNoNewCorruption();
+                isRenamed = true;
                 directory.renameDurably(path, directory.pathOf(snapshot));
                 done = true;
-                makeCurrent.accept(snapshot);
+                files.close();
+                makeCurrent.accept(snapshot, files.manifest());
             } else {
                 close();
             }
@@ -117,6 +156,10 @@ final class FileSnapshotWriter implements SnapshotStore.Writer {
             done = true;
             output.close();
             directory.deleteUnfinished(path);
+            if (!isRenamed) {
+                files.close();
+                directory.deleteUnusedFiles();
+            }
         }
     }
 }

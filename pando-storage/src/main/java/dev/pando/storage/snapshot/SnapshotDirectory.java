@@ -8,16 +8,19 @@ import dev.pando.storage.LogOptions;
 import dev.pando.storage.SnapshotStore.Snapshot;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.StorageFullException;
+import dev.pando.storage.snapshot.format.Manifest;
 import dev.pando.storage.snapshot.format.SnapshotHeader;
 import dev.pando.storage.snapshot.format.SnapshotInput;
 import dev.pando.storage.snapshot.format.SnapshotNames;
 import dev.pando.storage.snapshot.transfer.IncomingSnapshot;
 import dev.pando.storage.snapshot.transfer.TransferCheckpoint;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 
 /**
  * A group's {@code snapshots/} directory: lists, names, renames and deletes its files.
@@ -27,13 +30,15 @@ import java.util.concurrent.atomic.AtomicLong;
  * {@link IncomingSnapshot}.
  */
 final class SnapshotDirectory {
-    private static final int MAX_SYNC_BYTES = 4 << 20;
+    static final int MAX_SYNC_BYTES = 4 << 20;
 
     final Disk disk;
     final Path folder;
     final long group;
     final LogOptions options;
     final OpenSnapshots openSnapshots;
+    final CurrentSnapshot current = new CurrentSnapshot();
+    final CheckpointFiles files;
 
     private final AtomicLong unfinishedFiles = new AtomicLong();
     private boolean closed; // guarded by this
@@ -44,6 +49,7 @@ final class SnapshotDirectory {
         this.group = group;
         this.options = options;
         this.openSnapshots = new OpenSnapshots(disk, group);
+        this.files = new CheckpointFiles(disk, folder, current);
     }
 
     /** Lists the snapshot files, oldest first, since names sort by index. */
@@ -54,8 +60,8 @@ final class SnapshotDirectory {
                 .toList();
     }
 
-    /** Reads a snapshot file's header and checks its end marker, but not its content. */
-    Snapshot read(SnapshotNames.Named name) throws IOException {
+    /** Makes a stored snapshot current. Checks its header and its end, but not its content. */
+    void load(SnapshotNames.Named name) throws IOException {
         Path path = folder.resolve(name.name());
         if (name.isSetAside()) {
             throw new CorruptLogException(
@@ -66,8 +72,12 @@ final class SnapshotDirectory {
                 SnapshotHeader.Found found = SnapshotHeader.read(file, path, group);
                 SnapshotPoint point = found.header().point();
                 name.checkMatches(point, path);
-                SnapshotInput.checkNotTruncated(file, path, found);
-                return new Snapshot(point, found.header().id(), file.size());
+                if (!found.header().hasFiles()) {
+                    SnapshotInput.checkNotTruncated(file, path, found);
+                }
+                files.setCurrent(
+                        new Snapshot(point, found.header().id(), file.size()),
+                        Manifest.read(file, path, found.header()));
             } catch (IOException e) {
                 throw SnapshotInput.readFailure(path, e);
             }
@@ -132,6 +142,31 @@ final class SnapshotDirectory {
                 deleteListed(path);
             }
         }
+        deleteUnusedFiles();
+    }
+
+    synchronized void deleteUnusedFiles() throws IOException {
+        for (String name : closed ? List.<String>of() : disk.list(folder)) {
+            String id = SnapshotNames.checkpointFileId(name);
+            if (id != null && !files.isUsed(id)) {
+                deleteListed(folder.resolve(name));
+            }
+        }
+    }
+
+    /** Gives a received checkpoint file its final name, in place of any corrupt copy. */
+    synchronized void storeFile(Path received, Manifest.Item item, SnapshotPoint point) throws IOException {
+        checkOpen();
+        Path target = files.pathOf(item.id());
+        try {
+            disk.rename(received, target);
+        } catch (AccessDeniedException e) { // Windows cannot replace an open file
+            Path discarded = unfinishedPath(point);
+            disk.rename(target, discarded);
+            disk.rename(received, target);
+            disk.delete(discarded);
+        }
+        files.markVerified(item);
     }
 
     /** Deletes obsolete snapshots and leftovers of a crash at start-up, given the current snapshot's index. */
@@ -153,6 +188,13 @@ final class SnapshotDirectory {
                 deleteListed(folder.resolve(name));
             }
         }
+        if (isIncomingUseful || list(disk, folder).stream().anyMatch(corrupt -> corrupt.index() > index)) {
+            files.keepForRetry(names.stream()
+                    .map(SnapshotNames::checkpointFileId)
+                    .filter(Objects::nonNull)
+                    .collect(Collectors.toSet()));
+        }
+        deleteUnusedFiles();
     }
 
     /** Deletes a listed file. Windows also lists files that are deleted but still open, and denies access to them. */

@@ -7,12 +7,13 @@ import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.SnapshotStore.Snapshot;
 import dev.pando.storage.SnapshotStore.Transfer;
 import dev.pando.storage.StorageFullException;
+import dev.pando.storage.snapshot.format.Manifest;
 import dev.pando.storage.snapshot.format.SnapshotNames;
 import dev.pando.storage.snapshot.transfer.SnapshotReplacement;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * Handles a current snapshot that was found corrupt: re-reads it, replaces it, or renames it so that the next start
@@ -23,10 +24,11 @@ final class SnapshotQuarantine {
 
     private final SnapshotDirectory directory;
     private final CurrentSnapshot current;
-    private final Consumer<Snapshot> makeCurrent;
+    private final BiConsumer<Snapshot, Manifest> makeCurrent;
 
     /** @param makeCurrent called under the directory lock, once a replacement is durable under its final name */
-    SnapshotQuarantine(SnapshotDirectory directory, CurrentSnapshot current, Consumer<Snapshot> makeCurrent) {
+    SnapshotQuarantine(
+            SnapshotDirectory directory, CurrentSnapshot current, BiConsumer<Snapshot, Manifest> makeCurrent) {
         this.directory = directory;
         this.current = current;
         this.makeCurrent = makeCurrent;
@@ -38,15 +40,18 @@ final class SnapshotQuarantine {
      *
      * @throws CorruptLogException if the snapshot is still corrupt
      */
-    void recheck(SnapshotStore.Reader reader) throws IOException {
+    void recheck(FileSnapshotReader reader) throws IOException {
         ByteBuffer content = ByteBuffer.allocate(CHUNK_BYTES);
         while (reader.read(content.clear()) >= 0) {
             // reading verifies each chunk
         }
+        reader.checkpoints().verify(() -> {});
         Snapshot snapshot = reader.snapshot();
         try (Transfer copy = replace(snapshot)) {
-            while (copy.received() < snapshot.fileBytes()) {
-                copy.append(reader.piece(copy.received(), CHUNK_BYTES));
+            for (long left = snapshot.fileBytes(); left > 0; left = copy.nextRange()) {
+                for (; left > 0; left -= CHUNK_BYTES) {
+                    copy.append(reader.piece(copy.received(), (int) Math.min(left, CHUNK_BYTES)));
+                }
             }
             copy.complete();
         } catch (StorageFullException e) {
@@ -62,17 +67,20 @@ final class SnapshotQuarantine {
     /** See {@link SnapshotStore#replace}. */
     Transfer replace(Snapshot snapshot) throws IOException {
         directory.create();
-        return new SnapshotReplacement(
+        Path path = directory.unfinishedPath(snapshot.point());
+        Transfer head = new SnapshotReplacement(
                 directory.disk,
                 directory.group,
                 snapshot,
-                directory.unfinishedPath(snapshot.point()),
+                path,
                 directory.syncBytes(),
-                received -> replaceCurrent(snapshot, received),
-                directory::deleteUnfinished);
+                manifest -> replaceCurrent(snapshot, manifest, path),
+                () -> directory.deleteUnfinished(path));
+        return new TransferWithFiles(
+                directory, snapshot, head, path, head::close, id -> directory.unfinishedPath(snapshot.point()));
     }
 
-    private void replaceCurrent(Snapshot snapshot, Path received) throws IOException {
+    private void replaceCurrent(Snapshot snapshot, Manifest manifest, Path received) throws IOException {
         synchronized (directory) {
             directory.checkOpen();
             Snapshot corrupt = current.get();
@@ -88,7 +96,7 @@ final class SnapshotQuarantine {
                 // Durably, or the next start would treat the old file as the current snapshot.
                 directory.deleteDurably(corrupt);
             }
-            makeCurrent.accept(snapshot);
+            makeCurrent.accept(snapshot, manifest);
         }
     }
 

@@ -2,35 +2,62 @@ package dev.pando.storage.snapshot;
 
 import dev.pando.storage.Scrub;
 import dev.pando.storage.SnapshotStore;
+import dev.pando.storage.snapshot.format.Manifest;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.Iterator;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One scrub pass over a snapshot. Stops early if the snapshot is superseded, because an open reader keeps the file from
- * being deleted. Not thread-safe.
+ * One scrub pass over a snapshot. Leaves the snapshot file early if it is superseded, because an open reader keeps it
+ * from being deleted. Then reads the checkpoint files that are still current. Not thread-safe.
  */
 public final class SnapshotScrub implements Scrub {
     private static final int CHUNK_BYTES = 256 << 10;
 
-    private final SnapshotStore snapshots;
+    private final FileSnapshotStore snapshots;
     private final SnapshotStore.Reader reader;
     private final ByteBuffer content = ByteBuffer.allocate(64 << 10);
 
-    private SnapshotScrub(SnapshotStore snapshots, SnapshotStore.Reader reader) {
+    private final Iterator<Manifest.Item> files;
+    private boolean isContentRead;
+    private InputStream file = InputStream.nullInputStream();
+
+    private SnapshotScrub(FileSnapshotStore snapshots, FileSnapshotReader reader) {
+        this.files = reader.checkpoints().manifest.files().iterator();
         this.snapshots = snapshots;
         this.reader = reader;
     }
 
     /** Starts verifying the current snapshot. Returns null if there is none. */
     public static @Nullable Scrub open(FileSnapshotStore snapshots) throws IOException {
-        SnapshotStore.Reader reader = snapshots.openToCheck();
+        FileSnapshotReader reader = snapshots.openToCheck();
         return reader == null ? null : new SnapshotScrub(snapshots, reader);
     }
 
     @Override
     public long next() throws IOException {
+        long bytes = isContentRead ? 0 : nextOfContent();
+        if (bytes > 0) {
+            return bytes;
+        }
+        isContentRead = true;
+        reader.close();
+        bytes = file.read(content.array());
+        while (bytes <= 0 && files.hasNext()) {
+            Manifest.Item item = files.next();
+            if (snapshots.files().isCurrent(item)) {
+                file.close();
+                file = snapshots.files().open(item, true);
+                bytes = file.read(content.array());
+            }
+        }
+        return Math.max(0, bytes);
+    }
+
+    private long nextOfContent() throws IOException {
         long bytes = 0;
         int more = 0;
         while (bytes < CHUNK_BYTES && more >= 0 && Objects.equals(snapshots.current(), reader.snapshot())) {
@@ -42,6 +69,8 @@ public final class SnapshotScrub implements Scrub {
 
     @Override
     public void close() throws IOException {
-        reader.close();
+        try (reader) {
+            file.close();
+        }
     }
 }

@@ -7,9 +7,13 @@ import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.SnapshotStore.Snapshot;
 import dev.pando.storage.SnapshotStore.Transfer;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.snapshot.format.Manifest;
+import dev.pando.storage.snapshot.format.SnapshotNames;
 import dev.pando.storage.snapshot.transfer.IncomingSnapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +24,9 @@ final class SnapshotTransfers {
     private final SnapshotDirectory directory;
     private final CurrentSnapshot current;
     private @Nullable IncomingSnapshot incoming;
+
+    /** Wraps {@link #incoming}, and is null whenever that is. */
+    private @Nullable TransferWithFiles transfer;
 
     /** The only handle that may write to {@link #incoming}. */
     private @Nullable Handle handle;
@@ -42,7 +49,7 @@ final class SnapshotTransfers {
                 partial =
                         IncomingSnapshot.resume(disk, directory.folder, directory.group, snapshot, syncBytes, notices);
             } else if (!partial.isUsable() || !partial.snapshot().equals(snapshot)) {
-                incoming = null;
+                forget();
                 partial.discard();
                 partial = null;
             }
@@ -50,7 +57,16 @@ final class SnapshotTransfers {
                 partial = IncomingSnapshot.begin(disk, directory.folder, directory.group, snapshot, syncBytes);
             }
             incoming = partial;
-            handle = new Handle(partial);
+            if (transfer == null) {
+                transfer = new TransferWithFiles(
+                        directory,
+                        snapshot,
+                        partial,
+                        directory.folder.resolve(SnapshotNames.INCOMING),
+                        partial::discard,
+                        id -> SnapshotNames.partialCheckpointFile(directory.folder, id));
+            }
+            handle = new Handle(transfer);
             return handle;
         }
     }
@@ -72,11 +88,21 @@ final class SnapshotTransfers {
     }
 
     /** Durably gives the received snapshot its final name. The caller holds the lock. */
-    Snapshot install(SnapshotPoint point) throws IOException {
+    void install(SnapshotPoint point, BiConsumer<Snapshot, Manifest> makeCurrent) throws IOException {
         IncomingSnapshot received = installable(point);
         received.install(directory.pathOf(received.snapshot()));
+        Manifest manifest = Objects.requireNonNull(transfer).manifest();
+        forget();
+        makeCurrent.accept(received.snapshot(), manifest);
+    }
+
+    private void forget() throws IOException {
+        TransferWithFiles ended = transfer;
         incoming = null;
-        return received.snapshot();
+        transfer = null;
+        if (ended != null) {
+            ended.close();
+        }
     }
 
     /** Discards an idle transfer that the current snapshot has made obsolete. The caller holds the lock. */
@@ -85,7 +111,7 @@ final class SnapshotTransfers {
         if (received != null
                 && handle == null
                 && received.snapshot().point().index() <= current.point().index()) {
-            incoming = null;
+            forget();
             received.discard();
         }
     }
@@ -93,16 +119,16 @@ final class SnapshotTransfers {
     /** Closes the transfer, keeping its data for the next start. The caller holds the lock. */
     void close() throws IOException {
         handle = null;
-        if (incoming != null) {
-            incoming.close();
+        if (transfer != null) {
+            transfer.close();
         }
     }
 
     /** The caller's handle to a transfer. Rejects calls once superseded, so that two never write to the same file. */
     private final class Handle implements Transfer {
-        private final IncomingSnapshot target;
+        private final Transfer target;
 
-        Handle(IncomingSnapshot target) {
+        Handle(Transfer target) {
             this.target = target;
         }
 
@@ -123,6 +149,12 @@ final class SnapshotTransfers {
         public void append(ByteBuffer chunk) throws IOException {
             checkNotSuperseded();
             target.append(chunk);
+        }
+
+        @Override
+        public long nextRange() throws IOException {
+            checkNotSuperseded();
+            return target.nextRange();
         }
 
         @Override

@@ -1,17 +1,23 @@
 package dev.pando.storage.snapshot;
 
+import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.Finding;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.SurveyedFile;
+import dev.pando.storage.snapshot.format.CheckpointInput;
+import dev.pando.storage.snapshot.format.Manifest;
 import dev.pando.storage.snapshot.format.SnapshotHeader;
 import dev.pando.storage.snapshot.format.SnapshotInput;
 import dev.pando.storage.snapshot.format.SnapshotNames;
 import dev.pando.storage.snapshot.transfer.TransferCheckpoint;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Verifies all snapshot files of one Raft group of a stopped member by reading each to its end. Changes nothing on
@@ -24,6 +30,9 @@ public final class SnapshotVerifier {
     private final List<SurveyedFile> files = new ArrayList<>();
     private long coveredUpTo;
 
+    /** The findings for each checkpoint file that a snapshot lists. */
+    private final Map<Path, SurveyedFile> listed = new TreeMap<>();
+
     private SnapshotVerifier(Disk disk, Path folder, long group) {
         this.disk = disk;
         this.folder = folder;
@@ -32,8 +41,18 @@ public final class SnapshotVerifier {
 
     public static SnapshotVerifier of(Disk disk, Path groupFolder, long group) throws IOException {
         SnapshotVerifier verifier = new SnapshotVerifier(disk, SnapshotNames.folder(groupFolder), group);
-        for (String name : disk.list(verifier.folder)) {
-            verifier.read(name);
+        List<String> names = disk.list(verifier.folder);
+        for (String name : names) {
+            if (SnapshotNames.checkpointFileId(name) == null) {
+                verifier.read(name);
+            }
+        }
+        verifier.files.addAll(verifier.listed.values());
+        for (String name : names) {
+            if (SnapshotNames.checkpointFileId(name) != null
+                    && !verifier.listed.containsKey(verifier.folder.resolve(name))) {
+                verifier.read(name);
+            }
         }
         return verifier;
     }
@@ -53,7 +72,9 @@ public final class SnapshotVerifier {
             } else if (!name.equals(SnapshotNames.INCOMING)) {
                 String note = SnapshotNames.isUnfinished(name)
                         ? "the snapshot was never finished; the next start deletes it."
-                        : "this file does not belong to Pando.";
+                        : SnapshotNames.checkpointFileId(name) != null
+                                ? "no intact snapshot lists this checkpoint file; the member deletes it unless a transfer needs it."
+                                : "this file does not belong to Pando.";
                 files.add(new SurveyedFile(path, file.size(), "unused data", List.of(Finding.note(path, 0, 0, note))));
             }
         }
@@ -64,7 +85,14 @@ public final class SnapshotVerifier {
             SnapshotHeader.Found found = SnapshotHeader.read(file, path, group);
             name.checkMatches(found.header().point(), path);
             SnapshotInput.verify(file, path, found, file.size());
-            if (name.isSetAside()) {
+            boolean isObsolete =
+                    SnapshotDirectory.list(disk, folder).stream().anyMatch(other -> other.index() > name.index());
+            Manifest manifest = Manifest.read(file, path, found.header());
+            // An obsolete snapshot's files may be deleted already. A corrupt one has its own finding.
+            boolean hasItsFiles = isObsolete || areIntact(manifest);
+            if (name.isSetAside() && !hasItsFiles) {
+                return List.of();
+            } else if (name.isSetAside()) {
                 Path original = SnapshotNames.snapshot(folder, name.index(), name.term());
                 return List.of(Finding.note(
                         path,
@@ -78,6 +106,22 @@ public final class SnapshotVerifier {
         } catch (StorageException e) {
             return List.of(Finding.of(e, path));
         }
+    }
+
+    private boolean areIntact(Manifest manifest) throws IOException {
+        boolean areIntact = true;
+        for (Manifest.Item item : manifest.files()) {
+            Path path = SnapshotNames.checkpointFile(folder, item.id());
+            List<Finding> findings = List.of();
+            try (CheckpointInput in = new CheckpointInput(disk, folder, item, false, corruption -> {})) {
+                in.copyTo(OutputStream.nullOutputStream(), () -> {});
+            } catch (CorruptLogException e) {
+                findings = List.of(Finding.of(e, path));
+                areIntact = false;
+            }
+            listed.put(path, new SurveyedFile(path, item.bytes(), "checkpoint file " + item.path(), findings));
+        }
+        return areIntact;
     }
 
     private SurveyedFile incoming(Disk.File file, Path path) throws IOException {
@@ -98,7 +142,7 @@ public final class SnapshotVerifier {
         return List.copyOf(files);
     }
 
-    /** Returns the index of the newest intact snapshot; 0 if there is none. */
+    /** Returns the index of the newest intact snapshot file; 0 if there is none. */
     public long coveredUpTo() {
         return coveredUpTo;
     }

@@ -32,11 +32,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logs that append, vote and roll concurrently with commits and checkpoints, on real threads and files. */
+@Tag("slow")
 class JournalOnFileDiskTest {
     private static final int LOGS = Boolean.getBoolean("pando.quick") ? 4 : 12;
     private static final int WRITES = 120;

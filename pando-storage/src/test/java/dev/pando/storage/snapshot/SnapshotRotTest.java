@@ -145,14 +145,14 @@ class SnapshotRotTest {
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("contains the snapshot of entry 5");
         byte[] newer = made.file();
-        ByteBuffer header = ByteBuffer.wrap(newer).putInt(8, 2);
+        ByteBuffer header = ByteBuffer.wrap(newer).putInt(8, 3);
         CRC32C crc = new CRC32C();
         crc.update(header.slice(0, 16));
         crc.update(header.slice(20, header.getInt(12) - 20));
         header.putInt(16, (int) crc.getValue());
         assertThatThrownBy(() -> FileSnapshotStore.find(holding(newer), GROUP, 7, OPTIONS))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining(FILE + " has format version 2")
+                .hasMessageContaining(FILE + " has format version 3")
                 .hasMessageContaining("newer version of Pando");
     }
 

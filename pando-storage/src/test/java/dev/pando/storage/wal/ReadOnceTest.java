@@ -164,4 +164,22 @@ class ReadOnceTest {
             }
         }
     }
+
+    @Test
+    void directReadOfSmallEntriesReadsNoSpanThatItMustDiscard() throws IOException {
+        MemoryDisk cache = new MemoryDisk();
+        try (LogStore store = Damage.create(cache, Damage.options().withSegmentBytes(SEGMENT_BYTES), format)) {
+            store.write(List.of(term(1, null), append(entries(1, 30_000, 1, 50))));
+        }
+        CachedDisk disk = new CachedDisk(cache, SegmentNames.log(Damage.LOG, 2), 110_000);
+        try (LogStore store = Damage.open(disk)) {
+            long before = disk.uncachedBytes();
+
+            List<LogEntry> read = store.readOnce(1, Long.MAX_VALUE, 512 << 10);
+
+            long stored = (long) read.size()
+                    * format.encoding().storedBytesInRun(read.get(0).length());
+            assertThat(disk.uncachedBytes() - before).isBetween(stored, stored * 105 / 100);
+        }
+    }
 }

@@ -65,6 +65,8 @@ public final class MemoryDisk implements Disk {
     private long flipReadAt = Long.MAX_VALUE;
     private @Nullable Path failed;
     private @Nullable String tornSuffix;
+    private @Nullable String fatalSuffix;
+    private long operationsAfterFatalFile;
 
     /** Creates an empty disk with a fixed seed. */
     public MemoryDisk() {
@@ -169,6 +171,12 @@ public final class MemoryDisk implements Disk {
         tornSuffix = suffix;
     }
 
+    /** Like {@link #dieAtOperation}, counted from the next creation of a file with this suffix, in any process. */
+    public synchronized void dieAfterCreating(String suffix, long n) {
+        fatalSuffix = suffix;
+        operationsAfterFatalFile = n;
+    }
+
     /** Returns whether the fault scheduled by {@link #dieAtOperation} has occurred. */
     public synchronized boolean isDead() {
         return dead;
@@ -226,6 +234,7 @@ public final class MemoryDisk implements Disk {
 
     /** Cancels all scheduled faults that have not occurred yet, and removes the capacity limit. */
     public synchronized void recover() {
+        fatalSuffix = null;
         dieAt = Long.MAX_VALUE;
         tornSuffix = null;
         failWriteAt = Long.MAX_VALUE;
@@ -363,6 +372,10 @@ public final class MemoryDisk implements Disk {
         handles.checkNotDeletePending(path);
         if (names.containsKey(path)) {
             throw new FileAlreadyExistsException(path.toString());
+        }
+        if (fatalSuffix != null && path.toString().endsWith(fatalSuffix)) {
+            fatalSuffix = null;
+            dieAtOperation(operationsAfterFatalFile);
         }
         MemoryFile file = new MemoryFile();
         names.put(path, file);

@@ -128,7 +128,7 @@ public final class Cluster implements Machine.Owner, FaultTargets {
         this.onViolation = onViolation;
         this.administration = new AdminOperations(this, history, world::nowNanos, onViolation);
         this.quorumGuard = new QuorumGuard(this, history);
-        this.disks = new DiskFaultTracker(history);
+        this.disks = new DiskFaultTracker(history, reached);
         this.versions = new Versions(olderPerMille, world.newRandom("versions of starts"));
     }
 

@@ -1,6 +1,8 @@
 package dev.pando.testkit.cluster;
 
 import dev.pando.testkit.history.ClusterHistory;
+import dev.pando.testkit.situation.Situation;
+import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.world.Machine;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -11,6 +13,7 @@ import java.util.Set;
 /** Tracks injected disk faults, in order to decide whether they explain a member's failure. */
 public final class DiskFaultTracker {
     private final ClusterHistory history;
+    private final SituationCounter reached;
 
     /**
      * Machines with a failing or full disk since their member last started successfully. The member may stop, and is
@@ -37,7 +40,8 @@ public final class DiskFaultTracker {
     /** When each disk failure was first observed. */
     private final Map<Machine, Long> failedSince = new HashMap<>();
 
-    DiskFaultTracker(ClusterHistory history) {
+    DiskFaultTracker(ClusterHistory history, SituationCounter reached) {
+        this.reached = reached;
         this.history = history;
     }
 
@@ -65,7 +69,9 @@ public final class DiskFaultTracker {
         history.suspect(machine);
         everCorrupted.add(machine);
         corruptionCounts.merge(machine, 1, Integer::sum);
-        if (file.toString().endsWith(".snapshot")) {
+        boolean isCheckpointFile = file.toString().endsWith(".file");
+        reached.reachedIf(isCheckpointFile, Situation.CHECKPOINT_FILE_CORRUPTED);
+        if (isCheckpointFile || file.toString().endsWith(".snapshot")) {
             corruptSnapshots.computeIfAbsent(machine, m -> new HashSet<>()).add(file);
         } else {
             onlySnapshotsCorrupt.remove(machine);
@@ -80,7 +86,7 @@ public final class DiskFaultTracker {
      * Returns whether the machine ever had corruption. A crash can bring back an obsolete corrupt file that had been
      * deleted.
      */
-    boolean wasCorrupted(Machine machine) {
+    public boolean wasCorrupted(Machine machine) {
         return everCorrupted.contains(machine);
     }
 

@@ -3,6 +3,7 @@ package dev.pando.testkit.fault;
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.cluster.Cluster;
 import dev.pando.testkit.history.ClusterHistory;
+import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.world.World;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,6 @@ public final class ClusterFaults extends Faults {
      *
      * @param mistakes null if the run tests an application, which makes its own mistakes
      * @param largeWrites makes the workload's next write this many bytes long
-     * @param areClocksReliable whether clocks must stay accurate enough for leases
      */
     public ClusterFaults(
             World world,
@@ -30,8 +30,8 @@ public final class ClusterFaults extends Faults {
             FaultListener listener,
             @Nullable MistakeFaults mistakes,
             IntConsumer largeWrites,
-            boolean areClocksReliable) {
-        super(world, cluster, listener, largeWrites, areClocksReliable);
+            Plan.Workload workload) {
+        super(world, cluster, listener, largeWrites, workload);
         this.cluster = cluster;
         history.add(processes);
         corruption = new CorruptionFaults(cluster, history, processes, listener);

@@ -11,6 +11,7 @@ import dev.pando.testkit.world.SeededRandom;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -72,6 +73,8 @@ final class CorruptionFaults {
             if (place.file().toString().endsWith(".log") && injection.random().nextInt(3) == 0) {
                 corruptSnapshotToo(injection, victim);
             }
+        } catch (NoSuchFileException e) {
+            // The crash has lost the file of an unfinished checkpoint.
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -149,9 +152,24 @@ final class CorruptionFaults {
     }
 
     private @Nullable Place place(Injection injection, Machine victim) {
+        Place file = checkpointFile(injection.random(), victim, Path.of("/"));
+        if (file != null) {
+            return file;
+        }
         Place snapshot =
                 injection.kind() == FaultKind.BIT_ROT && injection.random().nextInt(4) == 0 ? snapshot(victim) : null;
         return snapshot == null ? entry(injection, victim) : snapshot;
+    }
+
+    /** Returns one of the checkpoint files under a directory in half of the calls, and otherwise null. */
+    static @Nullable Place checkpointFile(SeededRandom random, Machine victim, Path directory) {
+        List<Place> files = victim.disk().files().entrySet().stream()
+                .map(file -> new Place(file.getKey(), file.getValue().length))
+                .filter(place -> place.file().startsWith(directory)
+                        && place.file().toString().endsWith(".file")
+                        && place.bytes() > 0)
+                .toList();
+        return files.isEmpty() || random.nextBoolean() ? null : random.oneOf(files);
     }
 
     /** Returns the current snapshot file, or null. */

@@ -2,6 +2,7 @@ package dev.pando.testkit.fault;
 
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.cluster.FaultTargets;
+import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.plan.PlannedFault;
 import dev.pando.testkit.world.Machine;
 import dev.pando.testkit.world.SeededRandom;
@@ -31,16 +32,11 @@ public abstract sealed class Faults permits ClusterFaults, HostFaults {
     private final SeededRandom random;
     private boolean isOver;
 
-    Faults(
-            World world,
-            FaultTargets targets,
-            FaultListener listener,
-            IntConsumer largeWrites,
-            boolean areClocksReliable) {
+    Faults(World world, FaultTargets targets, FaultListener listener, IntConsumer largeWrites, Plan.Workload workload) {
         this.world = world;
         this.targets = targets;
         network = new NetworkFaults(world, targets, listener, largeWrites);
-        processes = new ProcessFaults(world, targets, listener, () -> isOver, areClocksReliable);
+        processes = new ProcessFaults(world, targets, listener, () -> isOver, workload);
         disks = new DiskFaults(world, targets, listener);
         random = world.newRandom("who comes back");
     }

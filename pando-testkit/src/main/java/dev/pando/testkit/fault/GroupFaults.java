@@ -122,6 +122,10 @@ final class GroupFaults {
         Path directory = host.replicaDir(group.name());
         LogEntry entry = markedEntry(group, host, random, Integer.MAX_VALUE);
         Supplier<@Nullable Place> target = () -> {
+            Place file = CorruptionFaults.checkpointFile(random, host.machine(), directory);
+            if (file != null) {
+                return file;
+            }
             List<Map.Entry<Path, byte[]>> snapshots = files(host, directory, ".snapshot");
             if (prefersSnapshot && !snapshots.isEmpty()) {
                 Map.Entry<Path, byte[]> latest = snapshots.get(snapshots.size() - 1);

@@ -4,6 +4,7 @@ import dev.pando.testkit.history.Observer;
 import dev.pando.testkit.hosts.HostSupervisor;
 import dev.pando.testkit.hosts.SimulatedHost;
 import dev.pando.testkit.hosts.SimulatedHosts;
+import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.workload.GroupLoads;
 import dev.pando.testkit.world.Machine;
 import java.util.List;
@@ -20,14 +21,13 @@ public final class HostFaults extends Faults {
     private final FaultListener listener;
     private final GroupFaults groups;
 
-    /** @param areClocksReliable whether clocks must stay accurate enough for leases */
     public HostFaults(
             SimulatedHosts hosts,
             HostSupervisor supervisor,
             GroupLoads loads,
             FaultListener listener,
-            boolean areClocksReliable) {
-        super(hosts.world(), supervisor, listener, loads::enlargeNextWrite, areClocksReliable);
+            Plan.Workload workload) {
+        super(hosts.world(), supervisor, listener, loads::enlargeNextWrite, workload);
         this.hosts = hosts;
         this.supervisor = supervisor;
         this.listener = listener;

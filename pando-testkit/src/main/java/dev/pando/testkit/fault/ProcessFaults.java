@@ -5,6 +5,7 @@ import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.cluster.FaultTargets;
 import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.history.Observer;
+import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.world.Machine;
 import dev.pando.testkit.world.World;
 import java.util.ArrayDeque;
@@ -29,6 +30,8 @@ final class ProcessFaults implements Observer {
     private final FaultListener listener;
     private final BooleanSupplier isOver;
 
+    private final boolean hasFiles;
+    /** Whether clocks must stay accurate enough for leases: no jumps, and only slight drift. */
     private final boolean areClocksReliable;
 
     /** Faults that are waiting for a snapshot installation. */
@@ -36,21 +39,19 @@ final class ProcessFaults implements Observer {
 
     /** The number of disk operations in a snapshot installation. */
     private static final int INSTALL_OPERATIONS = 12;
+    /** About the number of disk operations that store the files of a checkpoint. */
+    private static final int CHECKPOINT_OPERATIONS = 30;
 
     /**
      * Creates the injector.
      *
      * @param isOver whether fault injection has ended
-     * @param areClocksReliable whether clocks must stay accurate enough for leases: no jumps, and only slight drift
      */
     ProcessFaults(
-            World world,
-            FaultTargets targets,
-            FaultListener listener,
-            BooleanSupplier isOver,
-            boolean areClocksReliable) {
+            World world, FaultTargets targets, FaultListener listener, BooleanSupplier isOver, Plan.Workload workload) {
         this.isOver = isOver;
-        this.areClocksReliable = areClocksReliable;
+        this.areClocksReliable = workload.readsByLease();
+        this.hasFiles = workload.hasFiles();
         this.world = world;
         this.targets = targets;
         this.listener = listener;
@@ -71,7 +72,7 @@ final class ProcessFaults implements Observer {
     }
 
     boolean inject(Injection injection) {
-        if (injection.kind() == FaultKind.CRASH_IN_INSTALL) {
+        if (injection.kind() == FaultKind.CRASH_IN_INSTALL && !aimsAtFiles(injection)) {
             return atInstalls.add(injection);
         }
         boolean mayBeClient = injection.kind() == FaultKind.PAUSE || injection.kind() == FaultKind.SLOW_PROCESSOR;
@@ -80,8 +81,19 @@ final class ProcessFaults implements Observer {
             return false;
         }
         switch (injection.kind()) {
-            case CRASH -> crash(injection, victim);
+            case CRASH -> {
+                if (aimsAtFiles(injection)) {
+                    victim.stallSnapshotsFor(injection.lastsNanos()); // so that a checkpoint waits for its task
+                    crashAfter(injection.lastsNanos(), injection, () -> victim);
+                } else {
+                    crash(injection, victim);
+                }
+            }
             case CRASH_IN_WRITE -> crashInWrite(injection, victim);
+            case CRASH_IN_INSTALL -> {
+                crash(injection, victim); // so that it falls behind
+                crashAfterCreating(".file-part", injection, victim);
+            }
             case KILL -> {
                 listener.happened(victim, "is killed");
                 victim.kill();
@@ -128,9 +140,22 @@ final class ProcessFaults implements Observer {
 
     /** Crashes the machine at one of its next disk operations, which may be left half done. */
     private void crashInWrite(Injection injection, Machine victim) {
-        victim.disk().dieAtOperation(1 + injection.random().nextInt(8));
-        listener.happened(victim, "will crash in a write");
+        if (aimsAtFiles(injection)) {
+            crashAfterCreating(".file", injection, victim);
+        } else {
+            victim.disk().dieAtOperation(1 + injection.random().nextInt(8));
+            listener.happened(victim, "will crash in a write");
+        }
         scheduleRestart(injection, victim);
+    }
+
+    private boolean aimsAtFiles(Injection injection) {
+        return hasFiles && injection.random().nextBoolean();
+    }
+
+    private void crashAfterCreating(String suffix, Injection injection, Machine victim) {
+        victim.disk().dieAfterCreating(suffix, injection.random().skewed(1, CHECKPOINT_OPERATIONS));
+        listener.happened(victim, "will crash after it creates a " + suffix);
     }
 
     private void blackout(Injection injection) {

@@ -25,16 +25,18 @@ final class Audit<C, R> {
 
     private final Subject<C, R> subject;
     private final List<Step> steps;
-    private final Bystander bystander;
+    /** See {@link Bystander#changes}. */
+    private final String sharedChanges;
+
     private final Replay<C, R> replay;
 
     /** Started when the reference had applied the last step. */
     private final WallClock clock;
 
-    Audit(Subject<C, R> subject, List<Step> steps, Bystander bystander) {
+    Audit(Subject<C, R> subject, List<Step> steps, String sharedChanges) {
         this.subject = subject;
         this.steps = steps;
-        this.bystander = bystander;
+        this.sharedChanges = sharedChanges;
         this.replay = new Replay<>(subject, steps, false);
         this.clock = new WallClock();
     }
@@ -43,8 +45,13 @@ final class Audit<C, R> {
     void check() {
         clock.awaitAnotherMillisecond();
         for (Variation variation : Variation.values()) {
-            boolean needsQueries = variation == Variation.NO_QUERIES || variation == Variation.QUERIES_TWICE;
-            if (!needsQueries || subject.queries().hasGenerator()) {
+            boolean applies =
+                    switch (variation) {
+                        case NO_QUERIES, QUERIES_TWICE -> subject.queries().hasGenerator();
+                        case LATE_READS -> subject.readsConcurrently();
+                        default -> true;
+                    };
+            if (applies) {
                 check(variation);
             }
         }
@@ -52,7 +59,7 @@ final class Audit<C, R> {
         if (failure != null) {
             throw failure;
         }
-        if (!subject.queries().hasGenerator()) {
+        if (!subject.queries().hasGenerator() && !subject.hasDirectory()) {
             checkWithCommandsAsQueries();
         }
     }
@@ -68,8 +75,9 @@ final class Audit<C, R> {
         if (found == null) {
             return;
         }
-        // A late view needs the steps after its own to differ.
-        int end = variation == Variation.LATE_VIEWS ? steps.size() : found.position() + 1;
+        // A late view or read needs the steps after its own to differ.
+        boolean isLate = variation == Variation.LATE_VIEWS || variation == Variation.LATE_READS;
+        int end = isLate ? steps.size() : found.position() + 1;
         Replay<C, R> detailed = new Replay<>(subject, steps.subList(0, end), true);
         WallClock detailedClock = new WallClock();
         detailedClock.awaitAnotherMillisecond();
@@ -83,7 +91,7 @@ final class Audit<C, R> {
             detailedClock.awaitAnotherSecond();
             first = Objects.requireNonNullElse(earliestUnprovoked(detailed, first.position()), first);
         }
-        throw violation(Check.DIVERGENCE, first, bystander.changes());
+        throw violation(Check.DIVERGENCE, first, sharedChanges);
     }
 
     /** Returns the earliest difference before {@code end} among instances that are all treated alike, or null. */
@@ -99,8 +107,14 @@ final class Audit<C, R> {
     private Violation explain(Variation variation, Mismatch mismatch) {
         return switch (variation) {
             case NONE -> violation(Check.DIVERGENCE, mismatch, "");
-            case LATE_VIEWS -> violation(Check.MUTABLE_VIEW, mismatch, "");
-            case RESTORES -> explainRestore(mismatch);
+            case LATE_VIEWS ->
+                violation(subject.hasDirectory() ? Check.LATE_CHECKPOINT : Check.MUTABLE_VIEW, mismatch, "");
+            case RESTORES ->
+                subject.hasDirectory()
+                        ? violation(Check.INCOMPLETE_CHECKPOINT, mismatch, "")
+                        : explainRestore(mismatch);
+            case LONG_BATCHES -> violation(Check.BATCHES, mismatch, "");
+            case LATE_READS -> violation(Check.UNPINNED_READ, mismatch, "");
             case NO_QUERIES, QUERIES_TWICE -> violation(Check.MUTATING_QUERY, mismatch, firstMutatingQuery(mismatch));
         };
     }

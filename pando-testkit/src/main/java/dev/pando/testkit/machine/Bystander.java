@@ -11,7 +11,7 @@ final class Bystander {
     Bystander(Subject<?, ?> subject) {
         instance = subject.create();
         initialSnapshot = snapshot();
-        initialFields = Fields.withStatic(instance.machine());
+        initialFields = subject.hasDirectory() ? Fields.NONE : Fields.withStatic(instance.machine());
     }
 
     /** Describes the fields that have changed, or returns an empty string. They may be harmless, such as metrics. */

@@ -14,6 +14,18 @@ enum Check {
     INCOMPLETE_SNAPSHOT(
             "IncompleteSnapshot", "Write the whole state in snapshot() or view(), and read all of it in restore()."),
     MUTABLE_VIEW("MutableView", "Copy the state in view(), or let the view refer only to immutable data."),
+    INCOMPLETE_CHECKPOINT(
+            "IncompleteSnapshot",
+            "Put the whole state into each checkpoint or snapshot, including what is only in memory, and load all"
+                    + " of it in the factory or in restore()."),
+    LATE_CHECKPOINT(
+            "MutableView",
+            "Fix the state before checkpoint() or view() returns: commands continue while the copy is written."),
+    CHANGED_FILE("MutableView", "Copy a file that changes, and do not declare it immutable."),
+    BATCHES(
+            "BatchDependence",
+            "Let apply() see the writes that it has buffered, and let endBatch() do nothing but store them."),
+    UNPINNED_READ("UnpinnedRead", "Pin a version of the state in beginRead(), and read only that version in run()."),
     MUTATING_QUERY("MutatingQuery", "Change the state only in apply() and onDeadline()."),
     SHARED_STATE("SharedState", "Let the factory create a new instance with its own state on every call."),
     THROWS(
@@ -21,6 +33,8 @@ enum Check {
             "A member would halt. Return a result for every command, or throw CommandRejectedException from apply()."),
     FACTORY("FactoryFailed", "Let the factory return a new state machine on every call."),
     SNAPSHOT("SnapshotFailed", "Make snapshot() or view() work in every state."),
+    CHECKPOINT("SnapshotFailed", "Make checkpoint() and its task work in every state."),
+    LIFECYCLE("StateMachineThrew", "Make that method work in every state."),
     RESTORE("RestoreFailed", "Make restore() read exactly what snapshot() or view() writes."),
     CODEC("CodecFailed", "Make decode() return a value equal to the one given to encode()."),
     CHECKSUM("CodecFailed", "Override Codec.resultChecksum, so that equal results have equal checksums."),
@@ -55,6 +69,18 @@ enum Check {
             throw violation(subject.get() + " returned null.");
         }
         return value;
+    }
+
+    interface Action {
+        void run() throws Exception;
+    }
+
+    /** Like {@link #call}, for a method without a result. */
+    void run(String method, Action code) {
+        call(() -> method, () -> {
+            code.run();
+            return true;
+        });
     }
 
     /** Rethrows a failure that is not the application's, or that has been reported already. */

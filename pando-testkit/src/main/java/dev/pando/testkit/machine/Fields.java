@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 record Fields(Map<String, String> texts) {
 
+    static final Fields NONE = new Fields(Map.of());
+
     /** Reads the instance fields. */
     static Fields of(Object machine) {
         return read(machine, false, false);

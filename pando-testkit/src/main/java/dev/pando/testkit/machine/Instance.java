@@ -1,12 +1,22 @@
 package dev.pando.testkit.machine;
 
 import dev.pando.CommandContext;
+import dev.pando.ConcurrentQueryable;
+import dev.pando.FileStateMachine;
 import dev.pando.StateMachine;
+import dev.pando.testkit.world.TemporaryDirectory;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One instance of the application's state machine, called with encoded values as a member would call it. The parameters
@@ -15,9 +25,13 @@ import java.util.function.Supplier;
 final class Instance<C, R> {
     private final Subject<C, R> subject;
     private final StateMachine<C, R> machine;
+    private final @Nullable Path directory;
+    /** Releases each view and read that is still open. */
+    private final Set<Runnable> releases = new LinkedHashSet<>();
 
-    Instance(Subject<C, R> subject, StateMachine<C, R> machine) {
+    Instance(Subject<C, R> subject, StateMachine<C, R> machine, @Nullable Path directory) {
         this.subject = subject;
+        this.directory = directory;
         this.machine = machine;
     }
 
@@ -26,11 +40,24 @@ final class Instance<C, R> {
     }
 
     Fields fields() {
-        return Fields.of(machine);
+        return directory == null ? Fields.of(machine) : Fields.NONE;
+    }
+
+    /** Applies an entry as a batch of its own. */
+    Outcome apply(Step step) {
+        Outcome outcome = applyInBatch(step);
+        if (outcome.failure() == null) {
+            endBatch();
+        }
+        return outcome;
+    }
+
+    void endBatch() {
+        Check.LIFECYCLE.run("endBatch()", machine::endBatch);
     }
 
     /** Handles a due deadline, then applies the entry's command if it has one. */
-    Outcome apply(Step step) {
+    Outcome applyInBatch(Step step) {
         CommandContext context = step.context();
         Outcome timer = nextDeadlineMs() <= context.timeMs() ? onDeadline(context) : Outcome.NOTHING;
         byte[] command = step.command();
@@ -55,7 +82,28 @@ final class Instance<C, R> {
     }
 
     Outcome query(byte[] encoded) {
-        return subject.queries().run(subject, machine, encoded);
+        return subject.readsConcurrently()
+                ? beginRead(encoded).get()
+                : subject.queries().run(subject, machine, encoded);
+    }
+
+    /** Begins a concurrent read. The supplier runs and closes it. */
+    Supplier<Outcome> beginRead(byte[] encoded) {
+        return QuerySource.begin((ConcurrentQueryable<?, ?>) machine, encoded, this);
+    }
+
+    /** Returns a task that frees a view or read, once. If the caller never runs it, {@link #close} does. */
+    Runnable releaseLater(String method, Check.Action action) {
+        Runnable release = new Runnable() {
+            @Override
+            public void run() {
+                if (releases.remove(this)) {
+                    Check.LIFECYCLE.run(method, action);
+                }
+            }
+        };
+        releases.add(release);
+        return release;
     }
 
     private Outcome outcome(Outcome.Call<R> call) {
@@ -66,8 +114,29 @@ final class Instance<C, R> {
         return Check.THROWS.call(() -> "nextDeadlineMs()", machine::nextDeadlineMs);
     }
 
+    /** Returns a view or a checkpoint, which is released as soon as it is written. */
     Optional<StateMachine.View> view(Supplier<String> after) {
-        return Check.SNAPSHOT.call(() -> "After " + after.get() + ", view()", machine::view);
+        if (directory != null && machine instanceof FileStateMachine<C, R> files) {
+            return Optional.of(
+                    subject.directories().checkpoint(files, subject.type().name(), after));
+        }
+        return Check.SNAPSHOT
+                .call(() -> "After " + after.get() + ", view()", machine::view)
+                .map(view -> {
+                    Runnable release = releaseLater("The view's release()", view::release);
+                    return new StateMachine.View() {
+                        @Override
+                        public void writeTo(OutputStream out) throws IOException {
+                            view.writeTo(out);
+                            release();
+                        }
+
+                        @Override
+                        public void release() {
+                            release.run();
+                        }
+                    };
+                });
     }
 
     /** Writes the state as a member does: through a view if the state machine offers one. */
@@ -89,5 +158,19 @@ final class Instance<C, R> {
             machine.restore(new ByteArrayInputStream(snapshot));
             return machine;
         });
+    }
+
+    /** Only {@link Subject#close} calls this method. */
+    void close() {
+        try {
+            List.copyOf(releases).forEach(Runnable::run);
+        } finally {
+            if (machine instanceof AutoCloseable closeable) {
+                Check.LIFECYCLE.run("close()", closeable::close);
+            }
+        }
+        if (directory != null) {
+            TemporaryDirectory.delete(directory);
+        }
     }
 }

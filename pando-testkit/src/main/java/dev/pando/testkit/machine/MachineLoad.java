@@ -93,7 +93,9 @@ final class MachineLoad<C, R> implements Load {
     public void memberStarted(Machine machine, LocalMember member, Executor executor) {}
 
     @Override
-    public void memberEnded(Machine machine) {}
+    public void memberEnded(Machine machine) {
+        replicas.closeAllOn(machine.toString());
+    }
 
     @Override
     public void memberStopped(Machine machine) {}

@@ -14,7 +14,7 @@ record Outcome(byte @Nullable [] result, @Nullable Throwable thrown) {
     static final Outcome NOTHING = new Outcome(null, null);
 
     interface Call<R> {
-        @Nullable R call();
+        @Nullable R call() throws Exception;
     }
 
     /** Calls a state machine, and encodes its result. */

@@ -1,10 +1,13 @@
 package dev.pando.testkit.machine;
 
+import dev.pando.ConcurrentQueryable;
 import dev.pando.MachineType;
 import dev.pando.QueryType;
 import dev.pando.Queryable;
 import dev.pando.StateMachine;
+import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +53,10 @@ public final class QuerySource<Q, A> {
         return generator != null;
     }
 
+    boolean areConcurrentOn(@Nullable StateMachine<?, ?> machine) {
+        return isTyped && machine instanceof ConcurrentQueryable;
+    }
+
     CheckedCodec<A> results() {
         return results;
     }
@@ -82,11 +89,39 @@ public final class QuerySource<Q, A> {
         return Outcome.of(() -> machine.query(query), subject.results());
     }
 
-    /** Uses the state machine's own codecs, as a member does for a client. */
     private static <Q, A> Outcome read(Queryable<Q, A> machine, byte[] encoded) {
-        QueryType<Q, A> own = Check.THROWS.call(() -> "queryType()", machine::queryType);
-        Q query = new CheckedCodec<>(own.queries(), "The query codec of queryType()").decode(encoded);
-        return Outcome.of(
-                () -> machine.read(query), new CheckedCodec<>(own.results(), "The result codec of queryType()"));
+        Q query = decode(machine, encoded);
+        return Outcome.of(() -> machine.read(query), resultsOf(machine));
+    }
+
+    /** See {@link Instance#beginRead}. */
+    static <Q, A> Supplier<Outcome> begin(ConcurrentQueryable<Q, A> machine, byte[] encoded, Instance<?, ?> owner) {
+        Q query = decode(machine, encoded);
+        ConcurrentQueryable.Read<A> read;
+        try {
+            read = Objects.requireNonNull(machine.beginRead(query), "beginRead() returned null.");
+        } catch (Exception | Error e) {
+            Check.rethrowFatal(e);
+            return () -> new Outcome(null, e);
+        }
+        Runnable close = owner.releaseLater("The read's close()", read::close);
+        return () -> {
+            Outcome outcome = Outcome.of(read::run, resultsOf(machine));
+            close.run();
+            return outcome;
+        };
+    }
+
+    /** Uses the state machine's own codecs, as a member does for a client. */
+    private static <Q> Q decode(Queryable<Q, ?> machine, byte[] encoded) {
+        return new CheckedCodec<>(typeOf(machine).queries(), "The query codec of queryType()").decode(encoded);
+    }
+
+    private static <A> CheckedCodec<A> resultsOf(Queryable<?, A> machine) {
+        return new CheckedCodec<>(typeOf(machine).results(), "The result codec of queryType()");
+    }
+
+    private static <Q, A> QueryType<Q, A> typeOf(Queryable<Q, A> machine) {
+        return Check.THROWS.call(() -> "queryType()", machine::queryType);
     }
 }

@@ -2,19 +2,28 @@ package dev.pando.testkit.machine;
 
 import dev.pando.StateMachine;
 import dev.pando.testkit.Violation;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.SplittableRandom;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Applies a log to a reference instance and records what it does, then compares other instances with that record, entry
  * by entry. Snapshots are compared after every entry until they exceed a budget, and less often from then on.
+ * Instances with directories are slow to open and have no comparable snapshots, so only their behaviour is compared.
  */
 final class Replay<C, R> {
     /** The number of entries between snapshots once the budget is spent. */
     static final int SPARSE = 64;
+    /** How many entries are applied while a late read or checkpoint waits, and between two reopenings. */
+    private static final int LAG = 32;
 
     private static final long QUICK_BUDGET_BYTES = 128 << 10;
     private static final long DETAILED_BUDGET_BYTES = 2 << 20;
@@ -27,6 +36,8 @@ final class Replay<C, R> {
         NONE("on one instance", "on another"),
         NO_QUERIES("with queries", "without them"),
         QUERIES_TWICE("if each query runs once", "if it runs twice"),
+        LONG_BATCHES("if each command is a batch", "in longer batches"),
+        LATE_READS("in a read that runs at once", "in one that runs after later commands"),
         RESTORES("on an instance that was never restored", "on one restored from snapshots"),
         LATE_VIEWS("in a view written at once", "in one written after later commands");
 
@@ -85,12 +96,14 @@ final class Replay<C, R> {
             long budgetBytes =
                     !isDetailed ? QUICK_BUDGET_BYTES : remaining < SPARSE ? MAX_BUDGET_BYTES : DETAILED_BUDGET_BYTES;
             byte[] state = null;
-            if (usedBytes < budgetBytes || remaining == 0 || expected.size() % SPARSE == 0) {
+            boolean isDue = usedBytes < budgetBytes || remaining == 0 || expected.size() % SPARSE == 0;
+            if (isDue && !subject.hasDirectory()) {
                 state = reference.snapshot(() -> subject.describe(step));
                 usedBytes += state.length;
             }
             expected.add(new Expected(outcome, deadlineMs, answer, state));
         }
+        subject.close(reference);
     }
 
     /** Returns the violation for the exception that stopped the reference, or null. */
@@ -100,7 +113,10 @@ final class Replay<C, R> {
 
     /** Replays the steps before position {@code end} on a new instance, and returns its first difference or null. */
     @Nullable Mismatch compare(Variation variation, int end) {
-        Pass pass = new Pass(variation);
+        return subject.<@Nullable Mismatch>closing(() -> compare(new Pass(variation), end));
+    }
+
+    private @Nullable Mismatch compare(Pass pass, int end) {
         for (int position = 0; position < Math.min(end, expected.size()); position++) {
             Mismatch mismatch = pass.advance(position);
             if (mismatch != null) {
@@ -124,6 +140,10 @@ final class Replay<C, R> {
         private StateMachine.@Nullable View view;
 
         private int viewPosition;
+        /** The reads that wait to run, one for each of the latest positions. */
+        private final Queue<Supplier<Outcome>> reads = new ArrayDeque<>();
+
+        private final RandomGenerator batchEnds = new SplittableRandom(0);
 
         Pass(Variation variation) {
             this.variation = variation;
@@ -132,7 +152,9 @@ final class Replay<C, R> {
         @Nullable Mismatch advance(int position) {
             Step step = steps.get(position);
             Expected reference = expected.get(position);
-            Outcome outcome = instance.apply(step);
+            boolean endsBatch =
+                    variation != Variation.LONG_BATCHES || batchEnds.nextInt(8) == 0 || position == steps.size() - 1;
+            Outcome outcome = endsBatch ? instance.apply(step) : instance.applyInBatch(step);
             if (!outcome.isSameAs(reference.outcome(), subject.results())) {
                 Mismatch found = mismatch(position, "The result", reference.outcome(), outcome, subject.results());
                 return new Mismatch(position, found.text(), found.cause(), true);
@@ -140,31 +162,95 @@ final class Replay<C, R> {
                 return null;
             }
             if (variation == Variation.RESTORES && reference.state() != null) {
+                Instance<C, R> original = instance;
                 String lost = replaceWithRestored(after(position));
+                subject.close(original);
                 if (!lost.isEmpty()) {
                     return new Mismatch(position, "Restoring the snapshot changes the state. " + lost, null);
                 }
+            }
+            boolean reopens = variation == Variation.RESTORES || variation == Variation.LATE_VIEWS;
+            Mismatch changed = reopens && subject.hasDirectory() && position % LAG == 0 ? reopen(position) : null;
+            if (changed != null) {
+                return changed;
             }
             long deadlineMs = instance.nextDeadlineMs();
             if (deadlineMs != reference.deadlineMs()) {
                 return mismatch(position, "The next deadline", text(reference.deadlineMs()), text(deadlineMs), null);
             }
-            byte[] query = step.query();
-            if (query != null && variation != Variation.NO_QUERIES) {
-                CheckedCodec<?> results = subject.queries().results();
-                Outcome answer = instance.query(query);
-                answer = variation == Variation.QUERIES_TWICE ? instance.query(query) : answer;
-                if (!answer.isSameAs(reference.answer(), results)) {
-                    String what = "The result of query " + subject.queries().show(query);
-                    return mismatch(position, what, reference.answer(), answer, results);
-                }
-            }
-            if (reference.state() == null) {
+            if (!endsBatch) {
                 return null;
+            }
+            Mismatch answered = runQuery(position);
+            if (answered != null || reference.state() == null) {
+                return answered;
             }
             return variation == Variation.LATE_VIEWS
                     ? exchangeView(position)
                     : compareState(position, instance.snapshot(after(position)));
+        }
+
+        private @Nullable Mismatch runQuery(int position) {
+            byte[] query = steps.get(position).query();
+            if (query == null || variation == Variation.NO_QUERIES) {
+                return null;
+            }
+            if (variation == Variation.LATE_READS) {
+                reads.add(instance.beginRead(query));
+                int begun = position - LAG;
+                return begun < 0
+                        ? null
+                        : compareAnswers(
+                                begun,
+                                steps.get(begun),
+                                expected.get(begun).answer(),
+                                reads.remove().get());
+            }
+            Outcome answer = instance.query(query);
+            answer = variation == Variation.QUERIES_TWICE ? instance.query(query) : answer;
+            return compareAnswers(
+                    position, steps.get(position), expected.get(position).answer(), answer);
+        }
+
+        private @Nullable Mismatch compareAnswers(int position, Step asked, Outcome reference, Outcome found) {
+            CheckedCodec<?> results = subject.queries().results();
+            if (found.isSameAs(reference, results)) {
+                return null;
+            }
+            String what = "The result of query " + subject.queries().show(Objects.requireNonNull(asked.query()));
+            return mismatch(position, what, reference, found, results);
+        }
+
+        /** Continues in a new directory from a snapshot, where the first queries must have the same results as now. */
+        private @Nullable Mismatch reopen(int position) {
+            List<Step> probes = steps.subList(0, Math.min(position + 1, SPARSE));
+            List<Outcome> before =
+                    probes.stream().map(step -> query(instance, step)).toList();
+            Optional<StateMachine.View> taken = instance.view(after(position));
+            boolean isLate = variation == Variation.LATE_VIEWS && taken.isPresent();
+            if (isLate) {
+                int end = expected.size() - (failure == null ? 0 : 1);
+                steps.stream().limit(end).skip(position + 1L).limit(LAG).forEach(instance::apply);
+            }
+            try {
+                byte[] snapshot =
+                        Instance.write(taken.orElse(instance.machine()::snapshot), Check.SNAPSHOT, after(position));
+                subject.close(instance);
+                instance = subject.restore(snapshot, after(position));
+            } catch (Violation failed) {
+                if (!isLate || failed.getCause() == null) {
+                    throw failed;
+                }
+                return new Mismatch(
+                        position,
+                        "A snapshot written after later commands fails with " + failed.getCause(),
+                        failed.getCause());
+            }
+            Mismatch first = null;
+            for (int i = 0; first == null && i < probes.size(); i++) {
+                first = compareAnswers(position, probes.get(i), before.get(i), query(instance, probes.get(i)));
+            }
+            return first;
         }
 
         /** Continues with a restored instance. Describes the fields that a snapshot holds and the restore drops. */
@@ -176,8 +262,7 @@ final class Replay<C, R> {
                     || !Arrays.equals(snapshot, original.snapshot(after))) { // such as a snapshot with a date
                 return "";
             }
-            Fields restored = instance.fields()
-                    .sharedWith(subject.restore(snapshot, after).fields());
+            Fields restored = instance.fields().sharedWith(subject.fieldsIn(snapshot, after));
             return original.fields().contrast("before", restored, "after the restore");
         }
 
@@ -208,7 +293,10 @@ final class Replay<C, R> {
 
         private Mismatch mismatch(
                 int position, String what, String reference, String found, @Nullable Throwable cause) {
-            String both = ValueText.contrast(reference, variation.referenceSide, found, variation.side);
+            String referenceSide = variation == Variation.LATE_VIEWS && subject.takesCheckpoints()
+                    ? "after a checkpoint written at once"
+                    : variation.referenceSide;
+            String both = ValueText.contrast(reference, referenceSide, found, variation.side);
             return new Mismatch(position, what + " is " + both + ".", cause);
         }
 

@@ -6,7 +6,9 @@ import dev.pando.testkit.Violation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -23,6 +25,8 @@ final class Replicas<C, R> {
     /** The first outcome seen at each index. */
     private final Map<Long, Seen> seen = new HashMap<>();
 
+    private final List<Replica> open = new ArrayList<>();
+
     /** The last index that instances apply. A repeating timer would otherwise never let the cluster settle. */
     private long lastIndex = Long.MAX_VALUE;
 
@@ -35,7 +39,14 @@ final class Replicas<C, R> {
 
     /** Creates the state machine that a member registers. */
     StateMachine<byte[], byte[]> create(String host) {
-        return reporting(() -> new Replica(host, subject.create()));
+        Replica replica = reporting(() -> new Replica(host, subject.create()));
+        open.add(replica);
+        return replica;
+    }
+
+    /** Closes the instances of a process that has crashed. */
+    void closeAllOn(String host) {
+        open.stream().filter(replica -> replica.host.equals(host)).toList().forEach(Replica::close);
     }
 
     /** Makes all instances ignore the entries after an index. None may have applied such an entry. */
@@ -57,10 +68,17 @@ final class Replicas<C, R> {
         }
     }
 
+    private void runReporting(Runnable call) {
+        reporting(() -> {
+            call.run();
+            return true;
+        });
+    }
+
     /** Buffers snapshots, so that a simulated disk fault is never blamed on the application. */
-    private final class Replica implements StateMachine<byte[], byte[]> {
+    private final class Replica implements StateMachine<byte[], byte[]>, AutoCloseable {
         private final String host;
-        private final Instance<C, R> instance;
+        private Instance<C, R> instance;
         private boolean isRestored;
         private long index;
 
@@ -81,6 +99,17 @@ final class Replicas<C, R> {
             if (index <= lastIndex) {
                 reporting(() -> requireNoFailure(instance.onDeadline(context), null));
             }
+        }
+
+        @Override
+        public void endBatch() {
+            runReporting(instance::endBatch);
+        }
+
+        @Override
+        public void close() {
+            open.remove(this);
+            runReporting(() -> subject.close(instance));
         }
 
         private byte[] compare(Outcome outcome, byte[] command) {
@@ -129,23 +158,37 @@ final class Replicas<C, R> {
 
         @Override
         public Optional<View> view() {
+            if (subject.takesCheckpoints()) {
+                return Optional.empty(); // a member may skip a view, but not the task of a checkpoint
+            }
             Supplier<String> after = after();
-            return reporting(() -> instance.view(after))
-                    .map(view -> out -> out.write(reporting(() -> Instance.write(view, Check.SNAPSHOT, after))));
+            return reporting(() -> instance.view(after)).map(view -> new View() {
+                @Override
+                public void writeTo(OutputStream out) throws IOException {
+                    out.write(reporting(() -> Instance.write(view, Check.SNAPSHOT, after)));
+                }
+
+                @Override
+                public void release() {
+                    runReporting(view::release);
+                }
+            });
         }
 
         @Override
         public void snapshot(OutputStream out) throws IOException {
-            out.write(reporting(() -> Instance.write(instance.machine()::snapshot, Check.SNAPSHOT, after())));
+            out.write(reporting(() -> subject.takesCheckpoints()
+                    ? instance.snapshot(after())
+                    : Instance.write(instance.machine()::snapshot, Check.SNAPSHOT, after())));
         }
 
         @Override
         public void restore(InputStream in) throws IOException {
             byte[] snapshot = in.readAllBytes();
             isRestored = true;
-            reporting(() -> {
-                instance.restore(snapshot, () -> "an earlier command, on member " + host + ",");
-                return instance;
+            runReporting(() -> {
+                subject.close(instance);
+                instance = subject.restore(snapshot, () -> "an earlier command, on member " + host + ",");
             });
         }
 

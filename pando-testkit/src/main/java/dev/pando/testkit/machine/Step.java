@@ -18,8 +18,8 @@ record Step(LogEntry entry, byte @Nullable [] command, byte @Nullable [] query) 
     /** Returns a new context with the values that members provide for this entry. */
     CommandContext context() {
         RandomGenerator random = new SplittableRandom(entry.index() * 0x9E3779B97F4A7C15L ^ entry.term());
-        return new Context(entry.index(), entry.timeMs(), random);
+        return new Context(entry.index(), entry.term(), entry.timeMs(), random);
     }
 
-    private record Context(long index, long timeMs, RandomGenerator random) implements CommandContext {}
+    private record Context(long index, long term, long timeMs, RandomGenerator random) implements CommandContext {}
 }

@@ -1,8 +1,19 @@
 package dev.pando.testkit.machine;
 
+import dev.pando.FileStateMachine;
+import dev.pando.MachineContext;
 import dev.pando.MachineType;
 import dev.pando.StateMachine;
+import dev.pando.internal.DirectoryFactory;
+import dev.pando.testkit.Violation;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -16,9 +27,14 @@ public final class Subject<C, R> {
     private final QuerySource<?, ?> queries;
     private final CheckedCodec<C> commands;
     private final CheckedCodec<R> results;
+    private final Directories directories = new Directories();
+    /** The instances that are not closed, oldest first. */
+    private final Set<Instance<C, R>> open = new LinkedHashSet<>();
 
     /** The factory's latest product. */
     private @Nullable StateMachine<C, R> previous;
+
+    private record Context(Path directory, Optional<String> group) implements MachineContext {}
 
     public Subject(
             MachineType<C, R> type,
@@ -54,18 +70,85 @@ public final class Subject<C, R> {
                 Check.GENERATOR.call(() -> "The command generator", () -> commandGenerator.apply(random)));
     }
 
+    /** Returns whether instances have directories. Only their behaviour is then compared, not their fields or files. */
+    boolean hasDirectory() {
+        return factory instanceof DirectoryFactory;
+    }
+
+    boolean takesCheckpoints() {
+        return hasDirectory() && previous instanceof FileStateMachine;
+    }
+
+    boolean readsConcurrently() {
+        return queries.areConcurrentOn(previous);
+    }
+
+    Directories directories() {
+        return directories;
+    }
+
+    /** Runs a part of the test, and closes the instances that it has created. */
+    <T extends @Nullable Object> T closing(Supplier<T> part) {
+        Set<Instance<C, R>> older = new HashSet<>(open);
+        List<Violation> failures = new ArrayList<>();
+        T result;
+        try {
+            result = part.get();
+        } finally {
+            for (Instance<C, R> instance : List.copyOf(open)) {
+                try {
+                    if (!older.contains(instance)) {
+                        close(instance);
+                    }
+                } catch (Violation failure) {
+                    failures.add(failure);
+                }
+            }
+        }
+        if (!failures.isEmpty()) {
+            throw failures.get(0);
+        }
+        return result;
+    }
+
+    /** Does nothing if the instance is closed. */
+    void close(Instance<C, R> instance) {
+        if (open.remove(instance)) {
+            instance.close();
+        }
+    }
+
     Instance<C, R> create() {
-        StateMachine<C, R> machine = Check.FACTORY.call(() -> "The factory", factory::get);
+        return create(hasDirectory() ? directories.create() : null, Check.FACTORY, () -> "The factory");
+    }
+
+    @SuppressWarnings("unchecked") // the factory supplies state machines of these types
+    private Instance<C, R> create(@Nullable Path directory, Check check, Supplier<String> caller) {
+        StateMachine<C, R> machine = check.call(
+                caller,
+                () -> directory == null
+                        ? factory.get()
+                        : ((DirectoryFactory<C, R>) factory)
+                                .function()
+                                .apply(new Context(directory, Optional.empty())));
         if (machine == previous) {
             throw Check.SHARED_STATE.violation("The factory returned the same instance twice.");
         }
-        queries.requireSupportedBy(machine);
         previous = machine;
-        return new Instance<>(this, machine);
+        Instance<C, R> instance = new Instance<>(this, machine, directory);
+        open.add(instance);
+        queries.requireSupportedBy(machine);
+        return instance;
     }
 
     /** @param after names the last entry that the snapshot covers, for messages */
     Instance<C, R> restore(byte[] snapshot, Supplier<String> after) {
+        if (takesCheckpoints()) {
+            return create(
+                    directories.restore(snapshot),
+                    Check.INCOMPLETE_CHECKPOINT,
+                    () -> "Opening the checkpoint taken after " + after.get());
+        }
         Instance<C, R> instance = create();
         instance.restore(snapshot, after);
         return instance;
@@ -79,12 +162,16 @@ public final class Subject<C, R> {
         if (Arrays.equals(one, other)) {
             return "";
         }
-        Fields first = restore(one, after).fields();
-        Fields second = restore(other, after).fields();
+        Fields first = fieldsIn(one, after);
+        Fields second = fieldsIn(other, after);
         if (first.differingFrom(second).isEmpty()) {
             return "";
         }
-        return first.sharedWith(restore(one, after).fields()).contrast(oneSide, second, otherSide);
+        return first.sharedWith(fieldsIn(one, after)).contrast(oneSide, second, otherSide);
+    }
+
+    Fields fieldsIn(byte[] snapshot, Supplier<String> after) {
+        return closing(() -> restore(snapshot, after).fields());
     }
 
     /** Names an entry in a message. */

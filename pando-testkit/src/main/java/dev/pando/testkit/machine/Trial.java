@@ -5,6 +5,7 @@ import dev.pando.testkit.Violation;
 import dev.pando.testkit.workload.Load;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Tests a state machine with one seed: runs the cluster, then audits its log. */
@@ -25,6 +26,19 @@ public final class Trial<C, R> {
      * @param simulator runs the seed with the given workload
      */
     public SimulationResult run(Function<Load.Factory, SimulationResult> simulator) {
+        return cleaningUp(() -> runAndAudit(simulator));
+    }
+
+    /** A changed immutable file replaces any other violation, which may be its consequence. */
+    private <T> T cleaningUp(Supplier<T> test) {
+        try {
+            return subject.closing(test);
+        } finally {
+            subject.directories().verifyAndDelete();
+        }
+    }
+
+    private SimulationResult runAndAudit(Function<Load.Factory, SimulationResult> simulator) {
         Bystander bystander = new Bystander(subject);
         SimulationResult result = simulator.apply((world, cluster, history, plan, onViolation) -> {
             load = new MachineLoad<>(subject, world, cluster, history, plan, maxCommands, onViolation);
@@ -32,7 +46,7 @@ public final class Trial<C, R> {
         });
         bystander.check();
         // The audit goes first: members may notice a defect late, and cannot tell its cause.
-        audit = new Audit<>(subject, Objects.requireNonNull(load).steps(), bystander);
+        audit = new Audit<>(subject, Objects.requireNonNull(load).steps(), bystander.changes());
         audit.check();
         Violation violation = result.violation();
         if (violation != null) {
@@ -44,6 +58,9 @@ public final class Trial<C, R> {
 
     /** After {@link #run}, replays the log in another second of real time. Waits for up to a second. */
     public void checkLater() {
-        Objects.requireNonNull(audit).checkLater();
+        cleaningUp(() -> {
+            Objects.requireNonNull(audit).checkLater();
+            return true;
+        });
     }
 }

@@ -48,6 +48,7 @@ public record Plan(
      * @param compactEvery the approximate number of entries between compactions; 0 for never
      * @param sessionTtlMs how long an idle remote client's session lives, in replicated time
      * @param hasMachines whether state machines consume the log, rather than listening applications
+     * @param hasFiles whether the state machines keep their state in files
      * @param machinesGiveViews whether state machines provide views, so that snapshots are written concurrently
      * @param snapshotBytesPerSecond the rate limit for serving snapshots; 0 for unlimited
      * @param readsByLease whether some reads use the leader's lease, in which case clocks stay accurate enough for it
@@ -63,6 +64,7 @@ public record Plan(
             int compactEvery,
             long sessionTtlMs,
             boolean hasMachines,
+            boolean hasFiles,
             boolean machinesGiveViews,
             long snapshotBytesPerSecond,
             boolean readsByLease) {}

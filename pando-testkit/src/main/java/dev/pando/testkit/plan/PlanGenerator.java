@@ -80,7 +80,7 @@ public final class PlanGenerator {
     /** Drops the faults that cannot occur in this kind of run, so that they do not affect any random choice. */
     private static SimulationOptions applicable(SimulationOptions options) {
         boolean withGroups = options.groups() > 0;
-        return options.logUse(withGroups ? LogUse.MACHINES : options.logUse())
+        return options.logUse(withGroups && options.logUse() == LogUse.ANY ? LogUse.MACHINES : options.logUse())
                 .faults(options.faults().stream()
                         .filter(kind -> kind.canOccur(withGroups))
                         .collect(Collectors.toSet()));
@@ -135,13 +135,15 @@ public final class PlanGenerator {
         int readPercent = random.nextInt(10, 60);
         int depth = random.nextInt(1, 6);
         int maxPayloadBytes = random.happens(100) ? 20_000 : random.nextInt(20, 400);
-        int compactEvery = random.happens(COMPACTING_PER_MILLE) ? (int) random.skewed(20, 1_000) : 0;
+        boolean hasFiles = options.logUse() == LogUse.FILES;
+        int compactEvery =
+                hasFiles || random.happens(COMPACTING_PER_MILLE) ? (int) random.skewed(20, hasFiles ? 200 : 1_000) : 0;
         long sessionTtlMs = random.happens(SHORT_SESSIONS_PER_MILLE) ? random.skewed(1_000, 10_000) : 900_000;
         boolean choosesMachines = random.happens(MACHINES_PER_MILLE);
         boolean hasMachines =
                 switch (options.logUse()) {
                     case ANY -> choosesMachines;
-                    case MACHINES -> true;
+                    case MACHINES, FILES -> true;
                     case RAW -> false;
                 };
         boolean machinesGiveViews = random.nextBoolean();
@@ -157,6 +159,7 @@ public final class PlanGenerator {
                 compactEvery,
                 sessionTtlMs,
                 hasMachines,
+                hasFiles,
                 machinesGiveViews,
                 random.happens(SLOW_SNAPSHOTS_PER_MILLE) ? random.skewed(256 << 10, 16 << 20) : 0,
                 readsByLease);

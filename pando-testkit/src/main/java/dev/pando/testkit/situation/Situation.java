@@ -152,6 +152,29 @@ public enum Situation {
     /** A follower suspected that its leader was down, because it could not connect, while that leader was running. */
     LEADER_FALSELY_SUSPECTED,
 
+    // These need state machines in files.
+
+    /** A state machine was opened on the files of a checkpoint. */
+    OPENED_FROM_CHECKPOINT,
+    /** A process ended while a state machine's files were newer than its last checkpoint. */
+    CRASHED_AFTER_BATCH,
+    /** A process ended between the call for a checkpoint and its task. */
+    CRASHED_IN_CHECKPOINT,
+    /** A process ended before it had renamed a new snapshot. */
+    CRASHED_BEFORE_RENAME,
+    /** A process ended while it received a checkpoint file. */
+    CRASHED_IN_FILE_TRANSFER,
+    /** A checkpoint was taken while the disk was full. */
+    CHECKPOINT_ON_FULL_DISK,
+    /** A stored checkpoint file was corrupted or truncated. */
+    CHECKPOINT_FILE_CORRUPTED,
+    /** A state machine was closed with buffered writes, because a command had failed. */
+    BATCH_DISCARDED,
+    /** A command was applied while a concurrent read was open. */
+    READ_OVERLAPPED_COMMAND,
+    /** A state machine restored a snapshot that was written below protocol level 3. */
+    STREAM_IMPORTED,
+
     // The rest need hosts.
 
     /** A replica became quiescent. */
@@ -224,6 +247,7 @@ public enum Situation {
     /** The controller rebuilt a replica of a host that stayed down. */
     HOST_REPLACED;
 
+    private static final Set<Situation> OF_FILES = EnumSet.range(OPENED_FROM_CHECKPOINT, STREAM_IMPORTED);
     private static final Set<Situation> OF_FLEETS = EnumSet.range(OPERATION_INHERITED, HOST_REPLACED);
     private static final Set<Situation> OF_STANDALONE_HOSTS = EnumSet.of(REPLICA_DISCARDED);
 
@@ -277,12 +301,12 @@ public enum Situation {
 
     /** Returns whether this situation can occur in a single cluster with the given use of the log. */
     public boolean canOccurWith(LogUse use) {
-        if (OF_HOSTS.contains(this)) {
+        if (OF_HOSTS.contains(this) || (OF_FILES.contains(this) && use != LogUse.FILES)) {
             return false;
         }
         return switch (use) {
             case ANY -> true;
-            case MACHINES -> !OF_LISTENERS.contains(this);
+            case MACHINES, FILES -> !OF_LISTENERS.contains(this);
             case RAW -> !OF_MACHINES.contains(this);
         };
     }

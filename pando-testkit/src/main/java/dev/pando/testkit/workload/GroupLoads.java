@@ -50,10 +50,10 @@ public final class GroupLoads {
     }
 
     /** Adds the state machine and the compaction policy to a group's options. */
-    public static RaftOptions register(RaftOptions base, Plan.Workload plan) {
+    public static RaftOptions register(RaftOptions base, Plan.Workload plan, FileMachines files) {
         long bytes = (long) plan.compactEvery() * COMPACTION_BYTES_PER_ENTRY;
-        return base.compaction(bytes == 0 ? CompactionPolicy.never() : CompactionPolicy.bySize(bytes))
-                .machine(KeyValueMachine.TYPE, () -> new KeyValueMachine(plan.machinesGiveViews()));
+        RaftOptions options = base.compaction(bytes == 0 ? CompactionPolicy.never() : CompactionPolicy.bySize(bytes));
+        return files.register(options, KeyValueMachine.TYPE, () -> new KeyValueMachine(plan.machinesGiveViews()));
     }
 
     public List<GroupLoad> all() {

@@ -52,7 +52,9 @@ final class HealthyOperations {
                 ? !isOwnHalt(type, halted.index())
                 : (cause instanceof NotDoneException && message.contains("state machine"))
                         || (message.contains("session") && !mayLoseSession(host) && !isLeftInDoubt(host, message));
-        if (isCausedByMistake && !isAtHaltLimit(message)) {
+        // A concurrent read fails when a snapshot replaces its state machine.
+        boolean isInterruptedRead = message.contains("to be rebuilt from a snapshot");
+        if (isCausedByMistake && !isInterruptedRead && !isAtHaltLimit(message)) {
             onViolation.accept(
                     new Violation(NAME, "a sound operation on " + type + " failed on " + host + ": " + cause, cause));
         }

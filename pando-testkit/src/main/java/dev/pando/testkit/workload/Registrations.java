@@ -7,6 +7,7 @@ import dev.pando.RaftOptions;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.testkit.Violation;
+import dev.pando.testkit.cluster.DiskFaultTracker;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
@@ -30,6 +31,8 @@ public final class Registrations {
     private final World world;
     private final Plan.Workload plan;
     private final LocalDefects defects;
+    private final FileMachines files;
+    private final DiskFaultTracker disks;
     private final SituationCounter reached;
     private final Consumer<Violation> onViolation;
     private final SeededRandom random;
@@ -56,12 +59,15 @@ public final class Registrations {
     public Registrations(
             World world,
             Plan.Workload plan,
+            DiskFaultTracker disks,
             LocalDefects defects,
             SituationCounter reached,
             Consumer<Violation> onViolation) {
         this.world = world;
         this.plan = plan;
+        this.disks = disks;
         this.defects = defects;
+        this.files = new FileMachines(world, plan, reached, onViolation);
         this.reached = reached;
         this.onViolation = onViolation;
         this.random = world.newRandom("snapshot failures");
@@ -96,18 +102,23 @@ public final class Registrations {
         boolean givesViews = plan.machinesGiveViews();
         RaftOptions options =
                 base.compaction(every == 0 ? CompactionPolicy.never() : CompactionPolicy.bySize(every * COMMAND_BYTES));
+        if (plan.hasFiles()) { // a policy by size would take ever fewer checkpoints
+            options = options.compaction(situation -> situation.entries() >= every);
+        }
         if (variant != Variant.WITHOUT_USED) {
-            options = options.machine(
+            options = files.register(
+                    options,
                     variant == Variant.OTHER_KIND ? OTHER_KIND : KeyValueMachine.TYPE,
                     () -> new KeyValueMachine(givesViews));
         }
         HealthyHooks healthy = new HealthyHooks(host);
         TallyMachine.Hooks corrected = defects.corrected(host);
         TallyMachine.Hooks none = new TallyMachine.Hooks() {};
-        options = options.machine(TallyMachine.HEALTHY, () -> new TallyMachine(healthy, givesViews))
-                .machine(TallyMachine.FRAGILE, () -> new TallyMachine(corrected, givesViews))
-                .machine(TallyMachine.LOCAL, () -> new TallyMachine(defects.hooks(host), givesViews))
-                .machine(TallyMachine.RETIRABLE, () -> new TallyMachine(none, givesViews));
+        // The fragile and the spare one always stay on the heap, so that snapshots have both kinds.
+        options = files.register(options, TallyMachine.HEALTHY, () -> new TallyMachine(healthy, givesViews))
+                .machine(TallyMachine.FRAGILE, () -> new TallyMachine(corrected, givesViews));
+        options = files.register(options, TallyMachine.LOCAL, () -> new TallyMachine(defects.hooks(host), givesViews));
+        options = files.register(options, TallyMachine.RETIRABLE, () -> new TallyMachine(none, givesViews));
         return variant == Variant.WITHOUT_SPARE
                 ? options
                 : options.machine(TallyMachine.SPARE, () -> new TallyMachine(none, givesViews));
@@ -134,7 +145,8 @@ public final class Registrations {
 
         @Override
         public void applies(long index) {
-            if (index <= lastIndex) {
+            boolean mayHaveRepairedFiles = plan.hasFiles() && (disks.wasCorrupted(host) || disks.hasTrouble(host));
+            if (index <= lastIndex && !mayHaveRepairedFiles) {
                 onViolation.accept(new Violation(
                         HealthyOperations.NAME,
                         "the healthy state machine on " + host + " was rebuilt: it received entry " + index

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** A {@link Store} in which state machines consume the Raft log and the library compacts it. */
 final class StateMachineStore implements Store {
     private final boolean readsByLease;
+    private final boolean readsConcurrently;
     private final SeededRandom random;
     private final LongUnaryOperator termAt;
     private final Consumer<Violation> onViolation;
@@ -40,6 +41,7 @@ final class StateMachineStore implements Store {
      */
     StateMachineStore(World world, Plan.Workload plan, LongUnaryOperator termAt, Consumer<Violation> onViolation) {
         this.readsByLease = plan.readsByLease();
+        this.readsConcurrently = plan.hasFiles();
         this.random = world.newRandom("consistency");
         this.termAt = termAt;
         this.onViolation = onViolation;
@@ -67,7 +69,8 @@ final class StateMachineStore implements Store {
 
     @Override
     public CompletableFuture<Long> read(Machine machine, LocalMember member, int key) {
-        return member.machine(KeyValueMachine.TYPE)
+        var handle = member.machine(KeyValueMachine.TYPE);
+        return (readsConcurrently ? handle.queries(FileMachine.queryTypeOf(KeyValueMachine.TYPE)) : handle)
                 .readAsync(KeyValueMachine.query(key), consistency())
                 .thenApply(KeyValueMachine.Answer::value);
     }

@@ -37,7 +37,7 @@ final class HostProcess extends SimulatedProcess {
     private int threads(LoopKind kind) {
         return switch (kind) {
             case LOG_WRITER, DISK, SNAPSHOTS -> options.diskThreads();
-            case BLOCKING_MACHINES -> options.blockingThreads();
+            case BLOCKING_MACHINES -> options.blockingThreads() > 0 ? options.blockingThreads() : options.threads();
             default -> options.threads();
         };
     }

@@ -395,6 +395,7 @@ public final class Machine {
         pace.recover();
         diskPace.recover();
         snapshotPace.recover();
+        world.processEnded(this);
         owner.ended(this);
     }
 

@@ -8,6 +8,8 @@ import dev.pando.runtime.env.LoopKind;
 import dev.pando.storage.Disk;
 import dev.pando.transport.Transport;
 import dev.pando.transport.testing.MemoryTransport;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -55,7 +57,7 @@ class SimulatedProcess implements Environment {
     final LatencyModel pace(LoopKind kind) {
         return switch (kind) {
             case LOG_WRITER, DISK -> machine.diskPace();
-            case SNAPSHOTS -> machine.snapshotPace();
+            case SNAPSHOTS, QUERIES -> machine.snapshotPace();
             default -> machine.pace();
         };
     }
@@ -87,6 +89,11 @@ class SimulatedProcess implements Environment {
     @Override
     public Disk disk() {
         return machine.disk();
+    }
+
+    @Override
+    public Path machineDirectory(Path usual) throws IOException {
+        return world.realDirectory(machine, usual);
     }
 
     @Override

@@ -8,9 +8,12 @@ import dev.pando.storage.testing.Platform;
 import dev.pando.transport.testing.ManualScheduler;
 import dev.pando.transport.testing.MemoryNetwork;
 import dev.pando.transport.testing.MemoryOptions;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The simulated environment: machines, the network between them and virtual time, all determined by one seed. */
 public final class World {
@@ -20,6 +23,9 @@ public final class World {
     private final RaftOptions memberOptions;
     private final CoreOptions bounds;
     private final List<Machine> machines = new ArrayList<>();
+    private final TemporaryDirectory files = new TemporaryDirectory();
+    private Consumer<Machine> onProcessEnd = machine -> {};
+    private final List<Runnable> onClose = new ArrayList<>();
     private int unfilledFrom = LogOptions.UNFILLED_FROM;
     private long journalFileBytes = 1 << 20;
     private Platform platform = Platform.POSIX;
@@ -72,6 +78,36 @@ public final class World {
 
     public List<Machine> machines() {
         return Collections.unmodifiableList(machines);
+    }
+
+    /** Returns the real directory that stands in for one on a machine's disk. Its files survive a crash. */
+    Path realDirectory(Machine machine, Path simulated) throws IOException {
+        return files.resolve(machine.number() + "/" + simulated.subpath(0, simulated.getNameCount()));
+    }
+
+    /** Returns the machine to which a state machine's directory belongs. */
+    public Machine ownerOf(Path directory) {
+        return machines.get(Integer.parseInt(files.nameOf(directory)));
+    }
+
+    /** Deletes the directories of state machines. Call it at the end of a run that may have some. */
+    public void close() {
+        onClose.forEach(Runnable::run);
+        files.delete();
+    }
+
+    /** Adds a task that closes files before they are deleted. */
+    public void onClose(Runnable task) {
+        onClose.add(task);
+    }
+
+    /** Adds a listener for processes that end abruptly, and so do not close their state machines. */
+    public void onProcessEnd(Consumer<Machine> listener) {
+        onProcessEnd = onProcessEnd.andThen(listener);
+    }
+
+    void processEnded(Machine machine) {
+        onProcessEnd.accept(machine);
     }
 
     public ManualScheduler time() {

@@ -27,6 +27,7 @@ final class CountedLoop implements EventLoop {
     /** Whether the thread is awake, and about to run what there is. */
     private boolean awake;
 
+    private boolean isNextTurnInstant;
     private boolean closed;
 
     CountedLoop(ManualScheduler time, Tally tally, long turnNanos) {
@@ -54,6 +55,26 @@ final class CountedLoop implements EventLoop {
         }
     }
 
+    /** A caller that finds the thread idle gives it a task that does not use the disk. */
+    @Override
+    public boolean hasIdleThread() {
+        isNextTurnInstant = !running && !awake;
+        return isNextTurnInstant;
+    }
+
+    @Override
+    public void gather(long bytes, Runnable task) {
+        queue.add(task);
+    }
+
+    @Override
+    public void flush() {
+        if (!running && !queue.isEmpty()) {
+            turn();
+            wakeIfNeeded();
+        }
+    }
+
     @Override
     public void admit(long bytes, Runnable task) {
         executeHere(task);
@@ -62,7 +83,8 @@ final class CountedLoop implements EventLoop {
     private void wakeIfNeeded() {
         if (!running && !awake && !queue.isEmpty()) {
             tally.wakeUps++;
-            goOnIn(WAKE_NANOS + turnNanos);
+            goOnIn(WAKE_NANOS + (isNextTurnInstant ? 0 : turnNanos));
+            isNextTurnInstant = false;
         }
     }
 

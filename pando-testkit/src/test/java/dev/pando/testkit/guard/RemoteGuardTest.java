@@ -11,9 +11,9 @@ final class RemoteGuardTest {
     void commandsOfAClientCostWhatIsStated() {
         GuardTest.assertCosts(Route.CLIENT_OF_LEADER, """
                 in flight     syncs    writes   disk KB   packets   wire KB     tasks  wake-ups   heap KB
-                        1    3000.0    3000.0   13422.6   10098.0    1688.1   22223.5    8126.0   25169.2
-                       16     375.0     375.0    2458.1     756.1     938.0    2702.4    1066.4    5201.4
-                      256      34.5      34.5    1040.1     101.3     888.6     278.8      97.4    3128.3
+                        1    3000.0    3000.0   13422.6   10100.0    1688.9   21225.5    7126.5   22657.1
+                       16     375.0     375.0    2458.1     755.0     938.0    2701.4    1071.1    4946.8
+                      256      33.9      33.9    1037.8      98.8     888.5     273.1      95.4    3093.9
                 """);
     }
 
@@ -21,9 +21,9 @@ final class RemoteGuardTest {
     void commandsOfAFollowerCostWhatIsStated() {
         GuardTest.assertCosts(Route.FOLLOWER, """
                 in flight     syncs    writes   disk KB   packets   wire KB     tasks  wake-ups   heap KB
-                        1    3000.0    3000.0   13439.0    9098.0    1638.4   22217.0    8113.0   23174.4
-                       16     375.0     375.0    2460.2     878.1     949.2    2949.0    1066.3    4902.5
-                      256      33.4      33.4    1035.3     108.6     884.7     289.1      91.5    2793.0
+                        1    3000.0    3000.0   13439.0    9096.0    1638.7   22215.0    7118.0   20682.0
+                       16     375.0     375.0    2460.2     881.0     949.5    2952.0    1064.5    4644.2
+                      256      33.4      33.4    1035.5     109.2     884.8     289.8      91.6    2774.2
                 """);
     }
 

@@ -11,9 +11,11 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The search against simpler judges, on histories that seeds decide. */
+@Tag("slow")
 final class RandomHistoriesTest {
     private static final PlainRegister REGISTER = new PlainRegister();
     private static final int LIMIT = Linearizability.DEFAULT_LIMIT;

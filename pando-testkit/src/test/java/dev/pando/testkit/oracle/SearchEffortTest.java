@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.testkit.oracle.RandomHistory.Shape;
 import dev.pando.testkit.oracle.Verdict.Answer;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How many configurations a search goes to: counted, not timed. Half of the calls are not reads. */
+@Tag("slow")
 final class SearchEffortTest {
     private static final Shape ON_EIGHT_KEYS = new Shape(5_000, 8, 10, 2, 0);
     private static final int SEEDS = 5;

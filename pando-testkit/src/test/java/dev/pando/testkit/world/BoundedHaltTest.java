@@ -13,11 +13,13 @@ import dev.pando.NotDoneException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A halt does not let the log grow without limit. */
+@Tag("slow")
 final class BoundedHaltTest extends BuildsScenario {
 
     private static long logBytes(Machine machine) {

@@ -25,9 +25,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What members have stored rots while they run: they go on, and it is as it was again. */
+@Tag("slow")
 final class DamageInUseTest {
     private static final RaftOptions SMALL = Raft.options().segmentBytes(8 << 10);
 

@@ -141,7 +141,9 @@ final class PeersTest {
         assertThat(member(first).status().obstacle()).contains("once a second of its peers has joined");
 
         peers.run(second);
-        assertThat(cluster.await(early).index()).isPositive();
+        cluster.runUntil(() -> member(first).roster().voters().size() == 2, 30_000, "the second peer is a voter");
+        cluster.runFor(200);
+        assertThat(early).as("the append is retried without back-off").isCompleted();
     }
 
     @Test

@@ -87,7 +87,7 @@ final class RestorationCrashTest {
         LogOptions options = LogOptions.defaults().withSegmentBytes(64 << 10);
         try (DataDirectory directory = DataDirectory.open(machine.disk(), path, options)) {
             new BackupRestorer(directory, backup, ProtocolLevel.HIGHEST)
-                    .advancing(advanceBy, Raft.options())
+                    .advancing(advanceBy, Raft.options(), null)
                     .run(new MemberId(7, 8), new ClusterId(9, 10), machine.address());
         } catch (IOException | RaftException e) {
             assertThat(machine.disk().isDead()).as(e.getMessage()).isTrue();

@@ -12,9 +12,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.NotDoneException;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rules on unhealthy members under load, latency and partitions. */
+@Tag("slow")
 final class UnhealthyLeaderTest extends BuildsScenario {
 
     @Test

@@ -76,7 +76,7 @@ public final class DescriptorBudget {
         return Math.min(RESERVE_BASE + (long) RESERVE_PER_MEMBER * members, limit / 2);
     }
 
-    private boolean hasSpare() {
+    private long spare() {
         long now = nanoTime.getAsLong();
         if (now - measuredNanos >= MEASURE_INTERVAL_NANOS) {
             measuredNanos = now;
@@ -86,7 +86,7 @@ public final class DescriptorBudget {
                 others = Math.max(0, usage.open() - held);
             }
         }
-        return others + borrowed < limit - reserve();
+        return Math.max(0, limit - reserve() - others - borrowed);
     }
 
     /**
@@ -109,7 +109,7 @@ public final class DescriptorBudget {
             synchronized (DescriptorBudget.this) {
                 held++; // first, because a measurement sees the descriptor
                 if (count >= guaranteed) {
-                    if (!hasSpare()) {
+                    if (spare() == 0) {
                         held--;
                         return false;
                     }
@@ -117,6 +117,13 @@ public final class DescriptorBudget {
                 }
                 count++;
                 return true;
+            }
+        }
+
+        /** Returns how many descriptors this share could hold now, including those that it holds. */
+        public long capacity() {
+            synchronized (DescriptorBudget.this) {
+                return Math.max(count, guaranteed) + spare();
             }
         }
 

@@ -32,10 +32,12 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks over sockets that an SSLContext and SPIFFE certificates admit only the right peers, in the right roles. */
+@Tag("slow")
 final class TlsSourcesTest {
     private static final Hello CLIENT = Hello.client(ClusterId.UNKNOWN);
     private static final Hello MEMBER =

@@ -22,9 +22,12 @@ import java.util.List;
  * @param group the group that the snapshot belongs to
  * @param id generated randomly for each snapshot; seeds the chunk checksums
  * @param point the log position that the snapshot covers
+ * @param hasFiles whether the file ends with a {@link Manifest}. Only then is it written in format 2
  */
-public record SnapshotHeader(long group, long id, SnapshotPoint point) {
-    public static final int FORMAT = 1;
+public record SnapshotHeader(long group, long id, SnapshotPoint point, boolean hasFiles) {
+    public static final int FORMAT = 2;
+
+    private static final int FORMAT_WITHOUT_FILES = 1;
 
     private static final long MAGIC = 0x50414e444f534e50L; // "PANDOSNP"
     private static final int MAX_BYTES = 64 << 20;
@@ -47,12 +50,18 @@ public record SnapshotHeader(long group, long id, SnapshotPoint point) {
     /** A header read from a file, with its encoded length and checksum. */
     public record Found(SnapshotHeader header, int length, int crc) {}
 
+    public SnapshotHeader(long group, long id, SnapshotPoint point) {
+        this(group, id, point, false);
+    }
+
     public ByteBuffer encode() {
         byte[] configuration = point.configuration().configuration().encode();
         List<MemberId> removed = point.removed();
         int length = Math.addExact(BYTES + configuration.length, Math.multiplyExact(removed.size(), ID_BYTES));
         ByteBuffer out = ByteBuffer.allocate(length);
-        out.putLong(0, MAGIC).putInt(FORMAT_AT, FORMAT).putInt(LENGTH_AT, length);
+        out.putLong(0, MAGIC)
+                .putInt(FORMAT_AT, hasFiles ? FORMAT : FORMAT_WITHOUT_FILES)
+                .putInt(LENGTH_AT, length);
         out.putInt(CONFIGURATION_LENGTH_AT, configuration.length);
         out.putLong(GROUP_AT, group).putLong(ID_AT, id);
         out.putLong(INDEX_AT, point.index()).putLong(TERM_AT, point.term()).putLong(TIME_AT, point.timeMs());
@@ -97,7 +106,7 @@ public record SnapshotHeader(long group, long id, SnapshotPoint point) {
             throw corrupt(path, "the checksum of the snapshot header is wrong.");
         }
         int format = encoded.getInt(FORMAT_AT);
-        if (format != FORMAT) {
+        if (format != FORMAT && format != FORMAT_WITHOUT_FILES) {
             throw new UnknownFormatException(path, Integer.toUnsignedString(format), FORMAT);
         }
         SnapshotHeader header = decode(encoded, path);
@@ -128,7 +137,7 @@ public record SnapshotHeader(long group, long id, SnapshotPoint point) {
                     new ConfigurationAt(in.getLong(CONFIGURATION_INDEX_AT), Configuration.decode(configuration));
             SnapshotPoint point =
                     new SnapshotPoint(in.getLong(INDEX_AT), in.getLong(TERM_AT), in.getLong(TIME_AT), at, removed);
-            return new SnapshotHeader(in.getLong(GROUP_AT), in.getLong(ID_AT), point);
+            return new SnapshotHeader(in.getLong(GROUP_AT), in.getLong(ID_AT), point, in.getInt(FORMAT_AT) == FORMAT);
         } catch (IllegalArgumentException e) {
             throw new StorageException(path + " cannot be read: " + Failures.messageOf(e), e);
         }

@@ -21,6 +21,7 @@ public final class SnapshotInput implements AutoCloseable {
     private final Path path;
     private final long id;
     private final long limit;
+    private final boolean hasFiles;
     private final CRC32C contentCrc;
     private final Inflater inflater = new Inflater(true);
     private final byte[] inflated = new byte[ChunkFormat.MAX_CONTENT_BYTES];
@@ -39,6 +40,7 @@ public final class SnapshotInput implements AutoCloseable {
         this.path = path;
         this.id = found.header().id();
         this.limit = limit;
+        this.hasFiles = found.header().hasFiles();
         this.contentCrc = ChunkFormat.contentCrc(found.crc());
         this.position = found.length();
         this.windowStart = position;
@@ -134,7 +136,7 @@ public final class SnapshotInput implements AutoCloseable {
         if (bytes.getLong(0) != contentBytes || bytes.getInt(Long.BYTES) != (int) contentCrc.getValue()) {
             throw corrupt("the checksum of the whole snapshot content is wrong.");
         }
-        if (position + ChunkFormat.HEADER_BYTES + header.length() != limit) {
+        if (!hasFiles && position + ChunkFormat.HEADER_BYTES + header.length() != limit) {
             throw corrupt("there is unexpected data after the end marker.");
         }
     }

@@ -11,6 +11,8 @@ public final class SnapshotNames {
     private static final String SET_ASIDE = ".damaged";
     private static final String UNFINISHED = ".new";
     private static final int DIGITS = 16;
+    private static final String CHECKPOINT = ".file";
+    private static final String PARTIAL_CHECKPOINT = ".file-part";
 
     /** The data received so far of another member's snapshot. */
     public static final String INCOMING = "incoming.part";
@@ -49,6 +51,22 @@ public final class SnapshotNames {
     /** Returns a temporary name, used until the file is complete. Start-up deletes such files. */
     public static Path unfinished(Path folder, long index, long term, long number) {
         return folder.resolve("%016x-%016x-%d".formatted(index, term, number) + UNFINISHED);
+    }
+
+    public static Path checkpointFile(Path folder, String id) {
+        return folder.resolve(id + CHECKPOINT);
+    }
+
+    /** Returns the name of a checkpoint file while it is being received. */
+    public static Path partialCheckpointFile(Path folder, String id) {
+        return folder.resolve(id + PARTIAL_CHECKPOINT);
+    }
+
+    /** Returns the id in the name of a complete or partial checkpoint file; null for any other name. */
+    public static @Nullable String checkpointFileId(String name) {
+        return name.endsWith(CHECKPOINT) || name.endsWith(PARTIAL_CHECKPOINT)
+                ? name.substring(0, name.lastIndexOf('.'))
+                : null;
     }
 
     public static boolean isUnfinished(String name) {

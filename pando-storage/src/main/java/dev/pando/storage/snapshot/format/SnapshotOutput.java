@@ -59,8 +59,8 @@ public final class SnapshotOutput implements AutoCloseable {
         }
     }
 
-    /** Writes the remaining content and the end marker, then fsyncs. */
-    public void finish() throws IOException {
+    /** Writes the remaining content, the end marker and any manifest, then fsyncs. */
+    public void finish(Manifest manifest) throws IOException {
         if (filled > 0) {
             putChunk();
         }
@@ -69,6 +69,9 @@ public final class SnapshotOutput implements AutoCloseable {
         end.putInt(ChunkFormat.HEADER_BYTES + Long.BYTES, (int) contentCrc.getValue());
         ChunkFormat.putHeader(end, 0, ChunkFormat.END_BYTES, 0, ChunkFormat.END, chunks, id);
         put(end);
+        if (!manifest.items().isEmpty()) {
+            put(manifest.asTrailer(id));
+        }
         file.sync();
     }
 

@@ -5,10 +5,12 @@ import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.DiskFullException;
 import dev.pando.storage.Notices;
+import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.SnapshotStore.Snapshot;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.StorageFullException;
 import dev.pando.storage.internal.Failures;
+import dev.pando.storage.snapshot.format.Manifest;
 import dev.pando.storage.snapshot.format.SnapshotHeader;
 import dev.pando.storage.snapshot.format.SnapshotInput;
 import dev.pando.storage.snapshot.format.SnapshotNames;
@@ -19,7 +21,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** A snapshot that is being received from another member. The transfer can resume after a crash. Thread-safe. */
-public final class IncomingSnapshot {
+public final class IncomingSnapshot implements SnapshotStore.Transfer {
     private final Disk disk;
     private final Path folder;
     private final Path path;
@@ -116,6 +118,10 @@ public final class IncomingSnapshot {
                 return null;
             }
             long valid = validUpTo(file, path, header, durable, notices);
+            if (valid == 0) { // the offer does not state the format
+                valid = validUpTo(
+                        file, path, new SnapshotHeader(group, snapshot.id(), snapshot.point(), true), durable, notices);
+            }
             if (valid == 0) {
                 return null;
             }
@@ -157,6 +163,7 @@ public final class IncomingSnapshot {
         return snapshot;
     }
 
+    @Override
     public synchronized long received() {
         return received;
     }
@@ -178,7 +185,7 @@ public final class IncomingSnapshot {
         }
     }
 
-    /** See {@link dev.pando.storage.SnapshotStore.Transfer#append}. */
+    @Override
     public synchronized void append(ByteBuffer chunk) throws IOException {
         checkUsable();
         int length = chunk.remaining();
@@ -236,7 +243,7 @@ public final class IncomingSnapshot {
         return first;
     }
 
-    /** See {@link dev.pando.storage.SnapshotStore.Transfer#complete}. */
+    @Override
     public synchronized SnapshotPoint complete() throws IOException {
         checkUsable();
         if (received < snapshot.fileBytes()) {
@@ -254,12 +261,7 @@ public final class IncomingSnapshot {
         } catch (StorageException e) {
             discard();
             if (e instanceof CorruptLogException corruption) {
-                throw new CorruptLogException(
-                        path,
-                        corruption.offset(),
-                        0,
-                        corruption.what(),
-                        "The received data was discarded; the snapshot must be fetched again.");
+                throw discarded(corruption);
             }
             throw e;
         }
@@ -267,14 +269,24 @@ public final class IncomingSnapshot {
         return snapshot.point();
     }
 
+    public static CorruptLogException discarded(CorruptLogException cause) {
+        return new CorruptLogException(
+                cause.file(),
+                cause.offset(),
+                0,
+                cause.what(),
+                "The received data was discarded; the snapshot must be fetched again.");
+    }
+
     /** Verifies that a completely received file is intact and is the announced snapshot. */
-    static void verify(Disk.File file, Path path, long group, Snapshot snapshot) throws IOException {
+    static Manifest verify(Disk.File file, Path path, long group, Snapshot snapshot) throws IOException {
         SnapshotHeader.Found found = SnapshotHeader.read(file, path, group);
         if (found.header().id() != snapshot.id() || !found.header().point().equals(snapshot.point())) {
             throw new CorruptLogException(
                     path, 0, 0, "the received snapshot is not the one that the sender announced.");
         }
         SnapshotInput.verify(file, path, found, snapshot.fileBytes());
+        return Manifest.read(file, path, found.header());
     }
 
     /** Durably renames the file to its final name, and deletes the transfer checkpoint. */
@@ -292,6 +304,7 @@ public final class IncomingSnapshot {
     }
 
     /** Closes the files, keeping the received data so that the transfer can resume. */
+    @Override
     public synchronized void close() throws IOException {
         if (!closed) {
             closed = true;

@@ -5,6 +5,8 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.DiskFullException;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageFullException;
+import dev.pando.storage.snapshot.format.Manifest;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -16,15 +18,15 @@ public final class SnapshotReplacement implements SnapshotStore.Transfer {
     private final Path path;
     private final Disk.File file;
     private final int syncBytes;
-    private final FileHandler onComplete;
-    private final FileHandler onAbort;
+    private final Publisher onComplete;
+    private final Closeable onAbort;
     private long received;
     private long synced;
     private boolean done;
 
-    /** Takes over the file when the transfer ends. */
-    public interface FileHandler {
-        void accept(Path path) throws IOException;
+    /** Takes over the file when it is complete. */
+    public interface Publisher {
+        void accept(Manifest manifest) throws IOException;
     }
 
     /**
@@ -38,8 +40,8 @@ public final class SnapshotReplacement implements SnapshotStore.Transfer {
             SnapshotStore.Snapshot snapshot,
             Path path,
             int syncBytes,
-            FileHandler onComplete,
-            FileHandler onAbort)
+            Publisher onComplete,
+            Closeable onAbort)
             throws IOException {
         this.group = group;
         this.snapshot = snapshot;
@@ -82,10 +84,10 @@ public final class SnapshotReplacement implements SnapshotStore.Transfer {
         } catch (DiskFullException e) {
             throw new StorageFullException(path, received - synced, e);
         }
-        IncomingSnapshot.verify(file, path, group, snapshot);
+        Manifest manifest = IncomingSnapshot.verify(file, path, group, snapshot);
         file.close();
         done = true;
-        onComplete.accept(path);
+        onComplete.accept(manifest);
         return snapshot.point();
     }
 
@@ -94,7 +96,7 @@ public final class SnapshotReplacement implements SnapshotStore.Transfer {
         if (!done) {
             done = true;
             file.close();
-            onAbort.accept(path);
+            onAbort.close();
         }
     }
 }

@@ -25,8 +25,8 @@ public final class LogReader {
     /** Covers the span between two index points, unless that is one large entry or mostly truncated entries. */
     private static final int WINDOW_BYTES = SegmentIndex.INTERVAL_BYTES + 2 * FrameHeader.MAX_SHARED_BYTES;
 
-    /** The size of one direct read. Larger, because direct I/O has no read-ahead. */
-    private static final int UNCACHED_WINDOW_BYTES = 252 << 10;
+    /** The size of one direct read. Larger, because direct I/O has no read-ahead, but not humongous for G1. */
+    private static final int UNCACHED_WINDOW_BYTES = 508 << 10;
 
     private final Disk disk;
     private final SegmentChain chain;
@@ -87,29 +87,22 @@ public final class LogReader {
     private List<LogEntry> readUncached(SealedSegment segment, long from, long to, int maxBytes) {
         try {
             List<SegmentIndex.Span> spans = spansWithin(segment, from, to, maxBytes);
-            return spans.isEmpty() ? List.of() : readSpans(segment, from, to, spans, maxBytes);
+            return spans.isEmpty() ? List.of() : readSpans(segment, from, to, spans);
         } catch (IOException e) {
             return List.of();
         }
     }
 
-    /** Reads spans while their records fit into {@code maxBytes}. Records can be larger than their frames. */
-    private List<LogEntry> readSpans(
-            SealedSegment segment, long from, long to, List<SegmentIndex.Span> spans, int maxBytes) throws IOException {
+    private List<LogEntry> readSpans(SealedSegment segment, long from, long to, List<SegmentIndex.Span> spans)
+            throws IOException {
         SegmentIndex.Span last = spans.get(spans.size() - 1);
         Entries.Builder found = new Entries.Builder();
         try (SegmentFile file = SegmentFile.toCheck(disk, segment.path())) {
             FrameCursor cursor = new FrameCursor(
                     file, segment.key(), spans.get(0).offset(), last.endOffset(), UNCACHED_WINDOW_BYTES);
-            long remainingBytes = maxBytes;
             for (SegmentIndex.Span span : spans) {
                 cursor.moveTo(span.offset());
-                List<LogEntry> more = readFrames(cursor, segment.path(), span, from + found.size(), to);
-                remainingBytes -= Entries.bytesOf(more);
-                if (remainingBytes < 0) {
-                    break;
-                }
-                found.addAll(more);
+                found.addAll(readFrames(cursor, segment.path(), span, from + found.size(), to));
                 if (from + found.size() < span.limitIndex()) {
                     break; // stopped at corruption, or at the last requested entry
                 }
@@ -119,7 +112,7 @@ public final class LogReader {
     }
 
     /**
-     * Returns the spans of these entries that fit into {@code maxBytes}; none if the segment is known to be corrupt.
+     * Returns the spans whose rebuilt records fit into {@code maxBytes}; none if the segment is known to be corrupt.
      */
     private List<SegmentIndex.Span> spansWithin(SealedSegment segment, long from, long to, int maxBytes)
             throws IOException {
@@ -130,7 +123,9 @@ public final class LogReader {
         long bytes = 0;
         while (open.isIntact() && next <= to && next < segment.limitIndex()) {
             SegmentIndex.Span span = open.index().span(next, segment.limitIndex());
-            bytes += span.endOffset() - span.offset();
+            long omittedBytes =
+                    (span.limitIndex() - next) * segment.key().encoding().omittedBytes();
+            bytes += span.endOffset() - span.offset() + omittedBytes;
             if (bytes > maxBytes || span.limitIndex() <= next) {
                 break;
             }

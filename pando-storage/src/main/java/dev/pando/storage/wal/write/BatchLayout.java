@@ -38,7 +38,7 @@ final class BatchLayout {
     private final SegmentSizes sizes;
     private final int headerBytes;
     private final SegmentFormat nextFormat;
-    private final List<Step> steps = new ArrayList<>();
+    private final List<Step> steps = new ArrayList<>(1);
 
     /** The encoding of the current segment. */
     private EntryEncoding encoding;

@@ -255,7 +255,7 @@ public final class BatchWriter {
     }
 
     private Deque<SegmentPreallocator.Spare> takeSpares(List<BatchLayout.Step> steps) throws IOException {
-        Deque<SegmentPreallocator.Spare> taken = new ArrayDeque<>();
+        Deque<SegmentPreallocator.Spare> taken = new ArrayDeque<>(0);
         try {
             for (long minBytes : BatchLayout.newSegments(steps)) {
                 taken.add(spares.takeSized(minBytes));

@@ -1,0 +1,60 @@
+package dev.pando.mutants;
+
+import static dev.pando.mutants.SourceModule.RAFT;
+import static dev.pando.mutants.SourceModule.STORAGE;
+
+import java.util.List;
+
+/** Mutants of the state machines on disk. */
+final class CheckpointMutants {
+    private CheckpointMutants() {}
+
+    static final List<Mutant> ALL = List.of(
+            Mutant.of(
+                    "checkpoint-files-are-not-synced",
+                    "A snapshot lists files that a power failure can lose.",
+                    STORAGE.edit("snapshot/CheckpointImport", "sync(file, path, isLinked);", "")),
+            Mutant.of(
+                    "checkpoint-received-file-is-not-synced",
+                    "A received file has its name before its content is durable.",
+                    STORAGE.edit("snapshot/TransferWithFiles", "file.sync();\nclosePart();", "closePart();")),
+            Mutant.of(
+                    "checkpoint-received-file-is-not-verified",
+                    "A corrupt file spreads to the receiver.",
+                    STORAGE.edit("snapshot/TransferWithFiles", "(int) crc.getValue() != next.item().crc()", "false")),
+            Mutant.of(
+                    "checkpoint-held-files-are-fetched",
+                    "A receiver fetches the files that it has.",
+                    STORAGE.edit("snapshot/TransferWithFiles", "!directory.files.holds(item)", "true")),
+            Mutant.of(
+                    "checkpoint-reader-loses-its-files",
+                    "A new snapshot deletes files that are being read.",
+                    STORAGE.edit("snapshot/CheckpointFiles", "pin(holder, currentIds);", "")),
+            Mutant.of(
+                    "checkpoint-mutable-file-is-linked",
+                    "A restored state machine writes into its snapshot.",
+                    STORAGE.edit("snapshot/CheckpointReader", "item.kind() == Kind.MUTABLE", "false")),
+            Mutant.of(
+                    "checkpoint-undeclared-link-is-accepted",
+                    "Later commands change a checkpoint through a hard link.",
+                    STORAGE.edit("snapshot/Checkpoint", "== null && isShared(path)", "== null && false")),
+            Mutant.of(
+                    "checkpoint-covers-a-corrupt-file",
+                    "A member takes a snapshot of a state that was read from a corrupt file.",
+                    RAFT.edit("runtime/statemachine/SnapshotJob", "machines.checkFilesAreIntact();", "")),
+            Mutant.of(
+                    "checkpoint-repair-keeps-the-instance",
+                    "A state machine goes on reading a corrupt file after its repair.",
+                    RAFT.edit("runtime/statemachine/HostedMachines", "discardIfFilesWereRepaired();", "")),
+            Mutant.of(
+                    "checkpoint-misses-the-batch",
+                    "Buffered commands are missing from reads and snapshots.",
+                    RAFT.edit("runtime/statemachine/StateMachineRunner", "machines.endBatch();", "")),
+            Mutant.of(
+                    "checkpoint-outlives-its-state-machine",
+                    "A state machine is closed while its checkpoint runs.",
+                    RAFT.edit(
+                            "runtime/statemachine/MachineLifecycle",
+                            "usesOf(machine).toList().forEach(MachineUse::cancel);",
+                            "")));
+}

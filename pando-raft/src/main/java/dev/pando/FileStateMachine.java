@@ -1,0 +1,51 @@
+package dev.pando;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.Callable;
+
+/**
+ * A state machine whose snapshot is a directory of files. Register it with {@link RaftOptions#machineInDirectory}.
+ *
+ * <p>Each instance starts from the files of a checkpoint, and receives the commands after it. The state machine
+ * therefore stores no applied index, and needs neither fsync nor a write-ahead log.
+ *
+ * @param <C> the type of commands and queries
+ * @param <R> the type of their results
+ * @apiNote Application API.
+ * @since 0.3
+ */
+public interface FileStateMachine<C, R> extends StateMachine<C, R> {
+
+    /**
+     * Fixes the current state, and returns a task that completes a copy of it while commands continue. The task runs
+     * once, on another thread, and ends before the next checkpoint begins. It is skipped or interrupted only if this
+     * state machine is about to be closed. An exception from this method or the task fails only that snapshot.
+     *
+     * <p>The task returns the <i>immutable</i> files, as absolute paths or relative to {@code empty}. These may be hard
+     * links to live files, which the state machine may delete but must never change. Pando links them instead of
+     * copying them, and reads each only once. All other files must be copies. Symbolic links are not allowed.
+     *
+     * @param empty an empty directory for the copy, on the file system of {@link MachineContext#directory}. It may be
+     *     deleted and created again
+     */
+    Callable<Set<Path>> checkpoint(Path empty) throws IOException;
+
+    /** Called instead of {@link #checkpoint} only while the cluster is below protocol level 3. By default, it fails. */
+    @Override
+    default void snapshot(OutputStream out) throws IOException {
+        throw new UnsupportedOperationException(
+                "The checkpoints of " + getClass().getName()
+                        + " need protocol level 3. Upgrade all members and unset maxProtocolLevel, or implement snapshot().");
+    }
+
+    /** Called only for a snapshot that was written as a stream, such as by an earlier version. By default, it fails. */
+    @Override
+    default void restore(InputStream in) throws IOException {
+        throw new UnsupportedOperationException("The snapshot is a stream, not a checkpoint. Implement restore() in "
+                + getClass().getName() + " to import it.");
+    }
+}

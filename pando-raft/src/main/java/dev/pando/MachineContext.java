@@ -1,0 +1,23 @@
+package dev.pando;
+
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * What the factory of {@link RaftOptions#machineInDirectory} needs to open a state machine.
+ *
+ * @apiNote Application API.
+ * @since 0.3
+ */
+public interface MachineContext {
+
+    /**
+     * Returns the state machine's own directory, as an absolute path. It holds the files of the last {@linkplain
+     * FileStateMachine#checkpoint checkpoint}, or nothing. It lies in the member's data directory, or is temporary if
+     * the member has none.
+     */
+    Path directory();
+
+    /** Returns the name of the replica's group on a host; empty for a member with a port of its own. */
+    Optional<String> group();
+}

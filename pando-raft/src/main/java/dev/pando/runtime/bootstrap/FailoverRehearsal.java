@@ -1,0 +1,121 @@
+package dev.pando.runtime.bootstrap;
+
+import dev.pando.ClientSession;
+import dev.pando.Codec;
+import dev.pando.CommandContext;
+import dev.pando.MachineType;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.StateMachine;
+import dev.pando.internal.EventLoop;
+import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
+import dev.pando.runtime.bootstrap.MemberBootstrap.Started;
+import dev.pando.runtime.env.VirtualEnvironment;
+import dev.pando.runtime.local.LocalMember;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a failover among three members in a {@link VirtualEnvironment}, once per JVM, on a short-lived thread. A
+ * follower would otherwise load and link the code of candidates and leaders while its cluster has no leader, which
+ * takes several times as long as the election. Loading classes is not enough: only running a lambda's call site links it.
+ */
+public final class FailoverRehearsal {
+    /** Leaves the CPUs to a ready member's first requests. A peer discovery that lasts this long is idle. */
+    private static final long DELAY_NANOS = 500_000_000;
+
+    /** Just over an election timeout, during which a new member would not campaign. */
+    private static final long SETTLE_NANOS = 1_100_000_000;
+
+    private static final String LEADER = "127.0.0.1:1";
+    private static final int MAX_TASKS_PER_STEP = 5_000;
+    private static final AtomicBoolean IS_CLAIMED = new AtomicBoolean();
+
+    private final MachineType<byte[], byte[]> type = new MachineType<>("echo", Codec.bytes(), Codec.bytes());
+    private final VirtualEnvironment environment = new VirtualEnvironment();
+    private final BooleanSupplier isCancelled;
+
+    FailoverRehearsal(BooleanSupplier isCancelled) {
+        this.isCancelled = isCancelled;
+    }
+
+    /** Starts the rehearsal after a delay, unless there is no thread factory, the loop closes or it has started. */
+    public static void schedule(@Nullable ThreadFactory threads, EventLoop loop, BooleanSupplier isCancelled) {
+        if (threads == null) {
+            return;
+        }
+        loop.schedule(DELAY_NANOS, () -> {
+            if (IS_CLAIMED.compareAndSet(false, true)) {
+                attempt(() -> {
+                    Thread thread = threads.newThread(() -> attempt(() -> new FailoverRehearsal(isCancelled).run()));
+                    thread.setName("pando-rehearsal");
+                    thread.start();
+                });
+            }
+        });
+    }
+
+    /** The rehearsal is optional, so a failure only leaves it to the next member that starts. */
+    private static void attempt(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException | Error e) {
+            IS_CLAIMED.set(false);
+            LoggerFactory.getLogger(FailoverRehearsal.class).trace("The failover rehearsal ended early.", e);
+        }
+    }
+
+    void run() {
+        LocalMember leader = start(Intent.START, LEADER);
+        List<LocalMember> followers = List.of(start(Intent.JOIN, "127.0.0.1:2"), start(Intent.JOIN, "127.0.0.1:3"));
+        CompletableFuture<Boolean> settled = new CompletableFuture<>();
+        environment.schedule(SETTLE_NANOS, () -> settled.complete(true));
+        await(settled);
+        leader.stopAsync(null);
+        followers.forEach(member -> member.machine(type).submitAsync(new byte[1]));
+        for (LocalMember member : followers) {
+            ClientSession client = await(member.openClientSession(Duration.ofMinutes(1)));
+            await(client.machine(type, 1).submitAsync(new byte[1]));
+            await(member.sync().barrierAsync());
+        }
+    }
+
+    private LocalMember start(Intent intent, String address) {
+        RaftOptions options = Raft.options().segmentBytes(64 << 10).machine(type, Echo::new);
+        Started started = new MemberBootstrap(environment, options).start(intent, address, List.of(LEADER));
+        await(started.ready());
+        return started.member();
+    }
+
+    private <T> T await(CompletableFuture<T> step) {
+        for (int tasks = 0; !step.isDone(); tasks++) {
+            if (tasks == MAX_TASKS_PER_STEP || isCancelled.getAsBoolean()) {
+                throw new CancellationException("A step was abandoned after " + tasks + " tasks.");
+            }
+            environment.runNextTask();
+        }
+        return step.join();
+    }
+
+    private static final class Echo implements StateMachine<byte[], byte[]> {
+        @Override
+        public byte[] apply(CommandContext context, byte[] command) {
+            return command;
+        }
+
+        @Override
+        public void snapshot(OutputStream out) {}
+
+        @Override
+        public void restore(InputStream in) {}
+    }
+}

@@ -1,0 +1,197 @@
+package dev.pando.runtime.statemachine;
+
+import dev.pando.MachineContext;
+import dev.pando.RegisteredMachine;
+import dev.pando.internal.DirectoryFactory;
+import dev.pando.runtime.context.NodeResources;
+import dev.pando.storage.snapshot.CheckpointReader;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+
+/**
+ * Creates a member's state machine instances, and closes each once its {@linkplain MachineUse uses} have ended. Runs on
+ * the state machine loop, which never blocks for a use.
+ */
+final class MachineLifecycle {
+
+    private static final long WARNING_DELAY_NANOS = 5_000_000_000L;
+
+    private final NodeResources resources;
+    private final MachineDirectories directories;
+    private final BooleanSupplier hasAllSuccessors;
+    private final Set<MachineUse> uses = new LinkedHashSet<>();
+
+    /** The instances that are out of service and not closed yet, by id. */
+    private final Map<Integer, HostedMachine<?, ?>> ending = new TreeMap<>();
+
+    /** The ids whose factory holds its instance, or has returned it twice. The application owns such instances. */
+    private final Set<Integer> reused = new TreeSet<>();
+
+    private @Nullable Runnable onUnused;
+
+    MachineLifecycle(NodeResources resources, BooleanSupplier hasAllSuccessors) {
+        this.resources = resources;
+        this.directories = new MachineDirectories(resources.environment(), resources.dataDirectory());
+        this.hasAllSuccessors = hasAllSuccessors;
+    }
+
+    /** Called before the first instance is created. */
+    void start() {
+        closeQuietly("The state machines' directory of an earlier run", directories::deleteLeftovers);
+    }
+
+    /** Creates an instance, from its checkpoint if the snapshot has one. Its predecessor must be unused. */
+    HostedMachine<?, ?> create(RegisteredMachine<?, ?> spec, @Nullable CheckpointReader checkpoints)
+            throws IOException {
+        int id = spec.type().id();
+        if (!(spec.factory() instanceof DirectoryFactory)) {
+            return createOnHeap(spec);
+        }
+        close(id);
+        MachineContext context = Objects.requireNonNull(directories.prepare(spec));
+        if (checkpoints == null) {
+            return HostedMachine.create(spec, context);
+        }
+        checkpoints.restore(id, context.directory(), resources.loops()::checkNotStopped);
+        try {
+            return HostedMachine.create(spec, context);
+        } catch (RuntimeException e) {
+            checkpoints.verify(resources.loops()::checkNotStopped); // reports corruption that the exception may hide
+            throw e;
+        }
+    }
+
+    /** Calls the factory before the predecessor is closed, because the factory may return that instance again. */
+    private HostedMachine<?, ?> createOnHeap(RegisteredMachine<?, ?> spec) {
+        int id = spec.type().id();
+        HostedMachine<?, ?> previous = ending.get(id);
+        HostedMachine<?, ?> next;
+        try {
+            next = HostedMachine.create(spec, null);
+        } catch (RuntimeException e) {
+            if (previous == null) {
+                throw e;
+            }
+            close(id); // it may hold a lock that the factory needs
+            return HostedMachine.create(spec, null);
+        }
+        if ((previous != null && previous.machine() == next.machine()) || holds(spec.factory(), next)) {
+            reused.add(id);
+        }
+        close(id);
+        return next;
+    }
+
+    /** Recognizes {@code () -> instance} without a second call, which the application could notice too. */
+    private static boolean holds(Object factory, HostedMachine<?, ?> hosted) {
+        try {
+            for (Field field : hosted.holdsResources() ? factory.getClass().getDeclaredFields() : new Field[0]) {
+                if (field.trySetAccessible() && field.get(factory) == hosted.machine()) {
+                    return true;
+                }
+            }
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+        return false;
+    }
+
+    MachineUse begin(HostedMachine<?, ?> machine) {
+        MachineUse use = new MachineUse(machine);
+        uses.add(use);
+        return use;
+    }
+
+    void finish(MachineUse use) {
+        uses.remove(use);
+        Runnable waiting = onUnused;
+        if (waiting != null && !isBusy()) {
+            onUnused = null;
+            waiting.run();
+        }
+        closeUnused();
+    }
+
+    /** Takes an instance out of service. */
+    void end(HostedMachine<?, ?> machine) {
+        if (machine.holdsResources()) {
+            ending.put(machine.id(), machine);
+            usesOf(machine).toList().forEach(MachineUse::cancel);
+        }
+    }
+
+    private Stream<MachineUse> usesOf(HostedMachine<?, ?> machine) {
+        return uses.stream().filter(use -> use.machine == machine);
+    }
+
+    /** Returns whether an instance that must be closed is still in use. */
+    boolean isBusy() {
+        return uses.stream().anyMatch(MachineUse::isCancelled);
+    }
+
+    /** Runs a task, in place of any earlier one, once this is no longer {@linkplain #isBusy busy}. */
+    void whenUnused(Runnable task) {
+        if (!isBusy()) {
+            task.run();
+            return;
+        }
+        onUnused = task;
+        resources.loops().machines.schedule(WARNING_DELAY_NANOS, () -> uses.stream()
+                .filter(use -> use.isCancelled() && onUnused == task)
+                .findFirst()
+                .ifPresent(use -> resources
+                        .log()
+                        .warn(
+                                "State {} cannot be closed, because a read, view or checkpoint is still running. This member applies nothing until it ends. Make it respond to an interrupt.",
+                                use.machine.type())));
+    }
+
+    /** Closes the unused instances that get no successor. */
+    void closeUnused() {
+        if (!ending.isEmpty() && hasAllSuccessors.getAsBoolean()) {
+            ending.values().stream()
+                    .filter(machine -> usesOf(machine).findAny().isEmpty())
+                    .map(HostedMachine::id)
+                    .toList()
+                    .forEach(this::close);
+        }
+    }
+
+    private void close(int id) {
+        HostedMachine<?, ?> machine = ending.remove(id);
+        if (machine != null && !reused.contains(id)) {
+            closeQuietly("State " + machine.type(), machine::close);
+        }
+    }
+
+    /** Closes these instances and all earlier ones, and then runs a task. */
+    void stop(List<HostedMachine<?, ?>> last, Runnable then) {
+        last.forEach(this::end);
+        List.copyOf(uses).forEach(MachineUse::cancel);
+        whenUnused(() -> {
+            List.copyOf(ending.keySet()).forEach(this::close);
+            closeQuietly("The state machines' directory", directories::deleteAll);
+            then.run();
+        });
+    }
+
+    /** Only logs a failure, because no result depends on the resource any more. Called by any thread. */
+    void closeQuietly(String subject, AutoCloseable resource) {
+        try {
+            resource.close();
+        } catch (Exception | Error e) {
+            resources.log().log(Level.WARN, e, "{} could not be closed: {}", subject, e.toString());
+        }
+    }
+}

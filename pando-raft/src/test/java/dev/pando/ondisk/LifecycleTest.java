@@ -1,0 +1,310 @@
+package dev.pando.ondisk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.Codec;
+import dev.pando.CommandContext;
+import dev.pando.MachineContext;
+import dev.pando.MachineHaltedException;
+import dev.pando.MachineType;
+import dev.pando.Member;
+import dev.pando.PandoClient;
+import dev.pando.Queries;
+import dev.pando.QueryFailedException;
+import dev.pando.StateMachine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Closes instances, releases views, ends batches and runs concurrent reads. */
+final class LifecycleTest extends OnDiskFixture {
+
+    private static final MachineType<String, Long> OTHER = new MachineType<>("other", Codec.strings(), Codec.longs());
+
+    private class OnHeap implements StateMachine<String, Long>, AutoCloseable {
+        OnHeap() {
+            calls.add("open");
+        }
+
+        @Override
+        public Long apply(CommandContext context, String command) {
+            if (command.equals("fail")) {
+                throw new IllegalStateException();
+            }
+            return 0L;
+        }
+
+        @Override
+        public void snapshot(OutputStream out) throws IOException {
+            calls.add("blocking");
+        }
+
+        @Override
+        public void restore(InputStream in) {}
+
+        @Override
+        public void close() {
+            calls.add("close");
+        }
+    }
+
+    private class WithView extends OnHeap {
+        @Override
+        public Optional<View> view() {
+            return Optional.of(new View() {
+                @Override
+                public void writeTo(OutputStream out) {
+                    calls.add("view");
+                }
+
+                @Override
+                public void release() {
+                    calls.add("release");
+                }
+            });
+        }
+    }
+
+    private class Traced extends FileCounter {
+        Traced(MachineContext context) {
+            super(context);
+            calls.add("open");
+        }
+
+        @Override
+        public void close() throws IOException {
+            super.close();
+            calls.add("close");
+        }
+    }
+
+    @Test
+    void instanceIsClosedBeforeItsSuccessorOpensAReceivedSnapshot() {
+        Member replica = join(options("b", Traced::new), compact(add(start(options("a")), 3)));
+        assertThat(count(replica)).isEqualTo(3);
+
+        replica.close();
+
+        assertThat(calls).containsExactly("open", "close", "open", "close");
+        assertThat(root.resolve("b/state-machines")).doesNotExist();
+    }
+
+    @Test
+    void haltInterruptsACheckpointAndWaitsForItsTask() {
+        CompletableFuture<Boolean> running = new CompletableFuture<>();
+        Member member = add(
+                start(options("a", context -> new Traced(context) {
+                    @Override
+                    public Callable<Set<Path>> checkpoint(Path empty) {
+                        return () -> {
+                            running.complete(true);
+                            try {
+                                return new CompletableFuture<Set<Path>>().get();
+                            } finally {
+                                calls.add("task ended");
+                            }
+                        };
+                    }
+                })),
+                1);
+        CompletableFuture<?> compaction = member.compactAsync();
+        running.join();
+
+        halt(member);
+
+        assertThatThrownBy(compaction::join).hasMessageContaining("is being closed");
+        assertThat(calls).containsExactly("open", "task ended", "close", "open");
+    }
+
+    @Test
+    void retirementDeletesTheDirectoryAndTheNextSnapshotItsFiles() throws IOException {
+        Member member = compact(add(start(options("a").machine(OTHER, OnHeap::new)), 2));
+
+        member.retire("counter");
+        member.machine(OTHER).submit("add");
+        compact(member);
+
+        assertThat(root.resolve("a/state-machines")).isEmptyDirectory();
+        assertThat(files("a", ".file")).isEmpty();
+    }
+
+    @Test
+    void heapInstancesAreClosedOnce() {
+        Member member = start(bare("a").machine(FileCounter.TYPE, OnHeap::new));
+        halt(member);
+        member.close();
+
+        assertThat(calls).containsExactly("open", "open", "close", "close");
+    }
+
+    @Test
+    void instanceThatTheFactoryReturnsAgainStaysOpen() {
+        Member member = start(bare("a").machine(FileCounter.TYPE, Optional.of(new OnHeap())::get));
+        halt(member);
+        member.close();
+
+        assertThat(calls).containsExactly("open");
+    }
+
+    @Test
+    void instanceThatTheFactoryHoldsStaysOpenForTheNextStart() {
+        OnHeap only = new OnHeap();
+        add(restart(add(start(bare("a").machine(FileCounter.TYPE, () -> only)), 1)), 1)
+                .close();
+
+        assertThat(calls).containsExactly("open");
+    }
+
+    @Test
+    void factoryThatNeedsItsPredecessorsLockIsCalledAgainAfterTheClose() {
+        Member member = start(bare("a").machine(FileCounter.TYPE, () -> {
+            if (calls.equals(List.of("open"))) {
+                throw new IllegalStateException("locked");
+            }
+            return new OnHeap();
+        }));
+        halt(member);
+
+        assertThat(calls).containsExactly("open", "close", "open");
+    }
+
+    @Test
+    void stateMachineWithoutAViewDoesNotMakeTheOthersBlock() {
+        Member member =
+                add(start(bare("a").machine(FileCounter.TYPE, WithView::new).machine(OTHER, OnHeap::new)), 1);
+        member.machine(OTHER).submit("add");
+        compact(member);
+
+        assertThat(calls).containsExactly("open", "open", "blocking", "view", "release");
+    }
+
+    @Test
+    void viewThatIsNeverWrittenIsReleased() {
+        Member member = add(
+                start(options("a", context -> new FileCounter(context) {
+                            @Override
+                            public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
+                                throw new IOException("broken");
+                            }
+                        })
+                        .machine(OTHER, WithView::new)),
+                1);
+        member.machine(OTHER).submit("add");
+
+        assertThatThrownBy(() -> compact(member)).hasMessageContaining("broken");
+        assertThat(calls).containsExactly("open", "release");
+    }
+
+    @Test
+    void heapRegistrationOfACheckpointedStateMachineHaltsInsteadOfStartingEmpty() {
+        compact(add(start(options("a")), 1)).close();
+        Member member = keep(bare("a").machine(FileCounter.TYPE, OnHeap::new).resume(LISTEN));
+
+        assertThatThrownBy(() -> add(member, 1))
+                .isInstanceOf(MachineHaltedException.class)
+                .hasMessageContaining("machineInDirectory()");
+    }
+
+    @Test
+    void failedBatchHaltsTheStateMachineAndARestartAppliesItOnce() {
+        Member member = add(
+                start(options("a", context -> new Traced(context) {
+                    @Override
+                    public void endBatch() {
+                        super.endBatch();
+                        throw new IllegalStateException("disk full");
+                    }
+                })),
+                1);
+
+        assertThatThrownBy(() -> count(member))
+                .cause()
+                .isInstanceOf(MachineHaltedException.class)
+                .hasMessageContainingAll("endBatch()", "disk full");
+        assertThat(calls).containsExactly("open", "close");
+        member.close();
+        assertThat(count(keep(options("a").resume(LISTEN)))).isEqualTo(1);
+    }
+
+    @Test
+    void slowReadsKeepTheirVersionsDelayNoCommandAndAreBounded() throws InterruptedException {
+        CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
+        CountDownLatch begun = new CountDownLatch(256);
+        Member member = add(
+                start(options("a", context -> new FileCounter(context) {
+                    @Override
+                    public Read<Long> beginRead(String query) {
+                        Read<Long> read = super.beginRead(query);
+                        begun.countDown();
+                        return () -> {
+                            mayEnd.get();
+                            return read.run();
+                        };
+                    }
+                })),
+                1);
+        List<CompletableFuture<Long>> reads =
+                IntStream.range(0, 1_000).mapToObj(i -> read(member, "")).toList();
+        begun.await();
+
+        add(member, 1);
+        mayEnd.complete(true);
+
+        assertThat(reads.stream().collect(Collectors.groupingBy(CompletableFuture::join, Collectors.counting())))
+                .isEqualTo(Map.of(1L, 256L, 2L, 744L));
+    }
+
+    @Test
+    void clientGetsTheResultOrExceptionOfAConcurrentRead() {
+        Member member = add(
+                start(options("a", context -> new FileCounter(context) {
+                    @Override
+                    public Read<Long> beginRead(String query) {
+                        return query.isEmpty()
+                                ? super.beginRead(query)
+                                : () -> {
+                                    throw new IOException(query);
+                                };
+                    }
+                })),
+                2);
+        try (PandoClient client = PandoClient.connect(List.of(member.self().address()))) {
+            Queries<String, Long> queries = client.machine(FileCounter.TYPE).queries(FileCounter.QUERIES);
+
+            assertThatThrownBy(() -> queries.read("unreadable"))
+                    .isInstanceOf(QueryFailedException.class)
+                    .hasMessageContaining("unreadable");
+            assertThat(queries.read("")).isEqualTo(2);
+            assertThat(queries.await("", Duration.ofSeconds(30))).contains(2L);
+        }
+    }
+
+    @Test
+    void commandKeepsItsTermWhenItIsReplayed() {
+        Member member = start(options("a", context -> new FileCounter(context) {
+            @Override
+            public Long apply(CommandContext command, String text) {
+                calls.add("term " + command.term());
+                return 0L;
+            }
+        }));
+        String first = "term " + add(member, 1).term().number();
+        String second = "term " + add(restart(member), 1).term().number();
+
+        assertThat(calls).containsExactly(first, first, second);
+        assertThat(second).isNotEqualTo(first);
+    }
+}

@@ -1,0 +1,121 @@
+package dev.pando.runtime.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.Member;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.runtime.local.LocalMember;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+final class FailoverRehearsalTest {
+    private static final RaftOptions OPTIONS = Raft.options().segmentBytes(64 << 10);
+
+    /** Of Pando's classes and lambdas. A few remain after the rehearsal, and a slow machine may need a few more. */
+    private static final int MAX_LOADED_CLASSES = 25;
+
+    @TempDir
+    private Path dir;
+
+    @Test
+    void rehearsalCompletesWithoutFlightRecorderEvents() throws IOException {
+        try (Recording recording = new Recording()) {
+            recording.start();
+            new FailoverRehearsal(() -> false).run();
+            recording.dump(dir.resolve("events.jfr"));
+        }
+        long self = Thread.currentThread().getId();
+        assertThat(RecordingFile.readAllEvents(dir.resolve("events.jfr")))
+                .filteredOn(event -> event.getEventType().getName().startsWith("dev.pando."))
+                .noneMatch(event -> event.getThread().getJavaThreadId() == self);
+    }
+
+    @Test
+    void cancelledRehearsalEnds() {
+        assertThatThrownBy(new FailoverRehearsal(() -> true)::run).isInstanceOf(CancellationException.class);
+    }
+
+    @Test
+    void firstFailoverInANewJvmLoadsFewClasses() throws IOException, InterruptedException {
+        Path log = dir.resolve("log");
+        Path workingDirectory = Files.createDirectory(dir.resolve("work"));
+        try (Member first = OPTIONS.dataDir(dir.resolve("1")).start(":0");
+                Member second = OPTIONS.dataDir(dir.resolve("2"))
+                        .join(":0", first.self().address())) {
+            Process survivor = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-XX:TieredStopAtLevel=1",
+                            "-XX:-UsePerfData",
+                            "-Xlog:class+load:stdout:none",
+                            "-Dorg.slf4j.simpleLogger.defaultLogLevel=trace",
+                            "-Dorg.slf4j.simpleLogger.showThreadName=true",
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            Survivor.class.getName(),
+                            dir.resolve("3").toString(),
+                            second.self().address())
+                    .directory(workingDirectory.toFile())
+                    .redirectError(log.toFile())
+                    .start();
+            try (BufferedReader output = survivor.inputReader()) {
+                assertThat(output.lines().anyMatch(line -> line.contains("rehearsed")))
+                        .as(Files.readString(log))
+                        .isTrue();
+                ((LocalMember) first).closeImmediately();
+                second.log().append(new byte[1]);
+                if (second.isLeader()) { // the new JVM must lead, whichever member has won
+                    second.transferLeadership();
+                }
+                survivor.getOutputStream().close();
+
+                assertThat(output.lines().filter(line -> line.startsWith("dev.pando.")))
+                        .hasSizeLessThan(MAX_LOADED_CLASSES);
+                assertThat(survivor.waitFor()).as(Files.readString(log)).isZero();
+            } finally {
+                survivor.destroyForcibly().waitFor();
+            }
+        }
+        assertThat(log).content().contains("is the leader").doesNotContain("pando-rehearsal");
+        assertThat(workingDirectory).isEmptyDirectory();
+    }
+
+    /** Joins, reports the end of the rehearsal, appends when its input closes, and exits. */
+    static final class Survivor {
+        private Survivor() {}
+
+        public static void main(String[] args) throws Exception {
+            CompletableFuture<Boolean> rehearsed = new CompletableFuture<>();
+            Member member = OPTIONS.dataDir(Path.of(args[0]))
+                    .threadFactory(task -> {
+                        Thread thread = new Thread(() -> {
+                            task.run();
+                            if (Thread.currentThread().getName().equals("pando-rehearsal")) {
+                                rehearsed.complete(true);
+                            }
+                        });
+                        thread.setDaemon(true);
+                        return thread;
+                    })
+                    .join(":0", args[1]);
+            member.log().append(new byte[1]);
+            rehearsed.get(50, TimeUnit.SECONDS);
+            System.out.println("rehearsed");
+            System.in.readAllBytes();
+            member.log().append(new byte[1]);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package dev.pando.storage.snapshot;
+
+import dev.pando.storage.Disk;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Manages the directories of state machines, which are on the real file system whatever the member's disk. Stateless. */
+public final class LocalFiles {
+
+    /** The subdirectory of a data directory that holds them. Its content is rebuilt at each start. */
+    public static final String FOLDER = "state-machines";
+
+    private LocalFiles() {}
+
+    /** Returns the path if its parent really exists, and otherwise a new temporary directory. */
+    public static Path orTemporary(Path path) throws IOException {
+        return Files.isDirectory(Objects.requireNonNull(path.toAbsolutePath().getParent())) ? path : temporary();
+    }
+
+    /** Returns whether a directory exists both on the real file system and on a member's disk. */
+    public static boolean existsOn(Disk disk, Path directory) throws IOException {
+        return Files.isDirectory(directory) && disk.exists(directory);
+    }
+
+    public static Path temporary() throws IOException {
+        return Files.createTempDirectory("pando-" + FOLDER + "-");
+    }
+
+    /** Creates an empty directory in place of whatever has its path. Returns its real path. */
+    public static Path makeEmpty(Path directory) throws IOException {
+        delete(directory);
+        Path parent = Objects.requireNonNull(directory.getParent());
+        if (!Files.isDirectory(parent)) { // createDirectories may reject a symbolic link
+            Files.createDirectories(parent);
+        }
+        return Files.createDirectory(directory).toRealPath();
+    }
+
+    /** Deletes a file or a tree, if it exists, without following symbolic links. */
+    public static void delete(Path path) throws IOException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            try (Stream<Path> children = Files.list(path)) {
+                for (Path child : children.toList()) {
+                    delete(child);
+                }
+            }
+        }
+        Files.deleteIfExists(path);
+    }
+
+    /** Deletes the children whose names match, and then the directory if it is an empty, ordinary one. */
+    public static void deleteMatching(Path directory, String regex) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return;
+        }
+        try (Stream<Path> children = Files.list(directory)) {
+            for (Path child : children.toList()) {
+                if (String.valueOf(child.getFileName()).matches(regex)) {
+                    delete(child);
+                }
+            }
+        }
+        try {
+            if (!Files.isSymbolicLink(directory)) {
+                Files.delete(directory);
+            }
+        } catch (FileSystemException e) {
+            // The directory is a mount point, or holds other files.
+        }
+    }
+
+    static long modifiedNanos(Path file) throws IOException {
+        return Files.getLastModifiedTime(file).to(TimeUnit.NANOSECONDS);
+    }
+}

@@ -1,0 +1,93 @@
+package dev.pando.testkit.workload;
+
+import dev.pando.MachineType;
+import dev.pando.RaftOptions;
+import dev.pando.StateMachine;
+import dev.pando.testkit.Violation;
+import dev.pando.testkit.plan.Plan;
+import dev.pando.testkit.situation.Situation;
+import dev.pando.testkit.situation.SituationCounter;
+import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.World;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Registers the workload's state machines, in files if the plan says so, and tracks the open {@link FileMachine}s. */
+public final class FileMachines {
+    private final World world;
+    private final boolean isEnabled;
+    private final SituationCounter reached;
+    private final Consumer<Violation> onViolation;
+    /** The open instances, by directory. */
+    private final Map<Path, FileMachine<?, ?>> open = new LinkedHashMap<>();
+
+    public FileMachines(World world, Plan.Workload plan, SituationCounter reached, Consumer<Violation> onViolation) {
+        this.world = world;
+        this.isEnabled = plan.hasFiles();
+        this.reached = reached;
+        this.onViolation = onViolation;
+        if (isEnabled) {
+            world.onProcessEnd(this::processEnded);
+            world.onClose(() -> List.copyOf(open.values()).forEach(FileMachine::end));
+        }
+    }
+
+    <C, R> RaftOptions register(RaftOptions options, MachineType<C, R> type, Supplier<StateMachine<C, R>> factory) {
+        if (!isEnabled) {
+            return options.machine(type, factory);
+        }
+        return options.machineInDirectory(type, context -> {
+            Slot slot = new Slot(type.name(), context.directory());
+            slot.check(!open.containsKey(slot.directory), "was opened before its predecessor was closed");
+            FileMachine<C, R> machine = new FileMachine<>(slot, type, factory.get(), reached);
+            open.put(slot.directory, machine);
+            return machine;
+        });
+    }
+
+    private void processEnded(Machine host) {
+        new LinkedHashMap<>(open).forEach((directory, machine) -> {
+            if (world.ownerOf(directory) == host) {
+                machine.crash();
+            }
+        });
+        List<String> names = host.disk().files().keySet().stream()
+                .map(Path::toString)
+                .filter(name -> name.contains("snapshots"))
+                .toList();
+        reached.reachedIf(names.stream().anyMatch(name -> name.endsWith(".new")), Situation.CRASHED_BEFORE_RENAME);
+        reached.reachedIf(
+                names.stream().anyMatch(name -> name.endsWith(".file-part")), Situation.CRASHED_IN_FILE_TRANSFER);
+    }
+
+    /** The place of one instance. */
+    final class Slot {
+        final Path directory;
+        private final String name;
+
+        private Slot(String name, Path directory) {
+            this.name = name;
+            this.directory = directory;
+        }
+
+        /** Reports instead of throwing, because a member handles whatever a state machine throws. */
+        void check(boolean isRight, String otherwise) {
+            if (!isRight) {
+                onViolation.accept(new Violation(
+                        "StateMachineLifecycle", "'" + name + "' on " + world.ownerOf(directory) + " " + otherwise));
+            }
+        }
+
+        long usableBytes() {
+            return world.ownerOf(directory).disk().usableBytes(directory);
+        }
+
+        void free() {
+            open.remove(directory);
+        }
+    }
+}
