@@ -29,6 +29,7 @@
     <module>pando-raft</module>
     <module>pando-testkit</module>
     <module>pando-recipes</module>
+    <module>pando-rocksdb</module>
     <module>pando-micrometer</module>
     <module>pando-http</module>
     <module>pando-cli</module>
@@ -59,6 +60,8 @@
     <jetty.version>12.1.15</jetty.version>
     <progressbar.version>0.10.1</progressbar.version>
     <micrometer.version>1.16.9</micrometer.version>
+    <rocksdb.version>11.8.1</rocksdb.version>
+    <sqlite.version>3.54.1.0</sqlite.version>
     <jline.version>3.30.17</jline.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
@@ -84,8 +87,9 @@
     <!-- JUnit tags that this build skips. The profile "full" skips none. -->
     <pando.excludedTags>slow</pando.excludedTags>
     <!-- Quick tests end before the optimizing JIT compiler and G1 pay off, and spend much of their time loading classes.
-         The profile "full" uses the JVM defaults. -->
-    <pando.testJvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</pando.testJvm>
+         The profile "full" uses the JVM defaults, except in modules whose tests mostly drive other processes. -->
+    <pando.quickJvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</pando.quickJvm>
+    <pando.testJvm>${pando.quickJvm}</pando.testJvm>
     <!-- Whether tests try only a sample of their seeds and offsets. -->
     <pando.quick>true</pando.quick>
     <!-- The JVMs that share a module's test classes. Each has to warm up, so small modules use one. -->
@@ -141,6 +145,11 @@
       <dependency>
         <groupId>dev.pando</groupId>
         <artifactId>pando-recipes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pando</groupId>
+        <artifactId>pando-rocksdb</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -326,6 +335,12 @@
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.14.1</version>
+          <configuration>
+            <compilerArgs>
+              <!-- By default, string concatenation generates classes at run time, which slows every start. -->
+              <arg>-XDstringConcat=inline</arg>
+            </compilerArgs>
+          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
@@ -476,6 +491,7 @@
             <configuration>
               <showDeprecation>true</showDeprecation>
               <compilerArgs>
+                <arg>-XDstringConcat=inline</arg>
                 <arg>-Xlint:${pando.xlint}</arg>
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>

@@ -50,6 +50,11 @@
       </dependency>
       <dependency>
         <groupId>dev.pando</groupId>
+        <artifactId>pando-rocksdb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pando</groupId>
         <artifactId>pando-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -1,0 +1,90 @@
+package dev.pando.examples;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Codec;
+import dev.pando.CommandContext;
+import dev.pando.MachineContext;
+import dev.pando.Member;
+import dev.pando.QueryType;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.rocksdb.RocksBatch;
+import dev.pando.rocksdb.RocksReader;
+import dev.pando.rocksdb.RocksStateMachine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.Properties;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+@Timeout(60)
+final class MigrationToRocksTest {
+    private static final QueryType<String, String> HOLDER = new QueryType<>(Codec.strings(), Codec.strings());
+
+    @Test
+    void heapSnapshotIsImportedAndThenReplacedByACheckpoint(@TempDir Path dir) {
+        RaftOptions options = Raft.options().segmentBytes(64 << 10).dataDir(dir);
+        try (Member member = options.machine(Seats.TYPE, Seats::new).start("127.0.0.1:0")) {
+            member.machine(Seats.TYPE).submit("12A ann");
+            member.compactAsync().join();
+            member.machine(Seats.TYPE).submit("12B bob");
+        }
+        AtomicInteger imports = new AtomicInteger();
+        for (int start = 0; start < 2; start++) {
+            try (Member member = options.machineInDirectory(Seats.TYPE, context -> new RocksSeats(context, imports))
+                    .resume("127.0.0.1:0")) {
+                assertThat(member.machine(Seats.TYPE).read("12A")).isEqualTo("ann");
+                assertThat(member.machine(Seats.TYPE).queries(HOLDER).read("12B"))
+                        .isEqualTo("bob");
+                do {
+                    member.machine(Seats.TYPE).submit("12C eve");
+                } while (member.committedProtocolLevel() < 3);
+                member.compactAsync().join();
+            }
+        }
+        assertThat(imports).hasValue(1);
+    }
+
+    private static final class RocksSeats extends RocksStateMachine<String, String, String, String> {
+        private final AtomicInteger imports;
+
+        RocksSeats(MachineContext context, AtomicInteger imports) {
+            super(context, HOLDER);
+            this.imports = imports;
+        }
+
+        @Override
+        protected String apply(CommandContext context, String command, RocksBatch batch) {
+            String[] words = command.split(" ", 2);
+            batch.put(words[0].getBytes(UTF_8), words[1].getBytes(UTF_8));
+            return words[1];
+        }
+
+        @Override
+        protected String read(String seat, RocksReader reader) {
+            return new String(reader.get(seat.getBytes(UTF_8)), UTF_8);
+        }
+
+        @Override
+        public String query(String seat) {
+            return read(seat);
+        }
+
+        @Override
+        protected void restore(InputStream in, RocksBatch batch) throws IOException {
+            imports.incrementAndGet();
+            Properties all = new Properties();
+            all.load(in);
+            all.stringPropertyNames()
+                    .forEach(seat -> batch.put(
+                            seat.getBytes(UTF_8), all.getProperty(seat).getBytes(UTF_8)));
+        }
+    }
+}
