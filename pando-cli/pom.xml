@@ -16,6 +16,7 @@
 
   <!-- The CLI is one executable jar, target/pando.jar, and is not published as a dependency. -->
   <properties>
+    <pando.testJvm>${pando.quickJvm}</pando.testJvm>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

@@ -15,11 +15,13 @@
   <description>Runs a Pando member in a Spring Boot application, with configuration properties, graceful shutdown, and Actuator health and metrics.</description>
 
   <properties>
+    <pando.testJvm>${pando.quickJvm}</pando.testJvm>
     <!-- Spring Boot's Micrometer version, to match the other Micrometer modules that it brings. -->
     <micrometer.version>1.15.12</micrometer.version>
     <!-- Spring's classes carry annotations of libraries that an application need not have. -->
     <pando.xlint>all,-processing,-classfile</pando.xlint>
     <pando.testForks>1</pando.testForks>
+    <shedlock.version>6.10.0</shedlock.version>
   </properties>
 
   <dependencyManagement>
@@ -75,6 +77,18 @@
       <artifactId>spring-boot-actuator-autoconfigure</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- For the lock adapters, if the application has these frameworks. -->
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-core</artifactId>
+      <version>${shedlock.version}</version>
+      <optional>true</optional>
+    </dependency>
     <!-- For Spring Boot 4's health indicator. Everything else compiles against Spring Boot 3 and runs on both. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -109,6 +123,25 @@
       <groupId>org.springframework</groupId>
       <artifactId>spring-test</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-spring</artifactId>
+      <version>${shedlock.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- The last published version of ShedLock's test kit. -->
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-test-support</artifactId>
+      <version>6.6.1</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 

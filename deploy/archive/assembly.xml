@@ -46,6 +46,7 @@
       <includes>
         <include>systemd/*</include>
         <include>prometheus/alerts.yaml</include>
+        <include>prometheus/prometheus.yaml</include>
         <include>grafana/*.json</include>
       </includes>
       <fileMode>0644</fileMode>

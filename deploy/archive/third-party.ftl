@@ -1,5 +1,5 @@
-lib/pando.jar contains the libraries below. The licenses directory has the licence and notice files that
-their jars ship; LICENSE is the text of the Apache License 2.0. Each library's site has its source code.
+lib/pando.jar contains the libraries below. The licenses directory has their licence and notice files, under pando-cli
+if their jars ship none. LICENSE is the text of the Apache License 2.0. Each library's site has its source code.
 
 uPlot
   MIT

@@ -18,7 +18,7 @@ x-member: &member
     PANDO_HTTP_TOKEN_FILE: /run/secrets/token
     # For `docker compose exec`.
     PANDO_VIA: pando-1:10240,pando-2:10240,pando-3:10240
-    PANDO_JVM: -Xmx512m
+    PANDO_JVM: -Xmx1g
   secrets: [token]
   # Uses only bash, because not every Temurin image has curl.
   healthcheck:

@@ -14,6 +14,19 @@ spec:
     - {name: raft, port: 10240}
     - {name: http, port: 8080}
 ---
+# For clients: one stable address that leads only to ready pods.
+apiVersion: v1
+kind: Service
+metadata:
+  name: pando-client
+  labels: {app.kubernetes.io/name: pando}
+spec:
+  selector: {app.kubernetes.io/name: pando}
+  ports:
+    - {name: http, port: 8080}
+    # A Java client or the CLI can start here, and then connects to the pods by their own names.
+    - {name: raft, port: 10240}
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -62,8 +75,10 @@ spec:
     metadata:
       labels: {app.kubernetes.io/name: pando}
     spec:
-      # One week: the longest time for which the preStop hook can hold a pod. A member stops within seconds.
-      terminationGracePeriodSeconds: 604800
+      # The longest time for which the preStop hook can hold a pod. A member stops within seconds.
+      # The Cluster Autoscaler waits no longer by default. Karpenter deletes pods this long before their node's
+      # terminationGracePeriod ends, regardless of the disruption budget, so keep that period much longer.
+      terminationGracePeriodSeconds: 600
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
@@ -131,8 +146,8 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
-            requests: {cpu: 500m, memory: 1Gi}
-            limits: {memory: 1Gi}
+            requests: {cpu: 500m, memory: 2Gi}
+            limits: {memory: 2Gi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

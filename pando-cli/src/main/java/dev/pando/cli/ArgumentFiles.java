@@ -30,10 +30,11 @@ final class ArgumentFiles {
 
     private int remainingBytes = MAX_MIB << 20;
 
-    private final boolean requiresOption;
+    /** The command to suggest for a file that does not start with an option; null if such a file is allowed. */
+    private final @Nullable String storeCommand;
 
-    private ArgumentFiles(boolean requiresOption) {
-        this.requiresOption = requiresOption;
+    private ArgumentFiles(@Nullable String storeCommand) {
+        this.storeCommand = storeCommand;
     }
 
     /**
@@ -43,15 +44,15 @@ final class ArgumentFiles {
      * @throws IOException if reading fails, the files are too large or one is {@code -}; the message is for the user
      */
     static String[] expand(String... arguments) throws IOException {
-        return new ArgumentFiles(false).addAll(arguments);
+        return new ArgumentFiles(null).addAll(arguments);
     }
 
     /**
      * Like {@link #expand}, but rejects a file that does not start with an option. In {@code put KEY @FILE}, other
      * tools read the value from the file, and splitting it into words would store only a part of it.
      */
-    static String[] expandOptions(String... arguments) throws IOException {
-        return new ArgumentFiles(true).addAll(arguments);
+    static String[] expandOptions(String storeCommand, String... arguments) throws IOException {
+        return new ArgumentFiles(storeCommand).addAll(arguments);
     }
 
     private String[] addAll(String[] arguments) throws IOException {
@@ -61,10 +62,10 @@ final class ArgumentFiles {
             add(argument);
             boolean startsWithOption =
                     first < expanded.size() && expanded.get(first).matches("(?s)--[a-z].*");
-            if (requiresOption && !included.isEmpty() && !startsWithOption) {
+            if (storeCommand != null && !included.isEmpty() && !startsWithOption) {
                 throw new IOException(argument + " names an argument file, which must start with an option here. Store"
-                        + " a file with `pando put KEY < " + argument.substring(1) + "`, or write -- before a key or"
-                        + " value that starts with @.");
+                        + " a file with `pando " + storeCommand + " < " + argument.substring(1)
+                        + "`, or write -- before a key or value that starts with @.");
             }
         }
         return expanded.toArray(String[]::new);

@@ -22,6 +22,12 @@ import dev.pando.cli.offline.DumpCommand;
 import dev.pando.cli.offline.RecoverCommand;
 import dev.pando.cli.offline.RepairCommand;
 import dev.pando.cli.offline.VerifyCommand;
+import dev.pando.cli.recipes.CounterCommand;
+import dev.pando.cli.recipes.ElectCommand;
+import dev.pando.cli.recipes.LockCommand;
+import dev.pando.cli.recipes.LocksCommand;
+import dev.pando.cli.recipes.QueueCommand;
+import dev.pando.cli.recipes.UnlockCommand;
 import dev.pando.cli.remote.AppendCommand;
 import dev.pando.cli.remote.BackupCommand;
 import dev.pando.cli.remote.CompactCommand;
@@ -35,88 +41,113 @@ import dev.pando.cli.remote.StatusCommand;
 import dev.pando.cli.remote.TailCommand;
 import dev.pando.cli.remote.TransferCommand;
 import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.CommonFlags;
+import dev.pando.cli.support.ParentCommand;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** Creates the subcommands of {@code pando}. picocli is slow to model a command, so unneeded ones are omitted. */
+/** Creates the subcommands of {@code pando}. Loading and modelling a command is slow, so unneeded ones are omitted. */
 final class Commands {
     /** The commands that describe the others. */
     private static final Set<String> NEED_ALL = Set.of("help", "completion");
 
+    /** A new command also needs a line in {@link Overview}. */
+    private static final List<String> NAMES = List.of("""
+        run start resume join host append tail get put delete list watch quota lock locks unlock elect queue
+        counter status members leave remove transfer reconfigure skip retire groups replace recover backup
+        compact verify dump repair certs demo chaos bench sim explore shell completion version help
+        """.split("\\s"));
+
     private Commands() {}
 
     static List<CommandLine> all(CliContext environment) {
-        return instances(environment)
-                .map(command -> model(command, environment))
+        return NAMES.stream()
+                .map(name -> model(create(name, environment), "", environment))
                 .toList();
     }
 
-    /** Returns the commands that a command line needs, given its first word: usually only the one with that name. */
-    static List<CommandLine> neededBy(String word, CliContext environment) {
-        return instances(environment)
-                .filter(command -> !NEED_ALL.contains(word) && name(command).equals(word))
-                .findFirst()
-                .map(command -> List.of(model(command, environment)))
-                .orElseGet(() -> all(environment));
+    /** Returns the commands that a command line needs: usually only the one that it names. */
+    static List<CommandLine> neededBy(String[] words, CliContext environment) {
+        int at = 0;
+        while (at < words.length && (words[at].equals(CommonFlags.VERBOSE) || words[at].startsWith("--log-"))) {
+            at += words[at].equals(CommonFlags.VERBOSE) || words[at].contains("=") ? 1 : 2;
+        }
+        if (at >= words.length || !NAMES.contains(words[at]) || NEED_ALL.contains(words[at])) {
+            return all(environment);
+        }
+        return List.of(model(create(words[at], environment), at + 1 < words.length ? words[at + 1] : "", environment));
     }
 
-    /** A new command also needs a line in {@link Overview}. */
-    private static Stream<Object> instances(CliContext environment) {
-        return Stream.of(
-                new RunCommand(environment),
-                new MemberCommand.Start(environment),
-                new MemberCommand.Resume(environment),
-                new MemberCommand.Join(environment),
-                new HostCommand(environment),
-                new AppendCommand(environment),
-                new TailCommand(environment),
-                new GetCommand(environment),
-                new PutCommand(environment),
-                new DeleteCommand(environment),
-                new ListCommand(environment),
-                new WatchCommand(environment),
-                new QuotaCommand(environment),
-                new StatusCommand(environment),
-                new MembersCommand(environment),
-                new LeaveCommand(environment),
-                new RemoveCommand(environment),
-                new TransferCommand(environment),
-                new ReconfigureCommand(environment),
-                new SkipCommand(environment),
-                new RetireCommand(environment),
-                new GroupsCommand(),
-                new MemberCommand.Replace(environment),
-                new RecoverCommand(environment),
-                new BackupCommand(environment),
-                new CompactCommand(environment),
-                new VerifyCommand(environment),
-                new DumpCommand(environment),
-                new RepairCommand(environment),
-                new CertsCommand(environment),
-                new DemoCommand(environment),
-                new ChaosCommand(environment),
-                new BenchCommand(environment),
-                new SimCommand(environment),
-                new ExploreCommand(environment),
-                new ShellCommand(environment),
-                new CompletionCommand(environment),
-                new VersionCommand(environment),
-                new HelpCommand());
+    /** Unlike a table of constructors, a switch loads only the class that it selects. */
+    private static Object create(String name, CliContext environment) {
+        return switch (name) {
+            case "run" -> new RunCommand(environment);
+            case "start" -> new MemberCommand.Start(environment);
+            case "resume" -> new MemberCommand.Resume(environment);
+            case "join" -> new MemberCommand.Join(environment);
+            case "host" -> new HostCommand(environment);
+            case "append" -> new AppendCommand(environment);
+            case "tail" -> new TailCommand(environment);
+            case "get" -> new GetCommand(environment);
+            case "put" -> new PutCommand(environment);
+            case "delete" -> new DeleteCommand(environment);
+            case "list" -> new ListCommand(environment);
+            case "watch" -> new WatchCommand(environment);
+            case "quota" -> new QuotaCommand(environment);
+            case "lock" -> new LockCommand(environment);
+            case "locks" -> new LocksCommand(environment);
+            case "unlock" -> new UnlockCommand(environment);
+            case "elect" -> new ElectCommand(environment);
+            case "queue" -> new QueueCommand.Parent();
+            case "counter" -> new CounterCommand.Parent();
+            case "status" -> new StatusCommand(environment);
+            case "members" -> new MembersCommand(environment);
+            case "leave" -> new LeaveCommand(environment);
+            case "remove" -> new RemoveCommand(environment);
+            case "transfer" -> new TransferCommand(environment);
+            case "reconfigure" -> new ReconfigureCommand(environment);
+            case "skip" -> new SkipCommand(environment);
+            case "retire" -> new RetireCommand(environment);
+            case "groups" -> new GroupsCommand();
+            case "replace" -> new MemberCommand.Replace(environment);
+            case "recover" -> new RecoverCommand(environment);
+            case "backup" -> new BackupCommand(environment);
+            case "compact" -> new CompactCommand(environment);
+            case "verify" -> new VerifyCommand(environment);
+            case "dump" -> new DumpCommand(environment);
+            case "repair" -> new RepairCommand(environment);
+            case "certs" -> new CertsCommand(environment);
+            case "demo" -> new DemoCommand(environment);
+            case "chaos" -> new ChaosCommand(environment);
+            case "bench" -> new BenchCommand(environment);
+            case "sim" -> new SimCommand(environment);
+            case "explore" -> new ExploreCommand(environment);
+            case "shell" -> new ShellCommand(environment);
+            case "completion" -> new CompletionCommand(environment);
+            case "version" -> new VersionCommand(environment);
+            case "help" -> new HelpCommand();
+            default -> throw new IllegalStateException("There is no command " + name + ".");
+        };
     }
 
     private static String name(Object command) {
         return command.getClass().getAnnotation(Command.class).name();
     }
 
-    private static CommandLine model(Object command, CliContext environment) {
-        if (command instanceof GroupsCommand groups) {
-            return groups.tree(environment);
-        }
+    /** @param next the word after the command's name. If it names a subcommand, the others are omitted */
+    private static CommandLine model(Object command, String next, CliContext environment) {
         CommandLine model = new CommandLine(command);
-        if (command instanceof BenchCommand) {
+        if (command instanceof ParentCommand parent) {
+            List<Object> all = parent.subcommands(environment);
+            all.stream()
+                    .filter(each -> name(each).equals(next))
+                    .findAny()
+                    .map(List::of)
+                    .orElse(all)
+                    .forEach(model::addSubcommand);
+        } else if (name(command).equals("bench")) {
             model.addSubcommand(new SnapshotBenchCommand(environment)).addSubcommand(new JoinBenchCommand(environment));
         }
         return model;

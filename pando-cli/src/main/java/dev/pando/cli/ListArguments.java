@@ -1,6 +1,8 @@
 package dev.pando.cli;
 
-import dev.pando.cli.map.MapCommand;
+import dev.pando.cli.options.DataCommand;
+import dev.pando.cli.recipes.HoldCommand;
+import dev.pando.cli.recipes.QueueCommand;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.ProcessArguments;
 import java.io.IOException;
@@ -34,7 +36,10 @@ final class ListArguments {
         CommandLine tree = commands.get();
         String[] arguments;
         try {
-            arguments = isMapCommand(tree, typed) ? expandBeforeData(tree, typed) : ArgumentFiles.expand(typed);
+            Object command = commandOf(tree, typed);
+            arguments = command instanceof DataCommand
+                    ? expandBeforeData(tree, typed, command)
+                    : ArgumentFiles.expand(typed);
         } catch (IOException e) {
             tree.getErr().println("pando: " + e.getMessage());
             return ExitCode.USAGE.code();
@@ -45,20 +50,25 @@ final class ListArguments {
         return tree.execute(Arrays.equals(separate, joined) || parses(commands.get(), separate) ? separate : joined);
     }
 
-    private static boolean isMapCommand(CommandLine tree, String[] typed) {
-        return Stream.of(typed)
-                .flatMap(word -> Stream.ofNullable(tree.getSubcommands().get(word)))
-                .limit(1)
-                .anyMatch(command -> command.getCommandSpec().userObject() instanceof MapCommand);
+    /** Returns the innermost command that the words name. */
+    private static Object commandOf(CommandLine tree, String[] typed) {
+        CommandLine command = tree;
+        for (String word : typed) {
+            command = command.getSubcommands().getOrDefault(word, command);
+        }
+        return command.getCommand();
     }
 
-    /** Keeps the keys and values after {@code --} as they were typed, whichever files exist. */
-    private static String[] expandBeforeData(CommandLine tree, String[] typed) throws IOException {
-        List<String> words = List.of(ProcessArguments.restore(typed));
-        int end = words.contains(END_OF_OPTIONS) ? words.indexOf(END_OF_OPTIONS) : words.size();
+    /** Keeps the words after {@code --} as they were typed, whichever files exist. */
+    private static String[] expandBeforeData(CommandLine tree, String[] typed, Object command) throws IOException {
+        boolean isForChild = command instanceof HoldCommand; // a child's arguments need not be text
+        String store = command instanceof QueueCommand ? "queue offer" : "put KEY";
+        int end = (int)
+                Stream.of(typed).takeWhile(word -> !word.equals(END_OF_OPTIONS)).count();
+        List<String> words = List.of(ProcessArguments.restore(isForChild ? end : typed.length, typed));
         String[] options = words.subList(0, end).toArray(String[]::new);
         boolean isInShell = tree.getCommandName().isBlank(); // where scripts may take a value from an argument file
-        String[] expanded = isInShell ? ArgumentFiles.expand(options) : ArgumentFiles.expandOptions(options);
+        String[] expanded = isInShell ? ArgumentFiles.expand(options) : ArgumentFiles.expandOptions(store, options);
         return Stream.concat(Stream.of(expanded), words.stream().skip(end)).toArray(String[]::new);
     }
 

@@ -6,12 +6,12 @@ import dev.pando.cli.options.Counts;
 import dev.pando.cli.options.DurationConverter;
 import dev.pando.cli.options.PathConverter;
 import dev.pando.cli.options.SizeConverter;
-import dev.pando.cli.settings.SettingKeys;
 import dev.pando.cli.settings.Settings;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommonFlags;
 import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.Preloader;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -39,9 +39,6 @@ public final class Main implements Runnable {
     private static final int HELP_COLUMNS = 100;
     private static final Set<Class<?>> COUNT_TYPES = Set.of(int.class, Integer.class, long.class, Long.class);
 
-    /** The keys of all commands, which do not depend on the invocation; null until a setting is read. */
-    private static @Nullable SettingKeys settingKeys;
-
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
@@ -56,7 +53,13 @@ public final class Main implements Runnable {
     private Main() {}
 
     public static void main(String[] args) {
+        var unused = Preloader.NETWORK.start();
         shortenDnsCache();
+        // No command uses these features of picocli, which are slow to load.
+        System.setProperty("picocli.converters.excludes", "java.(sql|time).*");
+        System.setProperty("picocli.disable.closures", "true");
+        // Jetty would start JMX only to compute this padding.
+        System.setProperty("org.eclipse.jetty.util.referencesPerCacheLine", "16");
         CliContext environment = CliContext.ofThisProcess();
         Logging.captureStandardError(environment);
         System.exit(execute(environment, args));
@@ -73,15 +76,14 @@ public final class Main implements Runnable {
 
     /** Runs a command and returns its exit code. */
     static int execute(CliContext environment, String... args) {
-        Settings settings = settings(environment);
-        String first = args.length == 0 ? "" : args[0];
+        Settings settings = new Settings(environment);
         return ListArguments.execute(
-                () -> commandLine(environment, settings, Commands.neededBy(first, environment)), args);
+                () -> commandLine(environment, settings, Commands.neededBy(args, environment)), args);
     }
 
     /** Builds the full command tree. The CLI reference and the completion script are generated from it. */
     public static CommandLine commandLine(CliContext environment) {
-        return commandLine(environment, settings(environment), Commands.all(environment));
+        return commandLine(environment, new Settings(environment), Commands.all(environment));
     }
 
     private static CommandLine commandLine(CliContext environment, Settings settings, List<CommandLine> commands) {
@@ -95,18 +97,6 @@ public final class Main implements Runnable {
         CommandLine root = new CommandLine(new Main());
         commands.forEach(root::addSubcommand);
         return prepared(root, environment);
-    }
-
-    private static Settings settings(CliContext environment) {
-        return new Settings(environment, () -> settingKeys(environment));
-    }
-
-    private static synchronized SettingKeys settingKeys(CliContext environment) {
-        if (settingKeys == null) {
-            settingKeys =
-                    new SettingKeys(root(environment, Commands.all(environment)).getCommandSpec());
-        }
-        return settingKeys;
     }
 
     /** Applies the standard output streams, error handlers and help format to a command tree. */

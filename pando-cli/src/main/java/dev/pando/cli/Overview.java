@@ -32,6 +32,13 @@ final class Overview {
           list         List the keys of a map
           watch        Print changes to a map as they happen
           shell        Open an interactive shell
+        Coordinate:
+          lock         Run a command while holding a lock
+          locks        List the held locks and elections, and their waiters
+          unlock       Release a lock by its token
+          elect        Print the leader of an election, or be a candidate
+          queue        Offer, take and inspect the items of a work queue
+          counter      Read or change a counter
         Manage a cluster:
           status       Show the cluster's health and recent events
           members      List the members and their roles
@@ -40,7 +47,7 @@ final class Overview {
           reconfigure  Apply several membership changes atomically
           transfer     Transfer leadership
           compact      Compact the log to free disk space
-          quota        Show or change a map's size limit
+          quota        Show or change the size limit of a map, lock table or queue
           backup       Back up the cluster to a file
           skip         Skip the command that halted a state machine
           retire       Retire a state machine permanently

@@ -35,6 +35,7 @@ final class ArchitectureTest {
         "member,      member options output support",
         "remote,      remote options output support",
         "map,         map options output support",
+        "recipes,     recipes options output support",
         "groups,      groups options output support",
         "offline,     offline options output support",
         "certs,       certs options output support",

@@ -172,9 +172,10 @@ final class CertsCommandTest {
     }
 
     @Test
-    void aWildcardThatOpenSslIgnoresGetsAWarning() {
-        certs("*.pando");
-        assertThat(cli.err()).contains("Pando accepts *.pando, but curl");
+    void shortWildcardIsAcceptedBesideItsFullNameAndCanBeRenewedAlone() throws Exception {
+        certs("*.pando --san *.pando.default.svc");
+        certs("*.pando --renew");
+        assertThat(names("member-_.pando")).contains("*.pando", "*.pando.default.svc");
     }
 
     @ParameterizedTest
@@ -190,6 +191,9 @@ final class CertsCommandTest {
                 "0:0:0:0:0:0:0:0|the address at which others reach the member",
                 "a-|neither a name nor an IP address",
                 "pando-*.pando|a wildcard must be the whole first label",
+                "*.pando --san pando|ignore the wildcard *.pando,",
+                "a --san *.local|ignore the wildcard *.local,",
+                "*.pando,*.pando.default.svc|ignore the wildcard *.pando,",
                 "a:port|has a port that is not a number",
                 "https://a:1|is a URL",
                 "../a|has a slash",

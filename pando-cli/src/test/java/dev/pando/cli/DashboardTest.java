@@ -39,6 +39,7 @@ final class DashboardTest {
         try (MemberInProcess first = MemberInProcess.run("start", folder.resolve("1"), "--http", ":0");
                 MemberInProcess second =
                         MemberInProcess.run("join", folder.resolve("2"), "--via", first.address(), "--http", ":0")) {
+            scrape(first); // starts recording GC pauses
             collectGarbage();
             scrape.addAll(scrape(first));
             scrape.addAll(scrape(second));
@@ -51,6 +52,7 @@ final class DashboardTest {
     void everyMetricAndLabelForHostsIsInAScrape(@TempDir Path folder) throws Exception {
         List<String> scrape;
         try (MemberInProcess host = MemberInProcess.run("host", folder, "--http", ":0")) {
+            scrape(host); // starts recording GC pauses
             collectGarbage();
             scrape = scrape(host);
         }

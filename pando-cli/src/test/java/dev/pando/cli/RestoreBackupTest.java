@@ -63,8 +63,9 @@ final class RestoreBackupTest {
             ReplicatedMap.of(member, "m").put("key", new byte[1]);
             ReplicatedLock.of(member, "locks").tryLock("lock", "owner", Duration.ofMinutes(1));
         });
-        String remedy = ". Register the same state machines as in the original cluster. The CLI can register only one"
-                + " map (--map NAME); restore anything else from the application, with RaftOptions.restore.";
+        String remedy = ". Register the same state machines as in the original cluster. The CLI can register one map,"
+                + " one lock table, queues and counters (--map, --locks, --queue, --counter);"
+                + " restore anything else from the application, with RaftOptions.restore.";
 
         assertRejected("it uses the state machine 'm' of kind 'pando/map'" + remedy);
         assertRejected("it uses the state machine 'locks' of kind 'pando/lock'" + remedy, "--map=m");

@@ -243,7 +243,7 @@ final class SettingsTest {
             force = true   | 'force' is not a setting; give --force on the command line;
             data           | 'data' has no value; write `data = VALUE`;
             [member]       | expected `key = value`;
-            VIA = b:2      | 'via' is already set at FILE:2; remove one of them;
+            VIA = b:2      | 'via' is already set at FILE:2; remove one of them, or separate the values of a list with commas;
             """)
     void aBadLineIsAnErrorThatNamesIt(String line, String message) throws IOException {
         Path file = configure("# comment\nvia = a:1\n" + line);

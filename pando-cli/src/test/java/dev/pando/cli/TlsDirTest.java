@@ -178,7 +178,8 @@ final class TlsDirTest {
         "--listen a:1 --tls-cert %tls/member-b.crt --tls-key %tls/member-b.key, member-b, b"
     })
     void aMemberChoosesACertificateThatItsPeersAccept(String flags, String file, String host) throws Exception {
-        succeeds("certs a,b,203.0.113.1,2001:db8::1,*.pando,pando-1.pando,localhost --san lb --out %tls");
+        succeeds(
+                "certs a,b,203.0.113.1,2001:db8::1,*.pando,pando-1.pando,localhost --san lb,*.pando.default.svc --out %tls");
 
         TlsOptions tls = memberTls(flags + " --tls-dir %tls");
 
@@ -188,7 +189,7 @@ final class TlsDirTest {
 
     @Test
     void aMemberCertificateIsNotValidForAnotherHost() {
-        succeeds("certs *.pando --out %tls");
+        succeeds("certs *.pando --san *.pando.default.svc --out %tls");
         TlsOptions tls = memberTls("--listen :1 --tls-dir %tls");
         for (String host : words("b pando a.b.pando")) {
             assertThatThrownBy(() -> new CredentialFiles(tls, host)).hasMessageContaining("would not trust");

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code pando status --wait-to-stop}. In the fake cluster, the voter at port 10241 is unreachable. */
 @Timeout(60)
+@Tag("slow")
 final class WaitToStopTest {
     private final FakeCluster cluster = new FakeCluster();
     private final Cli cli = new Cli(cluster);
@@ -71,7 +72,6 @@ final class WaitToStopTest {
     }
 
     @Test
-    @Tag("slow")
     void givesUpWhenTheClusterHasNoQuorum(@TempDir Path dir) {
         try (Member member =
                 Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve("1")).start(":0")) {

@@ -1,36 +1,50 @@
 package dev.pando.http;
 
+import dev.pando.transport.tcp.DescriptorBudget;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 
-/** Tracks all streaming responses, limits their number, and sends keep-alives on the idle ones. */
+/** Tracks all streams and waiting requests, limits their number, and sends keep-alives on the idle ones. */
 final class ActiveStreams implements StreamRegistry {
-    private final Set<StreamingResponse> all = ConcurrentHashMap.newKeySet();
+    /** An eighth of the possible connections, up to this many, is kept for probes, renewals and releases. */
+    private static final int MAX_RESERVED_CONNECTIONS = 256;
+
+    private final Set<LongRequest> all = ConcurrentHashMap.newKeySet();
     private final AtomicInteger count = new AtomicInteger();
     private final int max;
     private final long keepAliveNanos;
+    private final LongSupplier maxConnections;
 
-    /** @param keepAliveMs how long a stream may be idle before a keep-alive is sent */
-    ActiveStreams(int max, long keepAliveMs) {
+    /**
+     * @param keepAliveMs how long a stream may be idle before a keep-alive is sent
+     * @param maxConnections how many connections the server's file descriptors allow now
+     */
+    ActiveStreams(int max, long keepAliveMs, LongSupplier maxConnections) {
         this.max = max;
+        this.maxConnections = maxConnections;
         this.keepAliveNanos = TimeUnit.MILLISECONDS.toNanos(keepAliveMs);
     }
 
     @Override
-    public void add(StreamingResponse stream) {
-        if (count.incrementAndGet() > max) {
+    public void add(LongRequest stream) {
+        long connections = maxConnections.getAsLong();
+        long limit = Math.min(max, connections - Math.min(connections / 8, MAX_RESERVED_CONNECTIONS));
+        if (count.incrementAndGet() > limit) {
             count.decrementAndGet();
             throw new ProblemException(
                     Problem.OVERLOADED,
-                    "This member has reached its limit of " + max + " streaming clients; try another member.");
+                    "This member has reached its limit of " + limit
+                            + " streaming clients and waiting requests; try another member."
+                            + (limit < max ? " " + DescriptorBudget.ofProcess().exhaustedMessage() : ""));
         }
         all.add(stream);
     }
 
     @Override
-    public void remove(StreamingResponse stream) {
+    public void remove(LongRequest stream) {
         if (all.remove(stream)) {
             count.decrementAndGet();
         }

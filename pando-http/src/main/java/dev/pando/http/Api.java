@@ -18,7 +18,7 @@ interface Api {
      * @throws ProblemException if the path names something that cannot be served
      */
     default List<Route> routesAt(String path) {
-        return routes();
+        return RecipePaths.candidates(routes(), path);
     }
 
     /** Called every second. */

@@ -1,5 +1,6 @@
 package dev.pando.http;
 
+import dev.pando.transport.tcp.DescriptorBudget;
 import java.io.IOException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
@@ -15,10 +16,14 @@ final class ClientConnector extends ServerConnector {
     private final Connections connections;
     private final DescriptorGate gate;
 
-    ClientConnector(Server server, Connections connections, ConnectionFactory... protocols) {
+    ClientConnector(
+            Server server,
+            Connections connections,
+            DescriptorBudget.Share descriptors,
+            ConnectionFactory... protocols) {
         super(server, 1, 1, protocols);
         this.connections = connections;
-        this.gate = new DescriptorGate(connections);
+        this.gate = new DescriptorGate(connections, descriptors);
         getSelectorManager().addEventListener(gate);
     }
 

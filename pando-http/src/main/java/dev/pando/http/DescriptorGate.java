@@ -20,22 +20,22 @@ final class DescriptorGate implements SelectorManager.AcceptListener {
     private static final Logger log = LoggerFactory.getLogger(DescriptorGate.class);
 
     /** Connections that are possible even when the member's other clients have all descriptors, as probes must be. */
-    private static final int GUARANTEED = 16;
+    static final int GUARANTEED = 16;
 
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long POLL_NANOS = 100_000;
     private static final int MAX_POLLS = 10_000;
 
     private final Connections connections;
-    private final DescriptorBudget.Share descriptors =
-            DescriptorBudget.ofProcess().share(GUARANTEED);
+    private final DescriptorBudget.Share descriptors;
     private final Set<SelectableChannel> admitted = ConcurrentHashMap.newKeySet();
 
     /** Used only by the acceptor thread. */
     private long warnedNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
 
-    DescriptorGate(Connections connections) {
+    DescriptorGate(Connections connections, DescriptorBudget.Share descriptors) {
         this.connections = connections;
+        this.descriptors = descriptors;
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
@@ -36,18 +37,23 @@ final class Exchange {
     /** Maximum size of a rejected request's body that is read and discarded. */
     private static final long MAX_DISCARDED_BYTES = 16 << 20;
 
+    private static final long DEFAULT_PAGE_ITEMS = 1_000;
+    private static final long MAX_PAGE_ITEMS = 10_000;
+
     static final String PROBLEM = "application/problem+json";
 
     private final Request request;
     private final Response response;
     private final Callback callback;
     private final Executor executor;
+    private final Executor responder;
     private final LongSupplier nanoTime;
     private final String parameter;
     private final Fields query;
 
     /**
      * @param executor the server's executor, which runs continuations of futures
+     * @param responder runs the continuations that only send a small response
      * @param parameter the decoded path parameter, or empty if the route has none
      */
     Exchange(
@@ -55,6 +61,7 @@ final class Exchange {
             Response response,
             Callback callback,
             Executor executor,
+            Executor responder,
             LongSupplier nanoTime,
             String parameter,
             Fields query) {
@@ -62,6 +69,7 @@ final class Exchange {
         this.response = response;
         this.callback = callback;
         this.executor = executor;
+        this.responder = responder;
         this.nanoTime = nanoTime;
         this.parameter = parameter;
         this.query = query;
@@ -82,6 +90,13 @@ final class Exchange {
     /** @throws ProblemException if the value is not an integer within the bounds */
     Optional<Long> queryNumber(String name, long min, long max) {
         return query(name).map(text -> number("'" + name + "'", text, min, max));
+    }
+
+    /** Returns the most keys, locks or items that a page of a listing may have. */
+    int pageLimit() {
+        return queryNumber("limit", 1, MAX_PAGE_ITEMS)
+                .orElse(DEFAULT_PAGE_ITEMS)
+                .intValue();
     }
 
     boolean queryFlag(String name) {
@@ -216,6 +231,12 @@ final class Exchange {
                 future.whenCompleteAsync((value, failure) -> continueWith(value, failure, next), executor);
     }
 
+    /** Like {@link #then}, for a continuation that only sends a small response, and so may share a thread with others. */
+    <T> void thenRespond(CompletableFuture<T> future, Consumer<T> next) {
+        CompletableFuture<?> unused =
+                future.whenCompleteAsync((value, failure) -> continueWith(value, failure, next), responder);
+    }
+
     /**
      * Like {@link #then}, but continues on the thread that completes the future. That may be a member thread, so use
      * this only for trivial work.
@@ -296,6 +317,16 @@ final class Exchange {
     void respond(int status) {
         response.setStatus(status);
         callback.succeeded();
+    }
+
+    /** Responds with 204 if a write returns true, and otherwise with a problem. */
+    void confirm(CompletableFuture<Boolean> write, Supplier<ProblemException> otherwise) {
+        thenRespond(write, done -> {
+            if (!done) {
+                throw otherwise.get();
+            }
+            respond(204);
+        });
     }
 
     void fail(Throwable failure) {

@@ -22,6 +22,7 @@ final class GroupApis {
     private final Host host;
     private final ServerResources resources;
     private final Optional<ServedMap> map;
+    private final ServedRecipes recipes;
 
     /** Changed only through the atomic {@code compute} methods. */
     private final Map<String, Served> served = new ConcurrentHashMap<>();
@@ -41,10 +42,11 @@ final class GroupApis {
         }
     }
 
-    GroupApis(Host host, ServerResources resources, Optional<ServedMap> map) {
+    GroupApis(Host host, ServerResources resources, Optional<ServedMap> map, ServedRecipes recipes) {
         this.host = host;
         this.resources = resources;
         this.map = map;
+        this.recipes = recipes;
     }
 
     /**
@@ -72,7 +74,9 @@ final class GroupApis {
             return null;
         }
         if (current == null) {
-            current = new Served(resources.contextOf(member, Optional.of(group), mapOf(member)), group);
+            current = new Served(
+                    resources.contextOf(member, Optional.of(group), mapOf(member), recipes.registeredWith(member)),
+                    group);
         }
         current.usedNanos = resources.nanoTime().getAsLong();
         return current;
@@ -80,12 +84,7 @@ final class GroupApis {
 
     /** Only some of a host's groups may have the map. */
     private Optional<ServedMap> mapOf(Member member) {
-        try {
-            map.ifPresent(served -> ReplicatedMap.of(member, served.name()));
-            return map;
-        } catch (IllegalArgumentException e) {
-            return Optional.empty();
-        }
+        return map.filter(served -> ServedRecipes.isRegistered(() -> ReplicatedMap.of(member, served.name())));
     }
 
     /** @throws ProblemException if this host has no replica of the group */

@@ -1,9 +1,12 @@
 package dev.pando.http;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.PreEncodedHttpField;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +25,13 @@ final class Guard {
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
                     + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
+    private static final List<HttpField> SECURITY_HEADERS = List.of(
+            new PreEncodedHttpField(HttpHeader.CACHE_CONTROL, "no-store"),
+            new PreEncodedHttpField("Content-Security-Policy", CONTENT_POLICY),
+            new PreEncodedHttpField("Cross-Origin-Resource-Policy", "same-origin"),
+            new PreEncodedHttpField("Referrer-Policy", "no-referrer"),
+            new PreEncodedHttpField("X-Content-Type-Options", "nosniff"));
+
     /** Content types accepted for POST. A page cannot send any of them cross-origin without a CORS preflight. */
     private static final Set<String> TYPES = Set.of(Exchange.JSON, Exchange.LINES, Exchange.BYTES);
 
@@ -31,10 +41,17 @@ final class Guard {
 
     private static final Pattern PORT = Pattern.compile(":[0-9]*$");
 
+    private static final String WITHOUT_TOKEN = "Present a client certificate. For a browser, import the file that"
+            + " `openssl pkcs12 -export -in client-admin.crt -inkey client-admin.key -out admin.p12` creates in the"
+            + " --tls-dir. Or restart this server with --http-token-file (in Java, HttpOptions.token).";
+
     private final BearerTokens tokens;
     private final @Nullable ReloadingTlsContext certificates;
     private final String ownHost;
     private final InvalidTokenTracker wrongTokens;
+
+    /** Saves matching the same Host header again for each request. */
+    private volatile String lastAcceptedHost = "";
 
     /**
      * @param certificates null without TLS
@@ -69,9 +86,16 @@ final class Guard {
                     Problem.FOREIGN_PAGE,
                     "Requests from pages of other sites are not allowed (Sec-Fetch-Site: " + site + ").");
         }
+        if (isAuthenticationOff() && !named.equals(lastAcceptedHost)) {
+            checkHost(named);
+            lastAcceptedHost = named;
+        }
+    }
+
+    private void checkHost(String named) {
         String name = PORT.matcher(named).replaceFirst("");
         // An HTTP/1.0 probe may send no Host, whereas a browser always does.
-        if (isAuthenticationOff() && !name.isEmpty() && !isLiteralHost(name) && !name.equals(ownHost)) {
+        if (!name.isEmpty() && !isLiteralHost(name) && !name.equals(ownHost)) {
             throw new ProblemException(
                     Problem.FOREIGN_PAGE,
                     "The Host header '" + Exchange.brief(name) + "' is rejected to prevent DNS rebinding, because this"
@@ -147,8 +171,10 @@ final class Guard {
         }
         if (tokens.isEmpty()) {
             return new ProblemException(
-                    Problem.TOKEN_NEEDED,
-                    "A trusted client certificate is required; this server does not accept tokens.");
+                            Problem.TOKEN_NEEDED,
+                            "A trusted client certificate is required; this server does not accept tokens.")
+                    .with("whatToDo", WITHOUT_TOKEN)
+                    .with("credential", "certificate");
         }
         if (bearerToken(request) == null) {
             response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer");
@@ -196,11 +222,6 @@ final class Guard {
     }
 
     void addHeaders(Response response) {
-        response.getHeaders()
-                .put("Cache-Control", "no-store")
-                .put("Content-Security-Policy", CONTENT_POLICY)
-                .put("Cross-Origin-Resource-Policy", "same-origin")
-                .put("Referrer-Policy", "no-referrer")
-                .put("X-Content-Type-Options", "nosniff");
+        SECURITY_HEADERS.forEach(response.getHeaders()::add);
     }
 }

@@ -13,7 +13,7 @@ final class HostApi implements Api {
 
     /** The paths that a client of a single member might try. */
     private static final Pattern OF_GROUP_ONLY = Pattern.compile("/(log|map|keys|transaction|events|reconfiguration"
-            + "|leadership|skip|retirement|compaction|quota|(sessions|members)(/.*)?)");
+            + "|leadership|skip|retirement|compaction|quota|(sessions|members|locks|elections|queues|counters)(/.*)?)");
 
     private final GroupApis groups;
     private final Optional<HostsClient> hosts;
@@ -30,12 +30,12 @@ final class HostApi implements Api {
                                     "HttpOptions.shards needs the name of the sharded map. Set HttpOptions.map too."));
                     return new ShardClients(map.name(), options.shards(), client, resources.limits());
                 });
-        this.groups = new GroupApis(host, resources, options.map());
+        this.groups = new GroupApis(host, resources, options.map(), options.recipes());
         List<Route> all = new ArrayList<>();
         all.addAll(new HostEndpoints(host, groups).routes());
         all.add(new FleetEndpoint(host, hosts, resources.nanoTime()).route());
         all.addAll(new ShardEndpoints(resources, clients).routes());
-        all.add(PlainEndpoints.metrics(options.metrics()).onExecutor());
+        all.add(PlainEndpoints.metrics(options.metrics()));
         all.addAll(PlainEndpoints.documents("host.html", HostOpenApi::document));
         this.routes = List.copyOf(all);
     }
@@ -66,7 +66,7 @@ final class HostApi implements Api {
         }
         return inGroup.group(2).isEmpty()
                 ? List.of(PlainEndpoints.page(path, PlainEndpoints.MEMBER_PAGE))
-                : groups.routesOf(inGroup.group(1));
+                : RecipePaths.candidates(groups.routesOf(inGroup.group(1)), path);
     }
 
     @Override

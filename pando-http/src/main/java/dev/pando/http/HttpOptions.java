@@ -8,6 +8,7 @@ import dev.pando.internal.HeapLimit;
 import dev.pando.recipes.ShardedMap;
 import dev.pando.transport.TlsOptions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -26,11 +27,21 @@ public final class HttpOptions {
     private static final long MAX_TIMEOUT_MS = TimeUnit.DAYS.toMillis(100 * 365);
 
     static final HttpOptions DEFAULT = new HttpOptions(
-            BearerTokens.NONE, null, null, 0, null, null, 20_000, Duration.ofSeconds(30), Tuning.DEFAULTS);
+            BearerTokens.NONE,
+            null,
+            null,
+            ServedRecipes.NONE,
+            0,
+            null,
+            null,
+            20_000,
+            Duration.ofSeconds(30),
+            Tuning.DEFAULTS);
 
     private final BearerTokens tokens;
     private final @Nullable TlsOptions tls;
     private final @Nullable ServedMap map;
+    private final ServedRecipes recipes;
 
     /** 0 unless a sharded map is served. */
     private final int shards;
@@ -58,6 +69,7 @@ public final class HttpOptions {
             BearerTokens tokens,
             @Nullable TlsOptions tls,
             @Nullable ServedMap map,
+            ServedRecipes recipes,
             int shards,
             @Nullable Supplier<PandoClient> client,
             @Nullable Supplier<String> metrics,
@@ -67,6 +79,7 @@ public final class HttpOptions {
         this.tokens = tokens;
         this.tls = tls;
         this.map = map;
+        this.recipes = recipes;
         this.shards = shards;
         this.client = client;
         this.metrics = metrics;
@@ -90,7 +103,8 @@ public final class HttpOptions {
         }
         return new HttpServer(
                 resources -> new MemberApi(
-                        resources.contextOf(member, Optional.empty(), map()), PlainEndpoints.ofMember(metrics())),
+                        resources.contextOf(member, Optional.empty(), map(), recipes),
+                        PlainEndpoints.ofMember(metrics())),
                 member.closed(),
                 listen,
                 this);
@@ -113,8 +127,7 @@ public final class HttpOptions {
      * @param token an unguessable string of 16 to 1,000 printable ASCII characters, without spaces
      */
     public HttpOptions token(String token) {
-        return new HttpOptions(
-                tokens.with(Access.FULL, token), tls, map, shards, client, metrics, maxFollowers, timeout, tuning);
+        return withTokens(tokens.with(Access.FULL, token));
     }
 
     /**
@@ -125,8 +138,11 @@ public final class HttpOptions {
      * @param token as for {@link #token}, and different from that token
      */
     public HttpOptions readToken(String token) {
-        return new HttpOptions(
-                tokens.with(Access.READ, token), tls, map, shards, client, metrics, maxFollowers, timeout, tuning);
+        return withTokens(tokens.with(Access.READ, token));
+    }
+
+    private HttpOptions withTokens(BearerTokens accepted) {
+        return new HttpOptions(accepted, tls, map, recipes, shards, client, metrics, maxFollowers, timeout, tuning);
     }
 
     /**
@@ -138,7 +154,7 @@ public final class HttpOptions {
      */
     public HttpOptions tls(TlsOptions files) {
         Objects.requireNonNull(files, "files");
-        return new HttpOptions(tokens, files, map, shards, client, metrics, maxFollowers, timeout, tuning);
+        return new HttpOptions(tokens, files, map, recipes, shards, client, metrics, maxFollowers, timeout, tuning);
     }
 
     /**
@@ -147,7 +163,42 @@ public final class HttpOptions {
      */
     public HttpOptions map(ServedMap served) {
         Objects.requireNonNull(served, "served");
-        return new HttpOptions(tokens, tls, served, shards, client, metrics, maxFollowers, timeout, tuning);
+        return new HttpOptions(tokens, tls, served, recipes, shards, client, metrics, maxFollowers, timeout, tuning);
+    }
+
+    /**
+     * Serves a {@linkplain dev.pando.recipes.ReplicatedLock lock table} at {@code /locks} and {@code /elections}. It must
+     * have been registered with the member's options. A host serves it for the groups that have it.
+     *
+     * @since 0.3
+     */
+    public HttpOptions locks(String name) {
+        Objects.requireNonNull(name, "name");
+        return with(new ServedRecipes(Optional.of(name), recipes.queues(), recipes.counters()));
+    }
+
+    /**
+     * Like {@link #locks}, for the queues to serve at {@code /queues/NAME}.
+     *
+     * @since 0.3
+     */
+    public HttpOptions queues(List<String> names) {
+        Objects.requireNonNull(names, "names");
+        return with(new ServedRecipes(recipes.locks(), names, recipes.counters()));
+    }
+
+    /**
+     * Like {@link #locks}, for the counters to serve at {@code /counters/NAME}.
+     *
+     * @since 0.3
+     */
+    public HttpOptions counters(List<String> names) {
+        Objects.requireNonNull(names, "names");
+        return with(new ServedRecipes(recipes.locks(), recipes.queues(), names));
+    }
+
+    private HttpOptions with(ServedRecipes served) {
+        return new HttpOptions(tokens, tls, map, served, shards, client, metrics, maxFollowers, timeout, tuning);
     }
 
     /**
@@ -160,7 +211,7 @@ public final class HttpOptions {
     public HttpOptions shards(int count, Supplier<PandoClient> connect) {
         Objects.requireNonNull(connect, "connect");
         String unused = ShardedMap.groupOf("map", count, ""); // checks the count
-        return new HttpOptions(tokens, tls, map, count, connect, metrics, maxFollowers, timeout, tuning);
+        return new HttpOptions(tokens, tls, map, recipes, count, connect, metrics, maxFollowers, timeout, tuning);
     }
 
     /**
@@ -173,25 +224,25 @@ public final class HttpOptions {
      */
     public HttpOptions client(Supplier<PandoClient> connect) {
         Objects.requireNonNull(connect, "connect");
-        return new HttpOptions(tokens, tls, map, shards, connect, metrics, maxFollowers, timeout, tuning);
+        return new HttpOptions(tokens, tls, map, recipes, shards, connect, metrics, maxFollowers, timeout, tuning);
     }
 
     /** Serves metrics at {@code /metrics}. The supplier is called per request and returns Prometheus text format. */
     public HttpOptions metrics(Supplier<String> scrape) {
         Objects.requireNonNull(scrape, "scrape");
-        return new HttpOptions(tokens, tls, map, shards, client, scrape, maxFollowers, timeout, tuning);
+        return new HttpOptions(tokens, tls, map, recipes, shards, client, scrape, maxFollowers, timeout, tuning);
     }
 
-    /** Sets the maximum number of clients that stream the log, the map or the status at once. Default: 20,000. */
+    /** Sets the maximum number of clients that stream, or wait for a lock or an item, at once. Default: 20,000. */
     public HttpOptions maxFollowers(int count) {
         if (count < 1) {
             throw new IllegalArgumentException("maxFollowers must be at least 1, not " + count + ".");
         }
-        return new HttpOptions(tokens, tls, map, shards, client, metrics, count, timeout, tuning);
+        return new HttpOptions(tokens, tls, map, recipes, shards, client, metrics, count, timeout, tuning);
     }
 
     /**
-     * Sets the timeout for appends and for map reads and writes. When it expires, the client receives an "outcome
+     * Sets the timeout for appends and for the recipes' calls. When it expires, the client receives an "outcome
      * unknown" error. Default: 30 s. A century or more means no timeout.
      */
     public HttpOptions timeout(Duration limit) {
@@ -200,11 +251,11 @@ public final class HttpOptions {
             throw new IllegalArgumentException("The HTTP request timeout must be at least 1 ms, not " + ms + " ms.");
         }
         Duration bounded = Duration.ofMillis(Math.min(ms, MAX_TIMEOUT_MS));
-        return new HttpOptions(tokens, tls, map, shards, client, metrics, maxFollowers, bounded, tuning);
+        return new HttpOptions(tokens, tls, map, recipes, shards, client, metrics, maxFollowers, bounded, tuning);
     }
 
     HttpOptions tuning(Tuning changed) {
-        return new HttpOptions(tokens, tls, map, shards, client, metrics, maxFollowers, timeout, changed);
+        return new HttpOptions(tokens, tls, map, recipes, shards, client, metrics, maxFollowers, timeout, changed);
     }
 
     HttpOptions keepAlive(Duration longest) {
@@ -233,6 +284,10 @@ public final class HttpOptions {
 
     Optional<ServedMap> map() {
         return Optional.ofNullable(map);
+    }
+
+    ServedRecipes recipes() {
+        return recipes;
     }
 
     int shards() {

@@ -143,7 +143,7 @@ public final class HttpServer implements AutoCloseable {
         return URI.create((certificates == null ? "http://" : "https://") + address() + "/");
     }
 
-    /** Returns the number of clients that currently have a streaming response open. */
+    /** Returns the number of clients that currently have a stream open, or wait for a lock or an item. */
     public int followers() {
         return resources.followers().count();
     }
@@ -187,7 +187,7 @@ public final class HttpServer implements AutoCloseable {
         } else if (certificates != null) {
             http.addCustomizer(new TlsHostCheck());
         }
-        ClientConnector connector = new ClientConnector(server, connections, protocols(http));
+        ClientConnector connector = new ClientConnector(server, connections, resources.descriptors(), protocols(http));
         connector.setHost(wanted.host().isEmpty() ? "127.0.0.1" : wanted.host());
         connector.setPort(wanted.port());
         connector.setAcceptQueueSize(ACCEPT_QUEUE);

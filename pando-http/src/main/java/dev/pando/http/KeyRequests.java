@@ -57,7 +57,7 @@ final class KeyRequests {
             MapWrite write = ttlMs.isPresent() ? MapWrite.put(key, value, ttlMs.get()) : MapWrite.put(key, value);
             return writer.apply(conditional(write, conditions));
         });
-        exchange.then(update, result -> {
+        exchange.thenRespond(update, result -> {
             if (!result.done()) {
                 throw mismatch(key, result.version());
             }
@@ -69,7 +69,7 @@ final class KeyRequests {
     static void delete(Exchange exchange, Function<MapWrite, CompletableFuture<MapUpdate>> writer) {
         String key = exchange.parameter();
         Preconditions conditions = Preconditions.of(exchange);
-        exchange.then(writer.apply(conditional(MapWrite.remove(key), conditions)), result -> {
+        exchange.thenRespond(writer.apply(conditional(MapWrite.remove(key), conditions)), result -> {
             if (!result.done()) {
                 throw result.version() == NONE && conditions.ifMatch() == null
                         ? noValue(key)

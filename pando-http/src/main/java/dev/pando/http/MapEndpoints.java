@@ -22,9 +22,6 @@ final class MapEndpoints {
 
     static final long MAX_TTL_MS = 100L * 365 * 24 * 60 * 60 * 1_000;
 
-    private static final long DEFAULT_PAGE_KEYS = 1_000;
-    private static final long MAX_PAGE_KEYS = 10_000;
-
     private final ServerContext service;
     private final Optional<MapChanges> changes;
     private final LogEventIds ids;
@@ -118,9 +115,7 @@ final class MapEndpoints {
     private void list(Exchange exchange) {
         CompletableFuture<MapPage<MapValue>> listed = map().listAfterAsync(
                         exchange.query("prefix").orElse(""),
-                        exchange.queryNumber("limit", 1, MAX_PAGE_KEYS)
-                                .orElse(DEFAULT_PAGE_KEYS)
-                                .intValue(),
+                        exchange.pageLimit(),
                         exchange.query("after").orElse(""),
                         KeyRequests.consistency(exchange));
         exchange.then(service.within(listed), page -> {

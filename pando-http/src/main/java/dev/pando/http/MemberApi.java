@@ -17,12 +17,15 @@ final class MemberApi implements Api {
     MemberApi(ServerContext service, List<Route> others) {
         Member member = service.member();
         this.service = service;
+        // These come first, because they reject a recipe that is not registered.
+        List<Route> all = new ArrayList<>(new LockEndpoints(service).routes());
+        all.addAll(new QueueEndpoints(service).routes());
+        all.addAll(new CounterEndpoints(service).routes());
         this.mapChanges =
                 service.map().map(map -> new MapChanges(ReplicatedMap.of(member, map.name()), service.executor()));
         this.timeline = new Timeline(member, service.executor());
         service.map().ifPresent(map -> map.addListener(service.group(), mapChanges.orElseThrow()));
         LogEventIds ids = new LogEventIds(member);
-        List<Route> all = new ArrayList<>();
         all.addAll(new LogEndpoints(service, ids).routes());
         all.addAll(new SessionEndpoints(service).routes());
         all.addAll(new MapEndpoints(service, mapChanges, ids).routes());

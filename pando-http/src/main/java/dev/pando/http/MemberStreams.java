@@ -10,7 +10,7 @@ final class MemberStreams implements StreamRegistry {
     private final ActiveStreams ofServer;
 
     // Guarded by this.
-    private final Set<StreamingResponse> streams = new HashSet<>();
+    private final Set<LongRequest> streams = new HashSet<>();
     private @Nullable ProblemException endedBy;
 
     MemberStreams(ActiveStreams ofServer) {
@@ -18,7 +18,7 @@ final class MemberStreams implements StreamRegistry {
     }
 
     @Override
-    public synchronized void add(StreamingResponse stream) {
+    public synchronized void add(LongRequest stream) {
         if (endedBy != null) {
             throw endedBy;
         }
@@ -27,7 +27,7 @@ final class MemberStreams implements StreamRegistry {
     }
 
     @Override
-    public synchronized void remove(StreamingResponse stream) {
+    public synchronized void remove(LongRequest stream) {
         streams.remove(stream);
         ofServer.remove(stream);
     }
@@ -38,7 +38,7 @@ final class MemberStreams implements StreamRegistry {
 
     /** Ends the open streams, and rejects later ones. */
     void endAll(ProblemException why) {
-        List<StreamingResponse> open;
+        List<LongRequest> open;
         synchronized (this) {
             endedBy = why;
             open = List.copyOf(streams);

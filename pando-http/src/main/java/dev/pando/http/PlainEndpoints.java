@@ -31,7 +31,8 @@ final class PlainEndpoints {
     private PlainEndpoints() {}
 
     static Route metrics(Optional<Supplier<String>> metrics) {
-        return Route.guarded("GET", "/metrics", exchange -> metrics(exchange, metrics));
+        return Route.guarded("GET", "/metrics", exchange -> metrics(exchange, metrics))
+                .onExecutor();
     }
 
     /**

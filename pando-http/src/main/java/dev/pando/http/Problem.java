@@ -24,6 +24,11 @@ enum Problem {
     NOT_DONE(409, "Operation not performed", "Resolve the cause given in `detail`, then retry."),
     STALE_ROSTER(409, "The membership has changed", "Read /members, then retry if the change is still needed."),
     REJECTED(409, "The state machine rejected the command", "See `detail` for the reason."),
+    LOCK_HELD(409, "The lock is held", "Retry later, or wait in line with `waitMs`."),
+    LEASE_LOST(
+            409,
+            "The token holds no lease",
+            "Stop the work that the lease protected; another caller may have taken over."),
     COMPACTED(410, "The entries were compacted", "Read from `firstIndex` or later."),
     CANNOT_RESUME(
             410,
@@ -32,6 +37,7 @@ enum Problem {
     VERSION_MISMATCH(412, "Version mismatch", "Read the key again before retrying; `version` is its current version."),
     CONDITION_FAILED(
             412, "A condition of the transaction failed", "Read the key named in `key` again before retrying."),
+    VALUE_MISMATCH(412, "The counter has another value", "Read the counter again before retrying."),
     TOO_LARGE(413, "Request too large", "Split the request; `detail` gives the limit."),
     TOO_SLOW(408, "Request body too slow", "Send the body faster, or send smaller requests."),
     UNSUPPORTED_TYPE(415, "Unsupported content type", "Use a content type listed in `detail`."),
@@ -69,8 +75,8 @@ enum Problem {
                     + " Otherwise check whether it took effect before retrying."),
     QUOTA_EXCEEDED(
             507,
-            "The map is full",
-            "Delete keys. If the heap allows it, raise the limit with `pando quota`, which also shows each shard's.");
+            "The quota is exceeded",
+            "Remove data. If the heap allows it, raise the limit with `pando quota`, which also shows each shard's.");
 
     private static final String PATH = "/problems/";
 

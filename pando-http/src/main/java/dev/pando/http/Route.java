@@ -6,11 +6,30 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Maps an HTTP method and path to an endpoint.
  *
- * @param path an OpenAPI-style path; a trailing parameter in braces matches the rest of the path, including slashes
+ * @param path an OpenAPI-style path; at most one parameter in braces, which matches any text, including slashes
  * @param isOpen whether the route needs no authentication
  * @param query the allowed query parameters
+ * @param prefix the path up to its parameter, or the whole path if it has none
+ * @param suffix the path after its parameter; empty if it has none
  */
-record Route(String method, String path, boolean isOpen, List<String> query, Endpoint endpoint) {
+record Route(
+        String method,
+        String path,
+        boolean isOpen,
+        List<String> query,
+        Endpoint endpoint,
+        String prefix,
+        String suffix) {
+    Route(String method, String path, boolean isOpen, List<String> query, Endpoint endpoint) {
+        this(
+                method,
+                path,
+                isOpen,
+                query,
+                endpoint,
+                hasParameter(path) ? path.substring(0, path.indexOf('{')) : path,
+                hasParameter(path) ? path.substring(path.lastIndexOf('}') + 1) : "");
+    }
 
     /** Handles a request without blocking. An exception that it throws is sent as a problem response. */
     @FunctionalInterface
@@ -43,17 +62,21 @@ record Route(String method, String path, boolean isOpen, List<String> query, End
     }
 
     boolean hasParameter() {
-        return path.endsWith("}");
+        return prefix.length() < path.length();
     }
 
-    /** Returns the path up to its parameter, or the whole path if it has none. */
-    String prefix() {
-        return hasParameter() ? path.substring(0, path.indexOf('{')) : path;
+    private static boolean hasParameter(String path) {
+        return path.contains("{") && path.contains("}");
+    }
+
+    /** Returns the length of the path without its parameter. Of the routes that match, the longest serves a request. */
+    int fixedLength() {
+        return prefix().length() + suffix().length();
     }
 
     boolean matches(String requested) {
         return hasParameter()
-                ? requested.startsWith(prefix()) && requested.length() > prefix().length()
+                ? requested.startsWith(prefix()) && requested.endsWith(suffix()) && requested.length() > fixedLength()
                 : requested.equals(path);
     }
 }

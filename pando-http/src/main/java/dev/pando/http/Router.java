@@ -24,6 +24,8 @@ final class Router extends Handler.Abstract.NonBlocking {
     private final Guard guard;
     private final Connections connections;
     private final LongSupplier nanoTime;
+    private final BatchingExecutor responder =
+            new BatchingExecutor(task -> getServer().getThreadPool().execute(task));
 
     Router(Api api, Guard guard, Connections connections, LongSupplier nanoTime) {
         this.api = api;
@@ -119,29 +121,35 @@ final class Router extends Handler.Abstract.NonBlocking {
     private Exchange exchange(Request request, Response response, Callback callback, Route route) {
         String path = String.valueOf(request.getHttpURI().getPath());
         String parameter = route.hasParameter()
-                ? Utf8.percentDecode(path.substring(route.prefix().length()), "request path")
+                ? Utf8.percentDecode(
+                        path.substring(
+                                route.prefix().length(),
+                                path.length() - route.suffix().length()),
+                        "request path")
                 : "";
         return exchange(request, response, callback, parameter, query(request, route));
     }
 
     private Exchange exchange(Request request, Response response, Callback callback, String parameter, Fields query) {
-        return new Exchange(request, response, callback, getServer().getThreadPool(), nanoTime, parameter, query);
+        return new Exchange(
+                request, response, callback, getServer().getThreadPool(), responder, nanoTime, parameter, query);
     }
 
     private static Route find(List<Route> routes, String method, String path, Response response) {
-        List<Route> there = routes.stream().filter(route -> route.matches(path)).toList();
+
         Route best = null;
-        for (Route route : there) {
-            boolean isCloser =
-                    best == null || route.prefix().length() > best.prefix().length();
-            if (route.methods().contains(method) && isCloser) {
+        for (Route route : routes) {
+            if (route.matches(path)
+                    && route.methods().contains(method)
+                    && (best == null || route.fixedLength() > best.fixedLength())) {
                 best = route;
             }
         }
         if (best != null) {
             return best;
         }
-        String allowed = there.stream()
+        String allowed = routes.stream()
+                .filter(route -> route.matches(path))
                 .flatMap(route -> route.methods().stream())
                 .distinct()
                 .collect(Collectors.joining(", "));

@@ -14,8 +14,8 @@ import org.eclipse.jetty.util.thread.Scheduler;
  * @param executor the server's thread pool; its tasks must not block
  * @param bodies the memory budget for request bodies
  * @param reading the memory budget for reading older entries
- * @param map the replicated key-value map; empty if none is served, in which case clients append to the Raft log
- *     directly
+ * @param map the replicated key-value map; empty if none is served
+ * @param recipes the other recipes that are served
  * @param nanoTime the clock for client timeouts
  * @param limits the timeouts for calls to the member
  */
@@ -28,6 +28,7 @@ record ServerContext(
         BodyBudget bodies,
         ReadBudget reading,
         Optional<ServedMap> map,
+        ServedRecipes recipes,
         LongSupplier nanoTime,
         RequestTimeouts limits) {
 

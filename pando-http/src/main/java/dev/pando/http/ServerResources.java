@@ -1,6 +1,7 @@
 package dev.pando.http;
 
 import dev.pando.Member;
+import dev.pando.transport.tcp.DescriptorBudget;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -10,6 +11,7 @@ import org.eclipse.jetty.util.thread.Scheduler;
 record ServerResources(
         Executor executor,
         Scheduler scheduler,
+        DescriptorBudget.Share descriptors,
         ActiveStreams followers,
         BodyBudget bodies,
         ReadBudget reading,
@@ -17,11 +19,13 @@ record ServerResources(
         RequestTimeouts limits) {
 
     static ServerResources of(Executor executor, Scheduler scheduler, HttpOptions options) {
+        DescriptorBudget.Share descriptors = DescriptorBudget.ofProcess().share(DescriptorGate.GUARANTEED);
         return new ServerResources(
                 executor,
                 scheduler,
+                descriptors,
                 new ActiveStreams(
-                        options.maxFollowers(), options.tuning().keepAlive().toMillis()),
+                        options.maxFollowers(), options.tuning().keepAlive().toMillis(), descriptors::capacity),
                 new BodyBudget(options.tuning().bodyBytes()),
                 new ReadBudget(),
                 options.tuning().nanoTime(),
@@ -29,7 +33,7 @@ record ServerResources(
     }
 
     /** @param group empty unless the member is a host's replica */
-    ServerContext contextOf(Member member, Optional<String> group, Optional<ServedMap> map) {
+    ServerContext contextOf(Member member, Optional<String> group, Optional<ServedMap> map, ServedRecipes recipes) {
         return new ServerContext(
                 member,
                 group,
@@ -39,6 +43,7 @@ record ServerResources(
                 bodies,
                 reading,
                 map,
+                recipes,
                 nanoTime,
                 limits);
     }

@@ -2,6 +2,7 @@ package dev.pando.http;
 
 import dev.pando.ClientSession;
 import dev.pando.Member;
+import dev.pando.recipes.NumberedRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,10 @@ final class SessionEndpoints {
 
     /** A session and a sequence number within it. */
     record Numbered(ClientSession session, long number) {
+        NumberedRequest request() {
+            return new NumberedRequest(session, number, this::reused);
+        }
+
         ProblemException reused() {
             return new ProblemException(
                     Problem.KEY_REUSED,

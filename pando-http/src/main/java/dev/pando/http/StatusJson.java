@@ -45,6 +45,9 @@ final class StatusJson {
             machines.details().forEach(machine -> details.add(machine(status, member.group(), machine)));
         });
         node.put("map", service.map().map(ServedMap::name).orElse(null));
+        node.put("locks", service.recipes().locks().orElse(null));
+        service.recipes().queues().forEach(node.putArray("queues")::add);
+        service.recipes().counters().forEach(node.putArray("counters")::add);
         ArrayNode peers = node.putArray("peers");
         member.options().ifPresent(options -> options.peers().forEach(peers::add));
         node.putNull("joinFlags");

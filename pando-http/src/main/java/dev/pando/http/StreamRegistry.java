@@ -1,9 +1,9 @@
 package dev.pando.http;
 
-/** Keeps track of open streaming responses. Implementations are thread-safe. */
+/** Keeps track of open streams and waiting requests. Implementations are thread-safe. */
 interface StreamRegistry {
     /** @throws ProblemException if the stream may not begin */
-    void add(StreamingResponse stream);
+    void add(LongRequest stream);
 
-    void remove(StreamingResponse stream);
+    void remove(LongRequest stream);
 }

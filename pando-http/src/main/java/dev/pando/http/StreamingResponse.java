@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * client blocks no other client and builds no backlog. Any thread may call {@link #iterate} to signal that more data
  * may be available.
  */
-final class StreamingResponse extends IteratingCallback {
+final class StreamingResponse extends IteratingCallback implements LongRequest {
     private final Exchange exchange;
     private final Response response;
     private final Callback callback;
@@ -63,7 +63,8 @@ final class StreamingResponse extends IteratingCallback {
         this.followers = followers;
     }
 
-    Request request() {
+    @Override
+    public Request request() {
         return exchange.request();
     }
 
@@ -83,15 +84,16 @@ final class StreamingResponse extends IteratingCallback {
      * Sends a keep-alive if the stream has been idle for the given time. The client learns that the connection is
      * alive, and the server detects a client that is gone.
      */
-    void keepAlive(long nowNanos, long keepAliveNanos) {
+    @Override
+    public void keepAlive(long nowNanos, long keepAliveNanos) {
         if (nowNanos - lastWriteNanos >= keepAliveNanos) {
             isKeepAliveDue = true;
             iterate();
         }
     }
 
-    /** Ends the stream early with an error. */
-    void end(ProblemException why) {
+    @Override
+    public void end(ProblemException why) {
         end = why;
         iterate();
     }

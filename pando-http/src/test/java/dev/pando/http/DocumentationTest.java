@@ -59,6 +59,7 @@ class DocumentationTest {
         int count = 0;
         try (ServedCluster ofLog = new ServedCluster(1, false);
                 ServedCluster ofMap = new ServedCluster(1, true);
+                RecipeServer recipes = new RecipeServer(RecipeServer.OPTIONS);
                 ServedHosts hosts = new ServedHosts(dir, 1, 4);
                 HttpServer guarded = HttpServer.options().token(TOKEN).start(ofLog.member(0), ":0");
                 HttpServer secure = withTls.start(ofLog.member(0), ":0")) {
@@ -78,6 +79,10 @@ class DocumentationTest {
                             .isTrue();
                     if (address.group().contains(":8081")) {
                         check(example, address.group(3), hosts.server(0), apiOfHost);
+                        continue;
+                    }
+                    if (address.group(3).matches("/(locks|queues|counters).*")) {
+                        check(example, address.group(3), recipes.server, api);
                         continue;
                     }
                     HttpServer open =
@@ -115,6 +120,7 @@ class DocumentationTest {
         if ("json".equals(example.group(2))) {
             assertThat(shapes(curl.output())).as(command).isEqualTo(shapes(shown));
             String described = path.replaceAll("/groups/[^/]+", "/groups/{group}")
+                    .replaceAll("^/(locks|queues|counters)/[^/]+", "/$1/{name}")
                     .replaceAll("/map/.+", "/map/{key}")
                     .replaceAll("/sessions/.+", "/sessions/{session}");
             String schema = api.schemaOf(methodOf(command), described, curl.contentType());

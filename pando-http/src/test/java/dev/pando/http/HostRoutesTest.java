@@ -219,7 +219,7 @@ class HostRoutesTest {
                     Runnable::run,
                     new ScheduledExecutorScheduler(),
                     HttpServer.options().clock(now::get));
-            GroupApis groups = new GroupApis(host, resources, Optional.empty());
+            GroupApis groups = new GroupApis(host, resources, Optional.empty(), ServedRecipes.NONE);
             List<Route> first = groups.routesOf("g");
 
             now.addAndGet(GroupApis.UNUSED_NANOS - 1);

@@ -102,13 +102,34 @@ class HttpsTest {
     }
 
     @Test
+    void waitingWorksOverTlsAndEndsOnDisconnect() throws Exception {
+        try (RecipeServer served =
+                new RecipeServer(RecipeServer.OPTIONS.tls(options().tls()))) {
+            HttpClient http = trusting(AUTHORITY, AUTHORITY.client());
+            Client client = new Client(served.server, http);
+            String body = "{\"owner\": \"a\", \"leaseMs\": 600000, \"waitMs\": 600000}";
+            assertThat(client.postJson("/locks/l/acquire", body).status()).isEqualTo(200);
+            try (Socket waiter = http.sslContext()
+                    .getSocketFactory()
+                    .createSocket("localhost", served.server.uri().getPort())) {
+                RecipeServer.send(waiter, "/locks/l/acquire", body);
+                served.awaitWaiters(1);
+            }
+            served.awaitWaiters(0);
+            assertThat(client.get("/locks/l").json().get("waiters")).isEmpty();
+        }
+    }
+
+    @Test
     void withoutATokenOnlyCertificatesCount() throws Exception {
         try (HttpServer server = options().start(member, ":0")) {
             Client.Answer refused =
                     new Client(server, trusting(AUTHORITY, null)).get("/status", "Authorization", "Bearer " + TOKEN);
 
             assertThat(refused.status()).isEqualTo(401);
-            assertThat(refused.text()).contains("client certificate is required");
+            assertThat(refused.text())
+                    .contains("client certificate is required", "openssl pkcs12", "--http-token-file")
+                    .doesNotContain("Send the token");
             assertThat(new Client(server, trusting(AUTHORITY, AUTHORITY.member()))
                             .get("/status")
                             .status())

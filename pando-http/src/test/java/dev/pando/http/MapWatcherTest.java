@@ -59,9 +59,14 @@ class MapWatcherTest {
                     written.add(new Chunk(text, (Callback) arguments[2]));
                     return null;
                 });
-        Exchange exchange =
-                new Exchange(request, response, Callback.NOOP, Runnable::run, System::nanoTime, "", new Fields());
+        Exchange exchange = new Exchange(
+                request, response, Callback.NOOP, Runnable::run, Runnable::run, System::nanoTime, "", new Fields());
         return new StreamingResponse(
-                exchange, response, Callback.NOOP, Format.EVENTS, watcher, new ActiveStreams(1, 1_000));
+                exchange,
+                response,
+                Callback.NOOP,
+                Format.EVENTS,
+                watcher,
+                new ActiveStreams(1, 1_000, () -> Long.MAX_VALUE));
     }
 }

@@ -62,6 +62,7 @@ class OpenApiTest {
 
             assertDescribes(described, routes);
             assertReferencesExist(described);
+            assertSuitsGenerators(described);
             assertThat(described.document().findValuesAsText("operationId")).doesNotHaveDuplicates();
             assertThat(described.document().at("/paths/~1map~1{key}").toString())
                     .doesNotContain("Idempotency", "LastEventId", "event-stream");
@@ -80,14 +81,18 @@ class OpenApiTest {
                 .properties()
                 .forEach(operation -> described.put(
                         operation.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey(),
-                        queryOf(operation.getValue()) + (operation.getValue().has("security") ? " open" : ""))));
+                        queryOf(api, operation.getValue())
+                                + (operation.getValue().has("security") ? " open" : ""))));
 
         assertThat(described).isEqualTo(served);
     }
 
-    private static Set<String> queryOf(JsonNode operation) {
+    private static Set<String> queryOf(OpenApi api, JsonNode operation) {
         Set<String> names = new TreeSet<>();
-        operation.path("parameters").forEach(parameter -> {
+        operation.path("parameters").forEach(each -> {
+            JsonNode parameter = each.has("$ref")
+                    ? api.document().at(each.get("$ref").asText().substring(1))
+                    : each;
             if (parameter.path("in").asText().equals("query")) {
                 names.add(parameter.get("name").asText());
             }
@@ -111,6 +116,22 @@ class OpenApiTest {
         });
 
         assertThat(missing).isEmpty();
+    }
+
+    @Test
+    void schemasAvoidWhatGeneratorsMistranslate() {
+        assertSuitsGenerators(api);
+    }
+
+    /** Every value has a type, and no alternative other than null. */
+    private static void assertSuitsGenerators(OpenApi api) {
+        List<JsonNode> schemas = new ArrayList<>(api.document().findValues("schema"));
+        walk(api.document(), node -> node.path("properties").forEach(schemas::add));
+        assertThat(schemas).allMatch(schema -> schema.has("type") || schema.has("$ref") || schema.has("anyOf"));
+        assertThat(api.document().findValues("oneOf")).isEmpty();
+        assertThat(api.document().findValues("anyOf"))
+                .allMatch(
+                        each -> each.size() == 2 && each.at("/1/type").asText().equals("null"));
     }
 
     private static void walk(JsonNode node, Consumer<JsonNode> visit) {

@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.recipes.ReplicatedLock;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,11 +37,12 @@ final class OpenFilesTest {
         private Server() {}
 
         public static void main(String[] args) throws IOException {
-            try (Member member = Raft.options()
-                            .dataDir(Path.of(args[0]))
+            boolean hasRecipes = Boolean.parseBoolean(args[1]);
+            RaftOptions options = hasRecipes ? RecipeServer.register(Raft.options()) : Raft.options();
+            try (Member member = options.dataDir(Path.of(args[0]))
                             .segmentBytes(64 << 10)
                             .start(":0");
-                    HttpServer http = HttpServer.start(member, ":0")) {
+                    HttpServer http = (hasRecipes ? RecipeServer.OPTIONS : HttpServer.options()).start(member, ":0")) {
                 System.out.println(member.self().address() + " " + http.uri().getPort());
                 System.in.readAllBytes();
             }
@@ -47,19 +53,7 @@ final class OpenFilesTest {
     @Timeout(120)
     void idleConnectionsToBothPortsLeaveDescriptorsForStorage(@TempDir Path directory) throws Exception {
         Path errors = directory.resolve("errors");
-        Process server = new ProcessBuilder(
-                        "sh",
-                        "-c",
-                        "ulimit -n " + LIMIT + " && exec \"$@\"",
-                        "sh",
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Server.class.getName(),
-                        directory.resolve("data").toString())
-                .redirectError(errors.toFile())
-                .start();
+        Process server = start(directory, false);
         List<Socket> idle = new ArrayList<>();
         try {
             String[] addresses =
@@ -85,6 +79,72 @@ final class OpenFilesTest {
                 socket.close();
             }
         }
+    }
+
+    @Test
+    @Timeout(120)
+    void waitersLeaveDescriptorsForOtherRequests(@TempDir Path directory) throws Exception {
+        Process server = start(directory, true);
+        List<Socket> waiters = new ArrayList<>();
+        try {
+            String[] addresses =
+                    server.inputReader(StandardCharsets.UTF_8).readLine().split(" ", 2);
+            int httpPort = Integer.parseInt(addresses[1]);
+            try (PandoClient client = PandoClient.connect(addresses[0])) {
+                ReplicatedLock locks = ReplicatedLock.of(client, "locks");
+                locks.tryLock("l", "ann", Duration.ofHours(1));
+                String rejection;
+                do {
+                    Socket waiter = new Socket(InetAddress.getLoopbackAddress(), httpPort);
+                    waiters.add(waiter);
+                    rejection = joinLine(waiter, locks, waiters.size());
+                } while (rejection == null);
+
+                assertThat(statusLine(httpPort)).isEqualTo("HTTP/1.1 200 OK");
+                assertThat(rejection).contains("/problems/overloaded", "ulimit -n");
+                assertThat(waiters).hasSizeGreaterThan(LIMIT / 8);
+            }
+        } finally {
+            server.destroyForcibly().waitFor();
+            for (Socket socket : waiters) {
+                socket.close();
+            }
+        }
+    }
+
+    /** Returns null once the request waits at the given position, and otherwise the server's response. */
+    private static String joinLine(Socket waiter, ReplicatedLock locks, int position) throws IOException {
+        RecipeServer.send(waiter, "/locks/l/acquire", "{\"owner\": \"b\", \"leaseMs\": 9000, \"waitMs\": 600000}");
+        waiter.setSoTimeout(1);
+        ByteArrayOutputStream response = new ByteArrayOutputStream();
+        while (locks.list("l", null, 1).get(0).waiting() < position) {
+            try {
+                waiter.getInputStream().transferTo(response);
+                return response.toString(StandardCharsets.UTF_8);
+            } catch (SocketTimeoutException e) {
+                // The request is neither in line nor rejected yet.
+            } catch (SocketException e) {
+                return e.toString();
+            }
+        }
+        return null;
+    }
+
+    private static Process start(Path directory, boolean hasRecipes) throws IOException {
+        return new ProcessBuilder(
+                        "sh",
+                        "-c",
+                        "ulimit -n " + LIMIT + " && exec \"$@\"",
+                        "sh",
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Server.class.getName(),
+                        directory.resolve("data").toString(),
+                        Boolean.toString(hasRecipes))
+                .redirectError(directory.resolve("errors").toFile())
+                .start();
     }
 
     private static String statusLine(int port) throws IOException {

@@ -29,8 +29,8 @@ class ReadTokenTest {
     @BeforeAll
     static void start() {
         ServedMap map = new ServedMap("settings");
-        member = map.register(Raft.options().ephemeral()).start(":0");
-        HttpOptions options = HttpServer.options().readToken(READ).token(FULL);
+        member = map.register(RecipeServer.register(Raft.options().ephemeral())).start(":0");
+        HttpOptions options = RecipeServer.OPTIONS.readToken(READ).token(FULL);
         server = options.map(map).metrics(() -> "").start(member, ":0");
         client = new Client(server);
     }
@@ -47,7 +47,7 @@ class ReadTokenTest {
 
     @Test
     void everyRouteIsAllowedExactlyIfItChangesNothing() {
-        String id = member.self().id().toString(); // serves as every path parameter
+        String id = member.self().id().toString(); // also serves as a key and as the name of a lock
         ReplicatedMap.of(member, "settings").put(id, new byte[0]);
         long lastIndex = member.status().lastIndex();
         Map<String, String> expected = new TreeMap<>();
@@ -60,7 +60,9 @@ class ReadTokenTest {
                         .isEqualTo("GET");
                 continue;
             }
-            String path = route.prefix() + (route.hasParameter() ? id : "");
+            String parameter =
+                    Map.of("/queues/", "jobs", "/counters/", "visits").getOrDefault(route.prefix(), id);
+            String path = route.prefix() + (route.hasParameter() ? parameter : "") + route.suffix();
             for (String method : route.methods()) {
                 String name = method + " " + route.path();
                 expected.put(name, List.of("GET", "HEAD").contains(method) ? "200 read" : "403 read");

@@ -4,7 +4,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates the arguments of the recipes' methods, so that a mistake fails the call before anything is sent. */
 final class Arguments {
+    private static final int MAX_PAGE_ITEMS = 10_000;
+
     private Arguments() {}
+
+    static int pageLimit(int limit) {
+        if (limit < 1 || limit > MAX_PAGE_ITEMS) {
+            throw new IllegalArgumentException(
+                    "The limit of a page must be from 1 to " + MAX_PAGE_ITEMS + ", but was " + limit + ".");
+        }
+        return limit;
+    }
 
     /** @throws NullPointerException if the argument is null */
     static <T> T required(@Nullable T argument, String name) {

@@ -4,7 +4,9 @@ import dev.pando.ClusterReplacedException;
 import dev.pando.InterruptedOperationException;
 import dev.pando.Machine;
 import dev.pando.NotDoneException;
+import dev.pando.OutcomeUnknownException;
 import dev.pando.UnknownGroupException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -119,6 +121,17 @@ final class Calls {
     /** Returns whether a call failed because its cluster was deleted, restored or replaced. */
     static boolean isClusterGone(@Nullable Throwable failure) {
         return failure instanceof ClusterReplacedException || failure instanceof UnknownGroupException;
+    }
+
+    /** Returns whether a numbered command got a result that its codec cannot decode, and thus another recipe's. */
+    static boolean isForeignResult(Throwable failure) {
+        return cause(failure) instanceof OutcomeUnknownException e && e.getCause() instanceof IllegalArgumentException;
+    }
+
+    /** Makes a numbered write's result empty if its number was used for another recipe. */
+    static <T> CompletableFuture<Optional<T>> emptyIfForeign(CompletableFuture<Optional<T>> write) {
+        return write.exceptionallyCompose(
+                failure -> isForeignResult(failure) ? CompletableFuture.completedFuture(Optional.empty()) : write);
     }
 
     /** Removes the wrapper that a dependent future puts around a failure. */

@@ -11,13 +11,15 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A timer with its own daemon thread, which does not keep the JVM alive. The thread starts when the first task is due,
- * so a caller that only waits costs no thread. Thread-safe.
+ * A timer with its own daemon thread, which does not keep the JVM alive. The thread starts when a task is due and ends
+ * after an idle second, so a call that only waits, also for its release, costs no thread. Thread-safe.
  */
 final class DaemonTimer implements LeaseTimer {
     /** Times the delays of all timers. It runs no task itself, so a task that blocks delays only its own timer. */
     private static final ScheduledThreadPoolExecutor DELAYS =
             new ScheduledThreadPoolExecutor(1, daemons("pando-recipe-timer"));
+
+    private static final ExecutorService SHARED = threadOnDemand("pando-recipe-tasks");
 
     static {
         DELAYS.setRemoveOnCancelPolicy(true);
@@ -30,8 +32,24 @@ final class DaemonTimer implements LeaseTimer {
     /** The delays that may not have passed yet. Guarded by this. */
     private final List<Future<?>> delays = new ArrayList<>();
 
+    /** Guarded by this. */
+    private boolean isEnded;
+
     DaemonTimer(String name) {
-        executor = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemons(name));
+        this(threadOnDemand(name));
+    }
+
+    private DaemonTimer(ExecutorService executor) {
+        this.executor = executor;
+    }
+
+    /** Returns a timer for tasks that never block. All such timers share one thread. */
+    static DaemonTimer onSharedThread() {
+        return new DaemonTimer(SHARED);
+    }
+
+    private static ExecutorService threadOnDemand(String name) {
+        return new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemons(name));
     }
 
     private static ThreadFactory daemons(String name) {
@@ -49,7 +67,7 @@ final class DaemonTimer implements LeaseTimer {
 
     @Override
     public synchronized void after(long delayNanos, Runnable task) {
-        if (executor.isShutdown()) {
+        if (isEnded) {
             return;
         }
         if (delayNanos <= 0) {
@@ -62,7 +80,10 @@ final class DaemonTimer implements LeaseTimer {
 
     @Override
     public synchronized void end() {
-        executor.shutdown();
+        isEnded = true;
+        if (!executor.equals(SHARED)) {
+            executor.shutdown();
+        }
         delays.forEach(delay -> delay.cancel(false));
         delays.clear();
     }

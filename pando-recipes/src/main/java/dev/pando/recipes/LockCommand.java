@@ -3,6 +3,7 @@ package dev.pando.recipes;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The commands and queries of the lock state machine. */
@@ -26,13 +27,16 @@ sealed interface LockCommand {
     /** Queries a lock's holder. */
     record Lookup(String name) implements LockCommand {}
 
+    /** Queries a page of the held locks that have a prefix, from the name {@code first} on. */
+    record Listing(String prefix, String first, int limit) implements LockCommand {}
+
     /**
      * Acquires a lock if it is free, and otherwise joins its line, unless the timeout is 0. The result's holder is the
      * caller as if the lock had been free, or null if the caller did not join. Needs protocol level 2.
      */
     record Acquire(String name, String owner, long leaseMs, long timeoutMs) implements LockCommand {
         /** Limits how long a caller that has died, or never learned its token, blocks the line. Part of the format. */
-        private static final long MAX_GRANT_MS = 5_000;
+        static final long MAX_GRANT_MS = 5_000;
 
         /** Returns the lease with which the lock is granted. The holder extends it to the whole lease. */
         long grantMs() {
@@ -47,6 +51,9 @@ sealed interface LockCommand {
      */
     record SessionAcquire(Acquire request, long formerToken) implements LockCommand {}
 
+    /** A renewal after which the lock belongs to no session. Needs protocol level 3. */
+    record Detach(Renew renewal) implements LockCommand {}
+
     /** Gives up all places of a session, but none of its locks. Needs protocol level 3. */
     record LeaveLines(long session) implements LockCommand {}
 
@@ -60,12 +67,21 @@ sealed interface LockCommand {
      * The result of a command or query.
      *
      * @param holder the lock's holder afterwards, or null if it is free
+     * @param page the locks that were listed, otherwise empty
      */
-    record Result(boolean done, @Nullable LockHolder holder) {
+    record Result(boolean done, @Nullable LockHolder holder, List<LockStatus> page) {
+        /** Takes the position of the boolean that announces a holder. */
+        private static final int PAGE = 2;
+
         static final CompactCodec<Result> CODEC = new CompactCodec<>() {
             @Override
             void write(Result result, DataOutput out) throws IOException {
                 out.writeBoolean(result.done);
+                if (!result.page.isEmpty()) {
+                    out.writeByte(PAGE);
+                    Wire.writeList(out, result.page, LockStatus::write);
+                    return;
+                }
                 LockHolder holder = result.holder;
                 out.writeBoolean(holder != null);
                 if (holder != null) {
@@ -75,9 +91,17 @@ sealed interface LockCommand {
 
             @Override
             Result read(DataInput in) throws IOException {
-                return new Result(in.readBoolean(), in.readBoolean() ? LockHolder.FORMAT.read(in) : null);
+                boolean done = in.readBoolean();
+                int content = in.readUnsignedByte();
+                return content == PAGE
+                        ? new Result(done, null, List.copyOf(Wire.readList(in, LockStatus::read)))
+                        : new Result(done, content == 0 ? null : LockHolder.FORMAT.read(in));
             }
         };
+
+        Result(boolean done, @Nullable LockHolder holder) {
+            this(done, holder, List.of());
+        }
     }
 
     /** Encodes a command as a type letter followed by its fields. */
@@ -86,12 +110,15 @@ sealed interface LockCommand {
 
         @Override
         public boolean isUrgent(LockCommand command) {
-            return command instanceof Renew || command instanceof Unlock;
+            return command instanceof Renew || command instanceof Detach || command instanceof Unlock;
         }
 
         @Override
         public int requiredProtocolLevel(LockCommand command) {
-            if (command instanceof SetQuota || command instanceof SessionAcquire || command instanceof LeaveLines) {
+            if (command instanceof SetQuota
+                    || command instanceof Detach
+                    || command instanceof SessionAcquire
+                    || command instanceof LeaveLines) {
                 return QuotaChange.LEVEL;
             }
             return command instanceof Acquire || command instanceof Turn ? 2 : 1;
@@ -108,9 +135,10 @@ sealed interface LockCommand {
                 Wire.writeNumber(out, lock.leaseMs());
             } else if (command instanceof Renew renew) {
                 out.writeByte('r');
-                Wire.writeText(out, renew.name());
-                Wire.writeNumber(out, renew.token());
-                Wire.writeNumber(out, renew.leaseMs());
+                writeFields(renew, out);
+            } else if (command instanceof Detach detach) {
+                out.writeByte('R');
+                writeFields(detach.renewal(), out);
             } else if (command instanceof Unlock unlock) {
                 out.writeByte('u');
                 Wire.writeText(out, unlock.name());
@@ -125,6 +153,11 @@ sealed interface LockCommand {
             } else if (command instanceof LeaveLines leave) {
                 out.writeByte('x');
                 out.writeLong(leave.session());
+            } else if (command instanceof Listing listing) {
+                out.writeByte('p');
+                Wire.writeText(out, listing.prefix());
+                Wire.writeText(out, listing.first());
+                out.writeInt(listing.limit());
             } else if (command instanceof Turn turn) {
                 out.writeByte('w');
                 Wire.writeText(out, turn.name());
@@ -142,6 +175,12 @@ sealed interface LockCommand {
             Wire.writeNumber(out, acquire.timeoutMs());
         }
 
+        private static void writeFields(Renew renew, DataOutput out) throws IOException {
+            Wire.writeText(out, renew.name());
+            Wire.writeNumber(out, renew.token());
+            Wire.writeNumber(out, renew.leaseMs());
+        }
+
         private static Acquire readAcquire(DataInput in) throws IOException {
             return new Acquire(Wire.readText(in), Wire.readText(in), Wire.readNumber(in), Wire.readNumber(in));
         }
@@ -153,8 +192,10 @@ sealed interface LockCommand {
                 case QuotaChange.TYPE -> new SetQuota(QuotaChange.read(in));
                 case 't' -> new TryLock(Wire.readText(in), Wire.readText(in), Wire.readNumber(in));
                 case 'r' -> new Renew(Wire.readText(in), Wire.readNumber(in), Wire.readNumber(in));
+                case 'R' -> new Detach(new Renew(Wire.readText(in), Wire.readNumber(in), Wire.readNumber(in)));
                 case 'u' -> new Unlock(Wire.readText(in), Wire.readNumber(in));
                 case 'l' -> new Lookup(Wire.readText(in));
+                case 'p' -> new Listing(Wire.readText(in), Wire.readText(in), in.readInt());
                 case 'a' -> readAcquire(in);
                 case 'A' -> new SessionAcquire(readAcquire(in), Wire.readNumber(in));
                 case 'x' -> new LeaveLines(in.readLong());

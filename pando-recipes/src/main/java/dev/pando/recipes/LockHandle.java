@@ -90,6 +90,14 @@ public final class LockHandle implements AutoCloseable {
         return release.whenReleased();
     }
 
+    /** Reports the lock as lost, on this thread, and starts its release. Does nothing if it is closed or lost. */
+    void revoke() {
+        if (renewer.stop()) {
+            lost.complete(null);
+            release.begin();
+        }
+    }
+
     @Override
     public String toString() {
         return "lock '" + name + "', token " + token + (isHeld() ? ", held" : ", no longer held");

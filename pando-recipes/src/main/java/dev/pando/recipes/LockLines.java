@@ -3,6 +3,7 @@ package dev.pando.recipes;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +80,12 @@ final class LockLines {
     @Nullable Waiter first(String lock) {
         NavigableMap<Long, Waiter> line = lines.get(lock);
         return line == null ? null : line.firstEntry().getValue();
+    }
+
+    /** Returns a view of a lock's line. */
+    Collection<Waiter> waitingFor(String lock) {
+        NavigableMap<Long, Waiter> line = lines.get(lock);
+        return line == null ? List.of() : line.values();
     }
 
     List<Waiter> of(long session) {

@@ -6,6 +6,8 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +29,12 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
     /** Marks the content of a format 3 snapshot in which waiters and holders have sessions. */
     private static final int WITH_SESSIONS = 3;
 
+    /** A page of locks ends once it has this size, as the quota counts it. */
+    private static final int MAX_PAGE_BYTES = 4 << 20;
+
+    private static final int MAX_LISTED_WAITERS = 100;
+    private static final int MAX_LISTED_WAITER_CHARS = 64 << 10;
+
     private final ExpiringTable<LockHolder> holders =
             new ExpiringTable<>(LockHolder.FORMAT, (name, holder) -> LockLines.sizeOf(name, holder.owner()));
     private final LockLines lines = new LockLines();
@@ -45,6 +53,12 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
             return acquire(context, acquire, LockLines.NO_SESSION, 0);
         } else if (command instanceof LockCommand.SessionAcquire acquire) {
             return acquire(context, acquire.request(), context.session(), acquire.formerToken());
+        } else if (command instanceof LockCommand.Detach detach) {
+            LockCommand.Result renewed = apply(context, detach.renewal());
+            if (renewed.done()) {
+                holderSessions.remove(detach.renewal().name());
+            }
+            return renewed;
         } else if (command instanceof LockCommand.LeaveLines leave) {
             leaveLines(context, leave.session());
         } else if (command instanceof LockCommand.SetQuota quota) {
@@ -129,11 +143,44 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
     @Override
     @SuppressWarnings("NullAway") // a query's result may be null
     public LockCommand.@Nullable Result query(LockCommand query) {
+        if (query instanceof LockCommand.Listing listing) {
+            return new LockCommand.Result(true, null, page(listing));
+        }
         LockHolder holder = holders.find(query.name());
         if (query instanceof LockCommand.Turn turn && (holder == null || holder.token() != turn.token())) {
             return lines.find(turn.name(), turn.token()) != null ? null : new LockCommand.Result(false, null);
         }
         return new LockCommand.Result(holder != null, holder);
+    }
+
+    private List<LockStatus> page(LockCommand.Listing listing) {
+        List<LockStatus> page = new ArrayList<>();
+        long[] pageBytes = {0};
+        holders.scan(listing.first(), (name, holder) -> {
+            if (!name.startsWith(listing.prefix())) {
+                return false;
+            }
+            LockStatus lock = status(name, holder);
+            page.add(lock);
+            pageBytes[0] += LockLines.sizeOf(name, holder.owner());
+            lock.waiters().forEach(owner -> pageBytes[0] += LockLines.sizeOf("", owner));
+            return page.size() < listing.limit() && pageBytes[0] < MAX_PAGE_BYTES;
+        });
+        return List.copyOf(page);
+    }
+
+    private LockStatus status(String name, LockHolder holder) {
+        Collection<LockLines.Waiter> line = lines.waitingFor(name);
+        List<String> owners = new ArrayList<>();
+        long chars = 0;
+        for (LockLines.Waiter waiter : line) {
+            if (owners.size() == MAX_LISTED_WAITERS || chars >= MAX_LISTED_WAITER_CHARS) {
+                break;
+            }
+            owners.add(waiter.owner());
+            chars += waiter.owner().length();
+        }
+        return new LockStatus(name, holder, line.size(), owners);
     }
 
     @Override

@@ -108,9 +108,9 @@ public final class MapTransaction<T> {
         MapCommand.Transaction plain = command();
         long fingerprint = MapCommand.fingerprintOf(plain);
         MapCommand command = new MapCommand.Transaction(plain.conditions(), plain.changes(), fingerprint);
-        return Calls.map(
+        return Calls.emptyIfForeign(Calls.map(
                 required(session, "session").machine(machine.type(), number).submitAsync(command),
-                result -> result.fingerprint() == fingerprint ? Optional.of(result(plain, result)) : Optional.empty());
+                result -> result.fingerprint() == fingerprint ? Optional.of(result(plain, result)) : Optional.empty()));
     }
 
     private MapCommand.Transaction command() {

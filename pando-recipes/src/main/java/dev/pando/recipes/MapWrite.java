@@ -125,13 +125,15 @@ public final class MapWrite {
         if (command == null) {
             return CompletableFuture.failedFuture(needsUpgrade());
         }
-        return session.machine(type, number).submitAsync(command).thenCompose(result -> {
-            // The first attempt may have been made at another level, so the result decides how to compare.
-            CompletableFuture<Boolean> isReused = result.fingerprint() != 0 || plain == null
-                    ? CompletableFuture.completedFuture(result.fingerprint() != guarded.fingerprint())
-                    : session.isReused(number, type, plain);
-            return isReused.thenApply(reused -> reused ? Optional.empty() : Optional.of(ReplicatedMap.update(result)));
-        });
+        return Calls.emptyIfForeign(
+                session.machine(type, number).submitAsync(command).thenCompose(result -> {
+                    // The first attempt may have been made at another level, so the result decides how to compare.
+                    CompletableFuture<Boolean> isReused = result.fingerprint() != 0 || plain == null
+                            ? CompletableFuture.completedFuture(result.fingerprint() != guarded.fingerprint())
+                            : session.isReused(number, type, plain);
+                    return isReused.thenApply(
+                            reused -> reused ? Optional.empty() : Optional.of(ReplicatedMap.update(result)));
+                }));
     }
 
     /** The level must be committed, because the member retries a command with whichever member leads next. */

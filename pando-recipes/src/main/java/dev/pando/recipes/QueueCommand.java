@@ -27,6 +27,9 @@ sealed interface QueueCommand {
     /** Queries the number of items. */
     record Size() implements QueueCommand {}
 
+    /** Queries the number of items in each state. */
+    record Status() implements QueueCommand {}
+
     /** The commands and queries that need protocol level 2. */
     sealed interface Level2 extends QueueCommand {}
 
@@ -54,11 +57,18 @@ sealed interface QueueCommand {
      * @param number the id of the offered item, or a number of items
      * @param item the item that was taken, otherwise null
      * @param page the dead letters that were queried, otherwise empty
+     * @param status the status that was queried, otherwise null
      */
-    record Result(boolean done, long number, @Nullable QueueItem item, List<QueueItem> page) {
+    record Result(
+            boolean done,
+            long number,
+            @Nullable QueueItem item,
+            List<QueueItem> page,
+            @Nullable QueueStatus status) {
         private static final int NO_ITEM = 0;
         private static final int ONE_ITEM = 1;
         private static final int PAGE = 2;
+        private static final int STATUS = 3;
 
         static final CompactCodec<Result> CODEC = new CompactCodec<>() {
             @Override
@@ -69,6 +79,9 @@ sealed interface QueueCommand {
                 if (item != null) {
                     out.writeByte(ONE_ITEM);
                     writeItem(item, out);
+                } else if (result.status != null) {
+                    out.writeByte(STATUS);
+                    result.status.write(out);
                 } else if (result.page.isEmpty()) {
                     out.writeByte(NO_ITEM);
                 } else {
@@ -85,6 +98,9 @@ sealed interface QueueCommand {
                 boolean done = in.readBoolean();
                 long number = Wire.readNumber(in);
                 int content = in.readUnsignedByte();
+                if (content == STATUS) {
+                    return new Result(done, number, null, List.of(), QueueStatus.read(in));
+                }
                 if (content != PAGE) {
                     return new Result(done, number, content == NO_ITEM ? null : readItem(in));
                 }
@@ -98,6 +114,10 @@ sealed interface QueueCommand {
 
         Result(boolean done, long number, @Nullable QueueItem item) {
             this(done, number, item, List.of());
+        }
+
+        Result(boolean done, long number, @Nullable QueueItem item, List<QueueItem> page) {
+            this(done, number, item, page, null);
         }
 
         private static void writeItem(QueueItem item, DataOutput out) throws IOException {
@@ -160,6 +180,8 @@ sealed interface QueueCommand {
                 write(out, 'q', requeue.id());
             } else if (command instanceof Discard discard) {
                 write(out, 'x', discard.id());
+            } else if (command instanceof Status) {
+                out.writeByte('c');
             } else if (command instanceof DeadLetters page) {
                 write(out, 'l', page.afterId());
                 Wire.writeNumber(out, page.limit());
@@ -184,6 +206,7 @@ sealed interface QueueCommand {
                 case 'd' -> new Done(Wire.readNumber(in));
                 case 'g' -> new GiveBack(Wire.readNumber(in));
                 case 's' -> new Size();
+                case 'c' -> new Status();
                 case 'b' -> new GiveBackLater(Wire.readNumber(in), Wire.readNumber(in));
                 case 'u' -> new UndoTake(Wire.readNumber(in));
                 case 'm' -> new LimitDeliveries(Wire.readNumber(in));

@@ -240,6 +240,12 @@ final class QueueMachine extends LimitedMachine<QueueCommand, QueueCommand.Resul
         if (query instanceof QueueCommand.Available) {
             return waiting.isEmpty() ? null : new QueueCommand.Result(true, waiting.size(), null);
         }
+        if (query instanceof QueueCommand.Status) {
+            int delayed = items.size() - waiting.size() - taken.size();
+            QueueStatus status =
+                    new QueueStatus(waiting.size(), taken.size(), delayed, deadLetters.size(), maxDeliveries);
+            return new QueueCommand.Result(true, 0, null, List.of(), status);
+        }
         return query instanceof QueueCommand.DeadLetters page ? page(page) : size();
     }
 

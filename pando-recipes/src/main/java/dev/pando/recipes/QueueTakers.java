@@ -63,8 +63,8 @@ final class QueueTakers {
      * Returns an item that was taken for a caller who no longer waits. Below protocol level 2, which has no delivery
      * limit, it is given back in the ordinary way.
      */
-    private void undo(QueueItem item) {
-        CompletableFuture<?> unused = Calls.start(() -> machine.submitAsync(new QueueCommand.UndoTake(item.token())))
+    CompletableFuture<QueueCommand.Result> undo(QueueItem item) {
+        return Calls.start(() -> machine.submitAsync(new QueueCommand.UndoTake(item.token())))
                 .exceptionallyCompose(failure -> Calls.cause(failure) instanceof NotDoneException
                         ? machine.submitAsync(new QueueCommand.GiveBack(item.token()))
                         : CompletableFuture.failedFuture(failure))
@@ -172,7 +172,7 @@ final class QueueTakers {
                         if (failure != null) {
                             result.completeExceptionally(Calls.cause(failure));
                         } else if (item != null && !result.complete(Optional.of(item))) {
-                            undo(item);
+                            CompletableFuture<?> unusedUndo = undo(item);
                         }
                         isCommandInFlight = false;
                         onFinished();

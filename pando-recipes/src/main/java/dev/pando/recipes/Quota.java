@@ -6,7 +6,6 @@ import dev.pando.NotDoneException;
 import dev.pando.Usage;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * The size limit of a map, queue or lock table. It is replicated, so every member decides alike. A write that would
@@ -32,12 +31,12 @@ public final class Quota {
 
     /** Returns the size and the quota, using a linearizable read. */
     public Usage usage() {
-        return explaining(() -> TimedMachine.read(machine, LimitedMachine.USAGE, ""));
+        return NewerFeature.QUOTAS.call(() -> TimedMachine.read(machine, LimitedMachine.USAGE, ""));
     }
 
     /** Asynchronous form of {@link #usage}, with no timeout. */
     public CompletableFuture<Usage> usageAsync(Consistency consistency) {
-        return explaining(
+        return NewerFeature.QUOTAS.callAsync(
                 machine.queries(LimitedMachine.USAGE).readAsync("", Arguments.required(consistency, "consistency")));
     }
 
@@ -71,12 +70,14 @@ public final class Quota {
     }
 
     private Usage change(QuotaChange change) {
-        explaining(() -> submit.apply(change));
+        NewerFeature.QUOTAS.call(() -> submit.apply(change));
         return usage();
     }
 
     private CompletableFuture<Usage> changeAsync(QuotaChange change) {
-        return explaining(submitAsync.apply(change)).thenCompose(done -> usageAsync(Consistency.LINEARIZABLE));
+        return NewerFeature.QUOTAS
+                .callAsync(submitAsync.apply(change))
+                .thenCompose(done -> usageAsync(Consistency.LINEARIZABLE));
     }
 
     private static long checked(long bytes) {
@@ -85,30 +86,6 @@ public final class Quota {
                     "A quota must be at least 0 bytes, but was " + bytes + ". For no limit, use Usage.UNLIMITED.");
         }
         return bytes;
-    }
-
-    private static <T> T explaining(Supplier<T> call) {
-        try {
-            return call.get();
-        } catch (NotDoneException e) {
-            throw explained(e);
-        }
-    }
-
-    private static <T> CompletableFuture<T> explaining(CompletableFuture<T> call) {
-        CompletableFuture<T> result = call.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                Calls.cause(failure) instanceof NotDoneException e ? explained(e) : failure));
-        CompletableFuture<?> unused = result.whenComplete((value, failure) -> call.cancel(false));
-        return result;
-    }
-
-    /** Rewords the rejections of version 0.2, which have no type of their own. */
-    private static NotDoneException explained(NotDoneException failure) {
-        String message = String.valueOf(failure.getMessage());
-        return message.contains("cannot decode the command") || message.contains("has no separate query type")
-                ? new NotDoneException(
-                        "A member runs a version of Pando that has no quotas. Upgrade all members.", failure)
-                : failure;
     }
 
     @Override

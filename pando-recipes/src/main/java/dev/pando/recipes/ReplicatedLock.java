@@ -10,9 +10,11 @@ import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.RaftOptions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Named locks, each held for a lease. No lock can stop a holder that paused for longer than its lease from believing
@@ -21,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
  * the highest that it has seen.
  *
  * <p>{@link #acquire} waits for a lock and renews it. With {@code tryLock}, the caller renews and unlocks it.
+ * {@link FencedLocks} provides the same locks as reentrant {@link java.util.concurrent.locks.Lock}s.
  *
  * <p>Lock and owner names must not contain unpaired surrogates ({@link IllegalArgumentException}). Leases are at least
  * 1 ms, in replicated time. See {@link dev.pando.recipes} for exceptions. This class is thread-safe.
@@ -83,7 +86,8 @@ public final class ReplicatedLock {
      *
      * @param owner a label for the caller, reported in {@link LockHolder}; it is never compared
      * @param lease how long others wait after the holder disappears. Must be at least 100 ms, and should be at least
-     *     the members' {@link RaftOptions#electionTimeout}
+     *     the members' {@link RaftOptions#electionTimeout}. A lease above 5 s starts as 5 s, and the handle requests
+     *     the rest about 50 ms later
      * @param timeout how long to wait; zero acquires only a free lock. A command in flight may add up to 5 s
      * @return the handle, or empty if the lock was not acquired within the timeout
      * @throws dev.pando.InterruptedOperationException if the thread is interrupted; its interrupt status stays set
@@ -101,13 +105,30 @@ public final class ReplicatedLock {
                 .result();
     }
 
+    /**
+     * Like {@link #acquireAsync}, but nothing renews the lock: the caller {@linkplain #renew renews} and
+     * {@linkplain #unlock unlocks} it. This suits a server that waits on behalf of an external caller. The lease begins
+     * just before the future completes. Dependent actions must not block.
+     *
+     * @since 0.3
+     */
+    public CompletableFuture<Optional<LockHolder>> acquireUnmanagedAsync(
+            String name, String owner, Duration lease, Duration timeout) {
+        return new UnmanagedAcquisition(
+                        machine.withReserve(), request(name, owner, lease, timeout), DaemonTimer.onSharedThread())
+                .result();
+    }
+
     LockAcquisition acquisition(String name, String owner, Duration lease, Duration timeout, LeaseTimer timer) {
-        LockCommand.Acquire request = new LockCommand.Acquire(
+        return new LockAcquisition(machine.withReserve(), request(name, owner, lease, timeout), timer);
+    }
+
+    private static LockCommand.Acquire request(String name, String owner, Duration lease, Duration timeout) {
+        return new LockCommand.Acquire(
                 text(name, "name"),
                 text(owner, "owner"),
                 Durations.toMs(lease, "lease", LeaseRenewer.MIN_LEASE_MS),
                 Durations.toMs(timeout, "timeout", 0));
-        return new LockAcquisition(machine.withReserve(), request, timer);
     }
 
     /**
@@ -199,6 +220,37 @@ public final class ReplicatedLock {
         return Calls.map(
                 machine.readAsync(new LockCommand.Lookup(text(name, "name")), required(consistency, "consistency")),
                 result -> Optional.ofNullable(result.holder()));
+    }
+
+    /**
+     * Returns a page of the held locks in the order of their names, using a linearizable read. A page also has a size
+     * limit, so only an empty page marks the end.
+     *
+     * @param prefix selects the names that start with it; empty for all
+     * @param after null for the first page, and then the name of the previous page's last lock
+     * @param limit the most locks to return, from 1 to 10,000
+     * @throws dev.pando.NotDoneException if a client reads from a member older than 0.3
+     * @since 0.3
+     */
+    public List<LockStatus> list(String prefix, @Nullable String after, int limit) {
+        return NewerFeature.LOCK_LISTING
+                .call(() -> machine.read(listing(prefix, after, limit)))
+                .page();
+    }
+
+    /** Asynchronous form of {@link #list}, with no timeout. */
+    public CompletableFuture<List<LockStatus>> listAsync(
+            String prefix, @Nullable String after, int limit, Consistency consistency) {
+        return Calls.map(
+                NewerFeature.LOCK_LISTING.callAsync(
+                        machine.readAsync(listing(prefix, after, limit), required(consistency, "consistency"))),
+                LockCommand.Result::page);
+    }
+
+    private static LockCommand listing(String prefix, @Nullable String after, int limit) {
+        String next = after == null ? "" : text(after, "after") + '\0';
+        return new LockCommand.Listing(
+                text(prefix, "prefix"), next.compareTo(prefix) > 0 ? next : prefix, Arguments.pageLimit(limit));
     }
 
     private static LockAttempt attempt(LockCommand.Result result) {

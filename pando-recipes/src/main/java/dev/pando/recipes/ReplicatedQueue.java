@@ -11,6 +11,7 @@ import dev.pando.PandoClient;
 import dev.pando.RaftOptions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -32,8 +33,6 @@ import java.util.function.Supplier;
  * @since 0.1
  */
 public final class ReplicatedQueue {
-    private static final int MAX_PAGE_ITEMS = 10_000;
-
     private final Machine<QueueCommand, QueueCommand.Result> machine;
     private final QueueTakers takers;
 
@@ -207,6 +206,16 @@ public final class ReplicatedQueue {
         return Calls.map(machine.submitAsync(giveBackCommand(token, delay)), QueueCommand.Result::done);
     }
 
+    /**
+     * Like {@link #giveBackAsync(long)}, for an item that reached no consumer: the delivery does not count. Cancelling
+     * the future does not stop it.
+     *
+     * @since 0.3
+     */
+    public CompletableFuture<Boolean> undoTakeAsync(QueueItem item) {
+        return takers.undo(required(item, "item")).thenApply(QueueCommand.Result::done);
+    }
+
     private static QueueCommand giveBackCommand(long token, Duration delay) {
         long delayMs = Durations.toMs(delay, "delay", 0);
         return delayMs == 0 ? new QueueCommand.GiveBack(token) : new QueueCommand.GiveBackLater(token, delayMs);
@@ -246,38 +255,21 @@ public final class ReplicatedQueue {
      * @throws NotDoneException if a client reads from a member whose version has no dead letters
      */
     public List<QueueItem> deadLetters(long afterId, int limit) {
-        try {
-            return machine.read(pageQuery(afterId, limit)).page();
-        } catch (NotDoneException e) {
-            throw explained(e);
-        }
+        return NewerFeature.DEAD_LETTERS
+                .call(() -> machine.read(pageQuery(afterId, limit)))
+                .page();
     }
 
     /** Asynchronous form of {@link #deadLetters}, with no timeout. */
     public CompletableFuture<List<QueueItem>> deadLettersAsync(long afterId, int limit) {
-        CompletableFuture<QueueCommand.Result> read =
-                machine.readAsync(pageQuery(afterId, limit), Consistency.LINEARIZABLE);
-        CompletableFuture<List<QueueItem>> page = read.thenApply(QueueCommand.Result::page)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        Calls.cause(failure) instanceof NotDoneException e ? explained(e) : failure));
-        CompletableFuture<?> unused = page.whenComplete((items, failure) -> read.cancel(false));
-        return page;
-    }
-
-    /** Rewords how the first release rejects a query that it cannot decode. */
-    private static NotDoneException explained(NotDoneException failure) {
-        return String.valueOf(failure.getMessage()).contains("A queue has no command")
-                ? new NotDoneException(
-                        "The member runs a version of Pando that has no dead letters. Upgrade all members.", failure)
-                : failure;
+        return Calls.map(
+                NewerFeature.DEAD_LETTERS.callAsync(
+                        machine.readAsync(pageQuery(afterId, limit), Consistency.LINEARIZABLE)),
+                QueueCommand.Result::page);
     }
 
     private static QueueCommand pageQuery(long afterId, int limit) {
-        if (limit < 1 || limit > MAX_PAGE_ITEMS) {
-            throw new IllegalArgumentException(
-                    "The limit of a page must be from 1 to " + MAX_PAGE_ITEMS + ", but was " + limit + ".");
-        }
-        return new QueueCommand.DeadLetters(afterId, limit);
+        return new QueueCommand.DeadLetters(afterId, Arguments.pageLimit(limit));
     }
 
     /**
@@ -323,6 +315,28 @@ public final class ReplicatedQueue {
         return Calls.map(
                 machine.readAsync(new QueueCommand.Size(), required(consistency, "consistency")),
                 QueueCommand.Result::number);
+    }
+
+    /**
+     * Returns the number of items in each state, using a linearizable read.
+     *
+     * @throws NotDoneException if a client reads from a member older than 0.3
+     * @since 0.3
+     */
+    public QueueStatus status() {
+        return statusOf(NewerFeature.QUEUE_STATUS.call(() -> machine.read(new QueueCommand.Status())));
+    }
+
+    /** Asynchronous form of {@link #status}, with no timeout. */
+    public CompletableFuture<QueueStatus> statusAsync(Consistency consistency) {
+        return Calls.map(
+                NewerFeature.QUEUE_STATUS.callAsync(
+                        machine.readAsync(new QueueCommand.Status(), required(consistency, "consistency"))),
+                ReplicatedQueue::statusOf);
+    }
+
+    private static QueueStatus statusOf(QueueCommand.Result result) {
+        return Objects.requireNonNull(result.status(), "A status query must return a status.");
     }
 
     private static Optional<QueueItem> item(QueueCommand.Result result) {

@@ -30,7 +30,13 @@ final class ArchitectureTest {
     void machinesDependOnNothingButTheirCommands() {
         noClasses()
                 .that()
-                .doNotBelongToAnyOf(DaemonTimer.class, Calls.class, LockRelease.class, ListenerQueue.class)
+                .doNotBelongToAnyOf(
+                        DaemonTimer.class,
+                        Calls.class,
+                        LockRelease.class,
+                        ListenerQueue.class,
+                        FencedLock.class,
+                        FencedLocks.class)
                 .should()
                 .callMethod(System.class, "nanoTime")
                 .orShould()

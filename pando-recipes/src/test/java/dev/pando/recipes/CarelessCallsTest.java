@@ -92,8 +92,9 @@ final class CarelessCallsTest {
                 new ReplicatedQueue(machine(pending)),
                 new ReplicatedCounter(machine(pending)))) {
             for (Method method : methods(recipe)) {
+                // An acquisition needs its token to undo the call, and an undo is never withdrawn.
                 if (method.getReturnType() == CompletableFuture.class
-                        && !method.getName().equals("acquireAsync")) { // needs its token to undo the call
+                        && !method.getName().matches("(acquire|undo).*")) {
                     ((CompletableFuture<?>) method.invoke(recipe, validArguments(method))).cancel(false);
                     assertThat(calls.remove()).as("%s", method).isCancelled();
                     ((CompletableFuture<?>) method.invoke(recipe, validArguments(method)))
@@ -103,7 +104,7 @@ final class CarelessCallsTest {
                 }
             }
         }
-        assertThat(checked).isEqualTo(38);
+        assertThat(checked).isEqualTo(39);
     }
 
     @Test

@@ -100,6 +100,34 @@ final class LockSimulationTest {
         assertThat(handle.lost()).isNotDone();
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void briefHoldOfALongLeaseWritesNoRenewal(Route route) {
+        ReplicatedLock locks = locks(route, 1);
+        LockHandle handle = members.await(acquire(locks, HOUR, HOUR)).orElseThrow();
+        long lastIndex = members.lastIndex();
+
+        members.runFor(20);
+        members.await(handle.closeAsync());
+        members.runFor(1_000);
+
+        assertThat(members.lastIndex()).isEqualTo(lastIndex + 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void longLeaseStartsAsFiveSecondsAndIsExtendedSoonAfter(Route route) {
+        ReplicatedLock locks = locks(route, 1);
+        assertThat(members.await(acquire(locks, HOUR, HOUR))).isPresent();
+        members.runFor(20);
+        long grantedAtMs = holder(locks).orElseThrow().expiresAtMs() - 5_000;
+
+        members.runFor(200);
+
+        long extendedAtMs = holder(locks).orElseThrow().expiresAtMs() - HOUR.toMillis();
+        assertThat(extendedAtMs - grantedAtMs).isBetween(50L, 200L);
+    }
+
     private Optional<LockHolder> holder(ReplicatedLock locks) {
         return members.await(locks.holderAsync("lock", Consistency.LINEARIZABLE));
     }

@@ -147,7 +147,7 @@ final class QueueTakersTest {
 
     @Test
     void aMemberOfTheFirstReleaseIsNamedAsTheCauseOfMissingDeadLetters() {
-        String message = "The member runs a version of Pando that has no dead letters. Upgrade all members.";
+        String message = "A member runs a version of Pando that has no dead letters. Upgrade all members.";
         assertThatThrownBy(() -> queue.deadLetters(0, 1))
                 .isInstanceOf(NotDoneException.class)
                 .hasMessage(message);

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -111,7 +112,7 @@ public final class CertsCommand implements Callable<Integer> {
             print(outcomes, environment.out());
         }
         environment.out().flush();
-        warn(members, outcomes);
+        warn(outcomes);
         return ExitCode.OK.code();
     }
 
@@ -127,7 +128,10 @@ public final class CertsCommand implements Callable<Integer> {
         require(!renews || !existing.isEmpty(), out + " has no certificates to renew; give their directory with --out");
         require(sharedHosts.isEmpty() || isForAll || !members.isEmpty(), "--san requires the members' hosts");
 
-        Issuance issuance = new Issuance(directory, authorityKey(), days, parseHosts(sharedHosts), renews);
+        List<CertificateHost> shared = parseHosts(sharedHosts);
+        Stream.concat(members.stream().filter(host -> !existing.contains(directory.member(host))), shared.stream())
+                .forEach(host -> requireUsable(host, members.size() == 1 ? members : List.of(), shared));
+        Issuance issuance = new Issuance(directory, authorityKey(), days, shared, renews);
         for (CertificateHost host : members) {
             issuance.member(host);
         }
@@ -141,6 +145,18 @@ public final class CertsCommand implements Callable<Integer> {
             }
         }
         return issuance.commit();
+    }
+
+    /** Members accept a short wildcard, but other clients need a longer one in the same certificate. */
+    private static void requireUsable(
+            CertificateHost host, List<CertificateHost> subject, List<CertificateHost> shared) {
+        require(
+                !host.isShortWildcard()
+                        || Stream.concat(subject.stream(), shared.stream())
+                                .anyMatch(other -> other.name().startsWith(host.name() + ".")),
+                "OpenSSL, curl and Python ignore the wildcard " + host.name()
+                        + ", which only one label follows; add the full names, as in --san '" + host.name()
+                        + ".default.svc.cluster.local', or list each host");
     }
 
     private static List<CertificateHost> parseHosts(List<String> lists) {
@@ -210,11 +226,8 @@ public final class CertsCommand implements Callable<Integer> {
         }
     }
 
-    private void warn(List<CertificateHost> members, List<Outcome> outcomes) {
-        members.stream().filter(CertificateHost::isShortWildcard).forEach(host -> environment
-                .err()
-                .println("pando certs: Pando accepts " + host.name() + ", but curl and other OpenSSL clients"
-                        + " need two labels after a wildcard; add such a name with --san"));
+    private void warn(List<Outcome> outcomes) {
+
         outcomes.stream().filter(each -> each.expires().isBefore(Instant.now())).forEach(each -> environment
                 .err()
                 .println("pando certs: " + each.certificate() + " has expired; add --renew"));

@@ -1,11 +1,9 @@
 package dev.pando.cli.groups;
 
 import dev.pando.cli.support.CliContext;
-import picocli.CommandLine;
+import dev.pando.cli.support.ParentCommand;
+import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "groups",
@@ -15,37 +13,25 @@ import picocli.CommandLine.Spec;
             "One host of a fleet is enough for --via. The first change makes a fleet of standalone hosts in --via."
                     + " The fleet records a change as an operation, which continues if the command is interrupted."
         })
-public final class GroupsCommand implements Runnable {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
-    /** Returns the command with its subcommands. */
-    public CommandLine tree(CliContext environment) {
-        return new CommandLine(this)
-                .addSubcommand(new ListGroupsCommand(environment))
-                .addSubcommand(new CreateGroupsCommand(environment))
-                .addSubcommand(new DeleteGroupsCommand(environment))
-                .addSubcommand(new BackupGroupsCommand(environment))
-                .addSubcommand(new RestoreGroupsCommand(environment))
-                .addSubcommand(new ReplicaCommand.Resume(environment))
-                .addSubcommand(new ReplicaCommand.Replace(environment))
-                .addSubcommand(new MoveCommand.Rebalance(environment))
-                .addSubcommand(new MoveCommand.Drain(environment))
-                .addSubcommand(new FleetCommands.Undrain(environment))
-                .addSubcommand(new FleetCommands.RemoveHost(environment))
-                .addSubcommand(new FleetCommands.Rebuild(environment))
-                .addSubcommand(new Operations.ListAll(environment))
-                .addSubcommand(new Operations.Follow(environment))
-                .addSubcommand(new Operations.Cancel(environment))
-                .addSubcommand(new WaitToStopCommand(environment));
-    }
-
+public final class GroupsCommand extends ParentCommand {
     @Override
-    public void run() {
-        throw new ParameterException(
-                spec.commandLine(),
-                "Missing command: one of "
-                        + String.join(", ", spec.subcommands().keySet()));
+    public List<Object> subcommands(CliContext environment) {
+        return List.of(
+                new ListGroupsCommand(environment),
+                new CreateGroupsCommand(environment),
+                new DeleteGroupsCommand(environment),
+                new BackupGroupsCommand(environment),
+                new RestoreGroupsCommand(environment),
+                new ReplicaCommand.Resume(environment),
+                new ReplicaCommand.Replace(environment),
+                new MoveCommand.Rebalance(environment),
+                new MoveCommand.Drain(environment),
+                new FleetCommands.Undrain(environment),
+                new FleetCommands.RemoveHost(environment),
+                new FleetCommands.Rebuild(environment),
+                new Operations.ListAll(environment),
+                new Operations.Follow(environment),
+                new Operations.Cancel(environment),
+                new WaitToStopCommand(environment));
     }
 }

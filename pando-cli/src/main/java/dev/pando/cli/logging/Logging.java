@@ -17,6 +17,10 @@ public final class Logging {
     /** Commands that log nothing, and so need not wait for Logback to start. */
     private static final Set<String> WITHOUT_LOGGING = Set.of("version", "completion", "help");
 
+    /** Commands that are short and rarely log, so that starting Logback would be a notable part of their time. */
+    private static final Set<String> SHORT =
+            Set.of("get", "put", "delete", "list", "locks", "unlock", "queue", "counter", "status", "members");
+
     /** The settings of the process's command line, which the commands typed in a shell inherit. */
     private static volatile LogSettings ofProcess = LogSettings.defaults("");
 
@@ -58,7 +62,16 @@ public final class Logging {
         boolean onlyPrints = WITHOUT_LOGGING.contains(command.name())
                 || command.commandLine().isUsageHelpRequested()
                 || parsed.isVersionHelpRequested();
-        if (!onlyPrints) {
+        boolean isShortProcess = environment.err().equals(System.err)
+                && parsed.hasSubcommand()
+                && !parsed.commandSpec().name().isBlank()
+                && SHORT.contains(parsed.subcommand().commandSpec().name());
+        if (isShortProcess
+                && settings.format() == LogFormat.TEXT
+                && settings.level() == LogLevel.WARN
+                && LogSettings.defaults("").level() == LogLevel.WARN) {
+            LazyLogback.install();
+        } else if (!onlyPrints) {
             LogbackSetup.apply(settings);
         }
     }

@@ -35,12 +35,12 @@ public final class DeleteCommand extends MapCommand {
     }
 
     @Override
-    boolean isWrite() {
+    protected boolean isWrite() {
         return true;
     }
 
     @Override
-    void run() {
+    protected void run() {
         requireAtLeast(1, "--if-version", ifVersion);
         ReplicatedMap map = access.open(key);
         MapUpdate update = ifVersion == null ? new MapUpdate(map.remove(key), 0) : map.remove(key, ifVersion);

@@ -44,7 +44,7 @@ public final class GetCommand extends MapCommand {
     }
 
     @Override
-    void run() {
+    protected void run() {
         MapValue value = access.open(key)
                 .get(key, consistency)
                 .orElseThrow(() -> new CommandException(ExitCode.NOT_FOUND, "'" + key + "' has no value"));

@@ -42,7 +42,7 @@ public final class ListCommand extends MapCommand {
     }
 
     @Override
-    void run() {
+    protected void run() {
         requireAtLeast(0, "--limit", limit);
         Shards shards = access.shards().orElse(null);
         if (shards == null) {

@@ -4,10 +4,12 @@ import dev.pando.Groups;
 import dev.pando.PandoClient;
 import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.options.ConnectionOptions;
+import dev.pando.cli.options.RecipeCatalog;
 import dev.pando.cli.options.Shards;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.Recipe;
 import dev.pando.recipes.ReplicatedMap;
 import dev.pando.recipes.ShardedMap;
 import java.util.Optional;
@@ -59,7 +61,7 @@ public abstract class MapAccess {
     /** Returns the {@code --group} of the client, or null. */
     abstract @Nullable String group();
 
-    abstract String choose(MapCatalog catalog, @Nullable String named);
+    abstract String choose(RecipeCatalog catalog, @Nullable String named);
 
     final boolean isInShell() {
         return this instanceof InShell;
@@ -111,7 +113,7 @@ public abstract class MapAccess {
     }
 
     private String nameIn(PandoClient cluster, @Nullable String wanted) {
-        return choose(new MapCatalog(cluster.status().machines()), wanted);
+        return choose(new RecipeCatalog(Recipe.MAP, cluster), wanted);
     }
 
     /** Returns the limit of the cluster whose map was opened. */
@@ -170,7 +172,7 @@ public abstract class MapAccess {
         }
 
         @Override
-        String choose(MapCatalog catalog, @Nullable String named) {
+        String choose(RecipeCatalog catalog, @Nullable String named) {
             return catalog.choose(named);
         }
     }
@@ -210,7 +212,7 @@ public abstract class MapAccess {
         }
 
         @Override
-        String choose(MapCatalog catalog, @Nullable String named) {
+        String choose(RecipeCatalog catalog, @Nullable String named) {
             return named == null && catalog.mayHave(DEFAULT_NAME) ? DEFAULT_NAME : catalog.choose(named);
         }
     }

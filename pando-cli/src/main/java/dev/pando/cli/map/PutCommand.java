@@ -3,13 +3,11 @@ package dev.pando.cli.map;
 import dev.pando.cli.options.DurationConverter;
 import dev.pando.cli.options.PathConverter;
 import dev.pando.cli.support.CliContext;
-import dev.pando.cli.support.CommandException;
 import dev.pando.recipes.MapUpdate;
 import dev.pando.recipes.ReplicatedMap;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -56,12 +54,12 @@ public final class PutCommand extends MapCommand {
     }
 
     @Override
-    boolean isWrite() {
+    protected boolean isWrite() {
         return true;
     }
 
     @Override
-    void run() throws IOException {
+    protected void run() throws IOException {
         checkArguments();
         ReplicatedMap map = access.openToSet(key);
         MapUpdate update = put(map, bytes());
@@ -92,16 +90,7 @@ public final class PutCommand extends MapCommand {
         if (value != null && (access.isInShell() || !value.equals(PathConverter.STANDARD_STREAM))) {
             return value.getBytes(StandardCharsets.UTF_8);
         }
-        int maxBytes = access.maxEntryBytes();
-        byte[] bytes = environment.in().readNBytes(maxBytes + 1);
-        if (bytes.length > maxBytes) {
-            throw new CommandException(String.format(
-                    Locale.ROOT,
-                    "the value exceeds the cluster's maximum entry size of %,d bytes; nothing was changed. Split the"
-                            + " value, or raise --max-entry on all members.",
-                    maxBytes));
-        }
-        return bytes;
+        return readValue(access.maxEntryBytes());
     }
 
     private MapUpdate put(ReplicatedMap map, byte[] bytes) {

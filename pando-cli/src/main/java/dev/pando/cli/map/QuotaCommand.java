@@ -1,17 +1,24 @@
 package dev.pando.cli.map;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.PandoClient;
 import dev.pando.RaftException;
 import dev.pando.Usage;
+import dev.pando.cli.options.ConnectionOptions;
+import dev.pando.cli.options.RecipeCatalog;
 import dev.pando.cli.options.Shards;
 import dev.pando.cli.options.SizeConverter;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.Recipe;
 import dev.pando.recipes.Quota;
+import dev.pando.recipes.ReplicatedLock;
 import dev.pando.recipes.ReplicatedMap;
+import dev.pando.recipes.ReplicatedQueue;
 import dev.pando.recipes.ShardedMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -20,8 +27,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "quota",
         description = {
-            "Shows or changes a map's size limit.",
-            "The size estimates the map's heap use. Past the limit, a write that grows the map exits with 10. A"
+            "Shows or changes the size limit of a map, a lock table or a queue.",
+            "The size estimates heap use. Past the limit, a write that adds to it exits with 10. A"
                     + " change needs protocol level 3, so the cluster cannot return to Pando 0.2 afterwards.",
             "With --json: bytes, quotaBytes (null for no limit) and default; for each shard also group."
         })
@@ -38,19 +45,35 @@ public final class QuotaCommand extends MapCommand {
     @Option(names = "--reset", description = "Return to the default limit, which follows the servers' --map-memory.")
     private boolean isReset;
 
+    @Option(names = "--locks", paramLabel = "NAME", description = "Use this lock table instead of a map.")
+    private @Nullable String locks;
+
+    @Option(names = "--queue", paramLabel = "NAME", description = "Use this queue instead of a map.")
+    private @Nullable String queue;
+
     public QuotaCommand(CliContext environment) {
         super(environment, MapAccess.standalone(environment));
     }
 
     @Override
-    boolean isWrite() {
+    protected boolean isWrite() {
         return isReset || limit != null;
     }
 
     @Override
-    void run() {
+    protected void run() {
         if (isReset && limit != null) {
             throw usageError("give either SIZE or --reset, not both");
+        }
+        if (Stream.of("--map", "--locks", "--queue")
+                        .filter(spec.commandLine().getParseResult()::hasMatchedOption)
+                        .count()
+                > 1) {
+            throw usageError("give only one of --map, --locks and --queue");
+        }
+        if (recipe() != Recipe.MAP) {
+            report(null, apply(ofLocksOrQueue(), 1));
+            return;
         }
         Shards shards = access.shards().orElse(null);
         if (shards == null) {
@@ -72,6 +95,25 @@ public final class QuotaCommand extends MapCommand {
         }
     }
 
+    private Recipe recipe() {
+        if (locks != null) {
+            return Recipe.LOCKS;
+        }
+        return queue == null ? Recipe.MAP : Recipe.QUEUE;
+    }
+
+    private Quota ofLocksOrQueue() {
+        PandoClient client = access.client();
+        if (ConnectionOptions.groupsOf(client).isPresent()
+                || spec.commandLine().getParseResult().hasMatchedOption("--shards")) {
+            throw usageError("a " + recipe().noun + " has no shards; on hosts, give --group NAME");
+        }
+        RecipeCatalog catalog = new RecipeCatalog(recipe(), client);
+        return locks != null
+                ? ReplicatedLock.of(client, catalog.choose(locks)).quota()
+                : ReplicatedQueue.of(client, catalog.choose(queue)).quota();
+    }
+
     private Usage apply(Quota quota, int shards) {
         if (limit == null) {
             return isReset ? quota.reset() : quota.usage();
@@ -83,7 +125,7 @@ public final class QuotaCommand extends MapCommand {
         Long quota = usage.quotaBytes() == Usage.UNLIMITED ? null : usage.quotaBytes();
         if (limit != null && usage.bytes() > usage.quotaBytes()) {
             environment.error(
-                    "pando: the new limit is below the size of " + (group == null ? "the map" : group)
+                    "pando: the new limit is below the size of " + (group == null ? "the " + recipe().noun : group)
                             + ", which therefore cannot grow",
                     null);
         }

@@ -56,7 +56,7 @@ public final class WatchCommand extends MapCommand {
     }
 
     @Override
-    void run() {
+    protected void run() {
         requireAtLeast(0, "--after", after);
         String watched = Objects.requireNonNullElse(key, "");
         Shards shards = prefix || key == null ? access.shards().orElse(null) : null;

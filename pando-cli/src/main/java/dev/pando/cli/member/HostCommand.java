@@ -25,8 +25,8 @@ import picocli.CommandLine.Option;
         description = {
             "Runs a host of many groups in the foreground, with the same command line at every start. Resumes the"
                     + " groups in its data directory; `pando groups` creates and moves them.",
-            "Each group has the map given by --map, or else a raw log. SIGTERM and SIGINT transfer the host's"
-                    + " leaderships and stop it."
+            "Each group has what --map, --locks, --queue and --counter name, or else a raw log. SIGTERM and SIGINT"
+                    + " transfer the host's leaderships and stop it."
         })
 public final class HostCommand implements Callable<Integer> {
     private final CliContext environment;

@@ -62,9 +62,9 @@ public abstract class MemberCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         RaftOptions raftOptions = options.raftOptions();
-        Optional<HttpOptions> http = options.http().options(options.served(), options.tls());
+        Optional<HttpOptions> http = options.httpOptions();
         Member member = open(environment.library(), raftOptions);
-        options.limitMap(member);
+        options.limitMemory(member);
         Optional<HttpServer> server = http.map(given -> options.http().serve(member, given));
         return new ForegroundMember(member, server, options, environment, restartAdvice())
                 .run()

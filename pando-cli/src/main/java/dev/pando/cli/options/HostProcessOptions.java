@@ -112,7 +112,7 @@ public final class HostProcessOptions {
         RaftOptions ofHost = network.withAccess(inFleet.applyTo(network.withAddress(common)), inFleet);
         String map = content.map();
         ServedMap served = map == null || http.listen() == null ? null : new ServedMap(map);
-        Optional<HttpOptions> serving = http.options(served, ofHost.tls());
+        Optional<HttpOptions> serving = http.options(served, ofHost.tls()).map(content::serve);
         checkShards(map);
         if (!groupMetrics.isEmpty() && serving.isEmpty()) {
             throw new IllegalArgumentException("--group-metrics requires --http");
@@ -157,8 +157,8 @@ public final class HostProcessOptions {
         HttpOptions options = shards == null
                 ? given.client(() -> connect(host, tls))
                 : given.shards(shards, () -> connect(host, tls));
-        return options.metrics(ProcessMetrics.of(host, groupMetrics)::scrape)
-                .start(host, String.valueOf(http.listen()));
+        http.awaitPreloading();
+        return options.metrics(ProcessMetrics.of(host, groupMetrics)).start(host, String.valueOf(http.listen()));
     }
 
     /** Connects to this process's host, through which the client finds the others. */

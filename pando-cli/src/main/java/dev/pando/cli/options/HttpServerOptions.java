@@ -4,17 +4,18 @@ import dev.pando.Member;
 import dev.pando.RaftException;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.Preloader;
 import dev.pando.http.HttpOptions;
 import dev.pando.http.HttpServer;
 import dev.pando.http.ServedMap;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.tls.TextFiles;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -44,6 +45,8 @@ public final class HttpServerOptions {
                     + " Writes then need the full token or a client certificate, also on loopback.")
     private @Nullable Path readTokenFile;
 
+    private CompletableFuture<Void> preloaded = CompletableFuture.completedFuture(null);
+
     /**
      * Returns the HTTP options, or empty without {@code --http}. Call this before starting the member, so that usage
      * errors are reported first.
@@ -61,6 +64,7 @@ public final class HttpServerOptions {
             }
             return Optional.empty();
         }
+        preloaded = Preloader.HTTP.start();
         HttpOptions options =
                 map == null ? HttpServer.options() : HttpServer.options().map(map);
         options = tls == null ? options : options.tls(tls);
@@ -74,6 +78,11 @@ public final class HttpServerOptions {
         }
         options = token == null ? options : options.token(token);
         return Optional.of(readToken == null ? options : options.readToken(readToken));
+    }
+
+    /** Must precede the server's start: two threads that initialize classes with cyclic references can deadlock. */
+    void awaitPreloading() {
+        preloaded.join();
     }
 
     /** Returns the address given by {@code --http}, or null. */
@@ -111,9 +120,9 @@ public final class HttpServerOptions {
 
     /** Starts the HTTP server with the member's metrics at {@code /metrics}. Closes the member if that fails. */
     public HttpServer serve(Member member, HttpOptions options) {
-        PrometheusMeterRegistry metrics = ProcessMetrics.of(member);
+        awaitPreloading();
         try {
-            return options.metrics(metrics::scrape).start(member, String.valueOf(listen));
+            return options.metrics(ProcessMetrics.of(member)).start(member, String.valueOf(listen));
         } catch (IllegalArgumentException | RaftException e) {
             member.close();
             throw e;

@@ -3,6 +3,14 @@ package dev.pando.cli.options;
 import dev.pando.CompactionPolicy;
 import dev.pando.RaftOptions;
 import dev.pando.cli.support.DefaultQuotas;
+import dev.pando.cli.support.Recipe;
+import dev.pando.http.HttpOptions;
+import dev.pando.recipes.ReplicatedCounter;
+import dev.pando.recipes.ReplicatedLock;
+import dev.pando.recipes.ReplicatedQueue;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -20,18 +28,38 @@ final class LogContentOptions {
     private @Nullable String map;
 
     @Option(
+            names = "--locks",
+            paramLabel = "NAME",
+            description = "Like --map, for a lock table, which holds any number of locks and elections.")
+    private @Nullable String locks;
+
+    @Option(
+            names = "--queue",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Like --map, for a work queue. May be repeated.")
+    private List<String> queues = List.of();
+
+    @Option(
+            names = "--counter",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Like --map, for a counter. May be repeated.")
+    private List<String> counters = List.of();
+
+    @Option(
             names = "--map-memory",
             paramLabel = "SIZE",
             converter = SizeConverter.Limit.class,
-            description = "Heap for all maps of this process, or `unlimited`. Sets their default quotas; see `pando"
-                    + " help quota`. Default: a quarter of the heap.")
+            description = "Heap for all maps, locks and queues of this process, or `unlimited`. Sets their default"
+                    + " quotas; see `pando help quota`. Default: a quarter of the heap.")
     private @Nullable Long mapMemory;
 
     @Option(
             names = "--compact-after",
             paramLabel = "SIZE",
             converter = SizeConverter.Large.class,
-            description = "Snapshot the map and compact the log once the log has grown by at least this size"
+            description = "Take a snapshot and compact the log once the log has grown by at least this size"
                     + " and at least the snapshot's size. Default: 64MiB.")
     private @Nullable Long compactAfter;
 
@@ -50,10 +78,37 @@ final class LogContentOptions {
         return map;
     }
 
-    /** Starts to set default quotas, unless there is no map. */
+    /** Returns the state machines to run, by name. */
+    private Map<String, Recipe> recipes() {
+        Map<String, Recipe> recipes = new LinkedHashMap<>();
+        add(recipes, Recipe.MAP, map);
+        add(recipes, Recipe.LOCKS, locks);
+        queues.forEach(name -> add(recipes, Recipe.QUEUE, name));
+        counters.forEach(name -> add(recipes, Recipe.COUNTER, name));
+        return recipes;
+    }
+
+    private static void add(Map<String, Recipe> recipes, Recipe recipe, @Nullable String name) {
+        Recipe earlier = name == null ? null : recipes.put(name, recipe);
+        if (earlier != null) {
+            throw new IllegalArgumentException(
+                    earlier.flag + " and " + recipe.flag + " both name '" + name + "'; give each its own name");
+        }
+    }
+
+    private boolean hasQuotas() {
+        return map != null || locks != null || !queues.isEmpty();
+    }
+
+    /** Adds the locks, queues and counters to what an HTTP server serves. */
+    HttpOptions serve(HttpOptions options) {
+        return (locks == null ? options : options.locks(locks)).queues(queues).counters(counters);
+    }
+
+    /** Starts to set default quotas, unless no state machine has one. */
     Optional<DefaultQuotas> startQuotas(CompletableFuture<?> stopped) {
         long bytes = mapMemory == null ? Runtime.getRuntime().maxMemory() / 4 : mapMemory;
-        return Optional.ofNullable(map).map(name -> DefaultQuotas.start(name, bytes, stopped));
+        return hasQuotas() ? Optional.of(DefaultQuotas.start(recipes(), bytes, stopped)) : Optional.empty();
     }
 
     /**
@@ -61,14 +116,23 @@ final class LogContentOptions {
      * @throws IllegalArgumentException if a value is out of range, or the options contradict each other
      */
     RaftOptions applyTo(RaftOptions given, BiFunction<RaftOptions, String, RaftOptions> registerMap) {
-        if (compactAfter != null && map == null) {
+        if (compactAfter != null && recipes().isEmpty()) {
             throw new IllegalArgumentException(
-                    "--compact-after requires --map; for a raw log, use --retain-size or --retain-age");
+                    "--compact-after requires --map, --locks, --queue or --counter; for a raw log,"
+                            + " use --retain-size or --retain-age");
         }
-        if (mapMemory != null && map == null) {
-            throw new IllegalArgumentException("--map-memory requires --map");
+        if (mapMemory != null && !hasQuotas()) {
+            throw new IllegalArgumentException("--map-memory requires --map, --locks or --queue");
         }
-        RaftOptions options = map == null ? given : registerMap.apply(given, map);
+        RaftOptions options = given;
+        for (Map.Entry<String, Recipe> each : recipes().entrySet()) {
+            options = switch (each.getValue()) {
+                case MAP -> registerMap.apply(options, each.getKey());
+                case LOCKS -> ReplicatedLock.register(options, each.getKey());
+                case QUEUE -> ReplicatedQueue.register(options, each.getKey());
+                case COUNTER -> ReplicatedCounter.register(options, each.getKey());
+            };
+        }
         if (compactAfter != null) {
             options = options.compaction(CompactionPolicy.bySize(compactAfter));
         }

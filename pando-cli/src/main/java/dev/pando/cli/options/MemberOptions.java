@@ -3,10 +3,12 @@ package dev.pando.cli.options;
 import dev.pando.Member;
 import dev.pando.RaftOptions;
 import dev.pando.cli.support.Failures;
+import dev.pando.http.HttpOptions;
 import dev.pando.http.ServedMap;
 import dev.pando.transport.TlsOptions;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -97,13 +99,13 @@ public final class MemberOptions {
         return http;
     }
 
-    /** Returns the map that {@link #raftOptions} registered, or null if there is none. */
-    public @Nullable ServedMap served() {
-        return served;
+    /** Returns the options that serve what {@link #raftOptions} registered, or empty without {@code --http}. */
+    public Optional<HttpOptions> httpOptions() {
+        return http.options(served, tls()).map(content::serve);
     }
 
-    /** Keeps the member's map, if any, within {@code --map-memory}. */
-    public void limitMap(Member member) {
+    /** Keeps the member's recipes within {@code --map-memory}. */
+    public void limitMemory(Member member) {
         content.startQuotas(member.closed()).ifPresent(quotas -> quotas.add(member));
     }
 

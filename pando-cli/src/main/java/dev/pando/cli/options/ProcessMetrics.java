@@ -4,6 +4,7 @@ import dev.pando.Host;
 import dev.pando.Member;
 import dev.pando.micrometer.PandoHostMetrics;
 import dev.pando.micrometer.PandoMetrics;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmInfoMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -15,30 +16,44 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** The metrics that the CLI serves at {@code /metrics}: those of the member or host, the JVM and the process. */
-final class ProcessMetrics {
-    private ProcessMetrics() {}
+/**
+ * The metrics that the CLI serves at {@code /metrics}: those of the member or host, the JVM and the process. The first
+ * scrape creates the registry, because Micrometer and JMX are slow to load. Thread-safe.
+ */
+final class ProcessMetrics implements Supplier<String> {
+    private final CompletableFuture<Void> stopped;
+    private final Supplier<MeterBinder> meters;
+    private @Nullable PrometheusMeterRegistry registry;
 
-    /** Returns a registry that is closed when the member stops. */
-    static PrometheusMeterRegistry of(Member member) {
-        PrometheusMeterRegistry registry = until(member.closed());
-        new PandoMetrics(member).bindTo(registry);
-        return registry;
+    private ProcessMetrics(CompletableFuture<Void> stopped, Supplier<MeterBinder> meters) {
+        this.stopped = stopped;
+        this.meters = meters;
     }
 
-    /**
-     * Returns a registry that is closed when the host stops.
-     *
-     * @param groups match the names of the groups that get meters of their own
-     */
-    static PrometheusMeterRegistry of(Host host, List<Pattern> groups) {
-        PrometheusMeterRegistry registry = until(host.closed());
-        new PandoHostMetrics(host)
-                .perGroup(name ->
-                        groups.stream().anyMatch(each -> each.matcher(name).matches()))
-                .bindTo(registry);
+    static ProcessMetrics of(Member member) {
+        return new ProcessMetrics(member.closed(), () -> new PandoMetrics(member));
+    }
+
+    /** @param groups match the names of the groups that get meters of their own */
+    static ProcessMetrics of(Host host, List<Pattern> groups) {
+        return new ProcessMetrics(host.closed(), () -> new PandoHostMetrics(host).perGroup(name -> groups.stream()
+                .anyMatch(each -> each.matcher(name).matches())));
+    }
+
+    @Override
+    public String get() {
+        return registry().scrape();
+    }
+
+    private synchronized PrometheusMeterRegistry registry() {
+        if (registry == null) {
+            registry = until(stopped);
+            meters.get().bindTo(registry);
+        }
         return registry;
     }
 

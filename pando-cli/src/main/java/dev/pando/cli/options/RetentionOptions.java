@@ -23,11 +23,11 @@ final class RetentionOptions {
                     + " Default: no limit.")
     private @Nullable Duration age;
 
-    /** @throws IllegalArgumentException if a value is out of range, or the options have a map */
+    /** @throws IllegalArgumentException if a value is out of range, or the options have a state machine */
     RaftOptions applyTo(RaftOptions given) {
         if ((size != null || age != null) && !given.machines().isEmpty()) {
             throw new IllegalArgumentException((size != null ? "--retain-size" : "--retain-age")
-                    + " applies only to a raw log; with --map, use --compact-after");
+                    + " applies only to a raw log; with --map, --locks, --queue or --counter, use --compact-after");
         }
         RaftOptions options = size == null ? given : given.retainBytes(size);
         return age == null ? options : options.retainAge(age);

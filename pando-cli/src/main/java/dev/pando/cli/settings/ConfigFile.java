@@ -102,8 +102,8 @@ final class ConfigFile {
             }
             Setting earlier = settings.put(key, new Setting(value, origin, directory));
             if (earlier != null) {
-                throw new IllegalArgumentException(
-                        origin + ": '" + key + "' is already set at " + earlier.origin() + "; remove one of them");
+                throw new IllegalArgumentException(origin + ": '" + key + "' is already set at " + earlier.origin()
+                        + "; remove one of them, or separate the values of a list with commas");
             }
         }
         settings.values().removeIf(Setting::isEmpty);

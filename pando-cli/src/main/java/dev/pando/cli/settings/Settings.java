@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +30,9 @@ public final class Settings {
     private static final String CONFIG_VARIABLE = SettingKeys.variableOf(SettingKeys.CONFIG);
 
     private static final String INSECURE = "insecure";
+    /** The variables of the launcher, and the one that {@code pando lock} gives its command. */
+    private static final Set<String> NOT_SETTINGS = Set.of("PANDO_JAR", "PANDO_JVM", "PANDO_CDS", "PANDO_LOCK_TOKEN");
+
     private static final Set<String> DIRECTORY = Set.of("tls-dir");
     private static final Set<String> PEM_IDENTITY = Set.of("tls-cert", "tls-key");
     private static final Set<String> PEM_TRUST = Set.of("tls-ca");
@@ -52,17 +54,15 @@ public final class Settings {
             List.of(DIRECTORY, PEM_IDENTITY, KEY_STORE));
 
     private final CliContext environment;
-    private final Supplier<SettingKeys> keys;
+    private final SettingKeys keys = SettingKeys.load();
 
     /** The files by name. A command line may be parsed twice, but a pipe can be read only once. */
     private final Map<String, Map<String, Setting>> files = new HashMap<>();
 
     private @Nullable Map<String, Setting> variables;
 
-    /** @param keys supplies the keys of all commands. Called only if there is a variable or a file to read */
-    public Settings(CliContext environment, Supplier<SettingKeys> keys) {
+    public Settings(CliContext environment) {
         this.environment = environment;
-        this.keys = keys;
     }
 
     /** Gives {@code --config} and a default provider to each command of a tree that reads settings. */
@@ -140,18 +140,20 @@ public final class Settings {
         if (variables == null) {
             Map<String, Setting> found = new HashMap<>();
             new TreeMap<>(environment.variables()).forEach((name, text) -> {
-                String key = SettingKeys.normalized(name);
-                Setting setting = new Setting(text, name, null);
-                if (!name.startsWith(SettingKeys.VARIABLE_PREFIX) || setting.isEmpty()) {
+                if (!name.startsWith(SettingKeys.VARIABLE_PREFIX) || NOT_SETTINGS.contains(name)) {
                     return;
                 }
-                SettingKeys known = keys.get();
-                if (known.contains(key) || key.equals(SettingKeys.CONFIG)) {
+                String key = SettingKeys.normalized(name);
+                Setting setting = new Setting(text, name, null);
+                if (setting.isEmpty()) {
+                    return;
+                }
+                if (keys.contains(key) || key.equals(SettingKeys.CONFIG)) {
                     found.put(key, setting);
-                } else if (known.isExpectedAsVariable(key)) {
+                } else if (keys.isExpectedAsVariable(key)) {
                     warn(name, "Give --" + key + " on the command line.");
-                } else if (!known.isFlagOnly(key)) {
-                    known.misspelling(key)
+                } else if (!keys.isFlagOnly(key)) {
+                    keys.misspelling(key)
                             .ifPresent(meant -> warn(name, "Did you mean " + SettingKeys.variableOf(meant) + "?"));
                 }
             });
@@ -186,7 +188,7 @@ public final class Settings {
             if (fromFile.isEmpty() && variables().isEmpty()) {
                 return null;
             }
-            String key = keys.get().keyOf(command, argument);
+            String key = keys.keyOf(command, argument);
             if (key == null || hasFlag(key)) {
                 return null;
             }
@@ -204,6 +206,9 @@ public final class Settings {
 
         private @Nullable Setting find(String key, Map<String, Setting> fromFile) {
             Map<String, Setting> fromVariables = variables();
+            if (!fromVariables.containsKey(key) && !fromFile.containsKey(key)) {
+                return null;
+            }
             if (hasAlternative(key, this::hasFlag) || (key.startsWith("tls-") && hasInsecureFlag())) {
                 return null;
             }
@@ -242,7 +247,7 @@ public final class Settings {
                 return Map.of();
             }
             try {
-                return files.computeIfAbsent(name.text(), unused -> ConfigFile.read(name, keys.get()));
+                return files.computeIfAbsent(name.text(), unused -> ConfigFile.read(name, keys));
             } catch (IllegalArgumentException e) {
                 throw new ParameterException(
                         command.commandLine(), TerminalText.escape(String.valueOf(e.getMessage())), e);

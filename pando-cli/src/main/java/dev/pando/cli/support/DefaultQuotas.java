@@ -3,7 +3,12 @@ package dev.pando.cli.support;
 import dev.pando.Member;
 import dev.pando.NotDoneException;
 import dev.pando.Usage;
+import dev.pando.recipes.Quota;
+import dev.pando.recipes.ReplicatedLock;
 import dev.pando.recipes.ReplicatedMap;
+import dev.pando.recipes.ReplicatedQueue;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -16,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the maps of a process within a {@link MapBudget}, by setting the default quotas of those that it leads. It polls
- * their sizes on its own thread, which costs a write nothing and wakes no idle group.
+ * Keeps the maps, lock tables and queues of a process within one {@link MapBudget}, by setting the default quotas of
+ * those that it leads. It polls their sizes on its own thread, which costs a write nothing and wakes no idle group.
  */
 public final class DefaultQuotas {
     private static final Logger LOG = LoggerFactory.getLogger(DefaultQuotas.class);
@@ -25,37 +30,41 @@ public final class DefaultQuotas {
     private static final long IDLE_SCAN_NANOS = 2 * SECOND_NANOS;
     private static final long IDLE_RETRY_NANOS = 60 * SECOND_NANOS;
 
-    private final String map;
+    private final Map<String, Recipe> recipes;
     private final Set<Replica> replicas = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     // The fields below belong to the polling thread.
     private MapBudget budget;
-    private boolean isFull;
+    private final Set<String> full = new HashSet<>();
     private long scannedNanos = System.nanoTime();
 
     /** Recent growth of the maps, which decays with a time constant of one second. */
     private double growthBytes;
 
-    private DefaultQuotas(String map, long limitBytes) {
-        this.map = map;
+    private DefaultQuotas(Map<String, Recipe> recipes, long limitBytes) {
+        this.recipes = recipes;
         this.budget = new MapBudget(limitBytes, 0, 0, false);
     }
 
     /** Starts a thread that ends when the member or host has stopped. */
-    public static DefaultQuotas start(String map, long limitBytes, CompletableFuture<?> stopped) {
-        DefaultQuotas quotas = new DefaultQuotas(map, limitBytes);
+    public static DefaultQuotas start(Map<String, Recipe> recipes, long limitBytes, CompletableFuture<?> stopped) {
+        DefaultQuotas quotas = new DefaultQuotas(recipes, limitBytes);
         Thread thread = new Thread(() -> quotas.poll(stopped), "pando-quotas");
         thread.setDaemon(true);
         thread.start();
         return quotas;
     }
 
-    /** Includes a member's map until the member stops. Called by any thread. */
+    /** Includes a member's recipes until the member stops. Called by any thread. */
     public void add(Member member) {
-        Replica replica = new Replica(member);
-        replicas.add(replica);
-        var unused = member.closed().whenComplete((done, failure) -> replicas.remove(replica));
+        recipes.forEach((name, recipe) -> {
+            if (recipe != Recipe.COUNTER) {
+                Replica replica = new Replica(member, name, recipe);
+                replicas.add(replica);
+                var unused = member.closed().whenComplete((done, failure) -> replicas.remove(replica));
+            }
+        });
     }
 
     /** Maps cannot grow without allocating, so they are rarely scanned while the heap's use stays the same. */
@@ -86,7 +95,7 @@ public final class DefaultQuotas {
         long total = 0;
         for (Replica replica : replicas) {
             Usage before = replica.usage;
-            Usage usage = replica.member.usage().get(map);
+            Usage usage = replica.member.usage().get(replica.name);
             replica.usage = usage;
             if (usage != null) {
                 total += usage.bytes();
@@ -96,26 +105,30 @@ public final class DefaultQuotas {
         growthBytes = Math.max(0, growthBytes);
         budget = budget.next(total, replicas.size(), (long) growthBytes);
         replicas.forEach(Replica::correct);
-        warnIfFull();
+        recipes.forEach(this::warnIfFull);
     }
 
-    /** Warns again only after all maps have had a fifth of their quotas free. */
-    private void warnIfFull() {
+    /** Warns again only after all replicas have had a fifth of their quotas free. */
+    private void warnIfFull(String name, Recipe recipe) {
         double highest = replicas.stream()
+                .filter(replica -> replica.name.equals(name))
                 .map(replica -> replica.usage)
                 .mapToDouble(usage -> usage == null ? 0 : usage.bytes() / (usage.quotaBytes() + 1.0))
                 .max()
                 .orElse(0);
-        if (highest > 0.9 && !isFull) {
+        if (highest <= 0.8) {
+            full.remove(name);
+        } else if (highest > 0.9 && full.add(name)) {
             LOG.warn(
-                    "The map '{}', or a shard of it, is at {}% of its quota. Delete keys, or see `pando quota` and --map-memory.",
-                    map, Math.round(100 * highest));
+                    "The {} '{}'{} is at {}% of its quota. Delete data, or see `pando quota` and --map-memory.",
+                    recipe.noun, name, recipe == Recipe.MAP ? ", or a shard of it," : "", Math.round(100 * highest));
         }
-        isFull = highest > (isFull ? 0.8 : 0.9);
     }
 
     private final class Replica {
         private final Member member;
+        private final String name;
+        private final Recipe recipe;
         private @Nullable Usage usage;
 
         // The latest change of the quota, its time, and the map's size then.
@@ -123,8 +136,19 @@ public final class DefaultQuotas {
         private long writtenNanos;
         private long writtenAtBytes;
 
-        Replica(Member member) {
+        Replica(Member member, String name, Recipe recipe) {
             this.member = member;
+            this.name = name;
+            this.recipe = recipe;
+        }
+
+        private Quota quota() {
+            return switch (recipe) {
+                case MAP -> ReplicatedMap.of(member, name).quota();
+                case LOCKS -> ReplicatedLock.of(member, name).quota();
+                case QUEUE -> ReplicatedQueue.of(member, name).quota();
+                case COUNTER -> throw new IllegalStateException("A counter has no quota.");
+            };
         }
 
         void correct() {
@@ -137,8 +161,7 @@ public final class DefaultQuotas {
                 writtenNanos = scannedNanos;
                 writtenAtBytes = current.bytes();
                 write = CompletableFuture.completedFuture(quota.getAsLong())
-                        .thenCompose(
-                                bytes -> ReplicatedMap.of(member, map).quota().setDefaultAsync(bytes))
+                        .thenCompose(bytes -> quota().setDefaultAsync(bytes))
                         .whenComplete((stored, failure) -> {
                             if (failure != null) {
                                 report(ErrorReport.unwrapped(failure));
@@ -158,11 +181,12 @@ public final class DefaultQuotas {
         private void report(Throwable failure) {
             if (failure instanceof NotDoneException && member.isLeader() && !hasWarned.getAndSet(true)) {
                 LOG.warn(
-                        "The map '{}' has no default quota yet, so clients can fill the heap. {}",
-                        map,
+                        "The {} '{}' has no default quota yet, so clients can fill the heap. {}",
+                        recipe.noun,
+                        name,
                         failure.getMessage());
             } else {
-                LOG.debug("Could not set the default quota of the map '{}' on {}.", map, member, failure);
+                LOG.debug("Could not set the default quota of the {} '{}' on {}.", recipe.noun, name, member, failure);
             }
         }
     }

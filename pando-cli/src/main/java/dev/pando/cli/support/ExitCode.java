@@ -13,9 +13,12 @@ public enum ExitCode {
     REMOVED(5, "the member learned that it was removed from its cluster; later starts with its data exit with 1"),
     STORAGE(6, "the member stopped because a write or fsync failed; fix the disk, then resume it"),
     DAMAGED(7, "the member stopped because data it needs is corrupt; resume it to repair the data"),
-    NOT_FOUND(8, "the key has no value"),
-    CONFLICT(9, "the key does not have the version given by --if-version; nothing was changed"),
-    QUOTA_EXCEEDED(10, "the map has reached its quota; nothing was changed");
+    NOT_FOUND(8, "the key has no value, the queue has no such item, or the election has no leader"),
+    CONFLICT(9, "the version, value or token does not match, or the lock is taken; nothing was changed"),
+    QUOTA_EXCEEDED(10, "the map, lock table or queue has reached its quota; nothing was changed"),
+    LOCK_LOST(11, "the lock or the leadership was lost; a command that ran under it was ended"),
+    COMMAND_NOT_EXECUTABLE(126, "the command given to lock or elect is not executable"),
+    COMMAND_NOT_FOUND(127, "the command given to lock or elect was not found");
 
     private final int code;
     private final String meaning;

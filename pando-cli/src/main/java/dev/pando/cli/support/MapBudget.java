@@ -5,7 +5,8 @@ import java.util.OptionalLong;
 
 /**
  * Divides a process's memory for maps into default quotas, at one moment. While memory is plentiful, every map may take
- * all of it, so quotas need no updates. While it is scarce, the quotas add up to the budget.
+ * all of it, so quotas need no updates. While it is scarce, the quotas add up to the budget. A lock table or a
+ * queue counts as a map.
  *
  * @param limitBytes the budget, or {@link Usage#UNLIMITED}
  * @param totalBytes the size of all maps, including those that other processes lead

@@ -8,6 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -25,26 +27,36 @@ public final class ProcessArguments {
      * Decodes the arguments that have lost bytes again, as UTF-8. Returns them unchanged if they are not this process's
      * arguments, or the system does not reveal the bytes.
      *
+     * @param count how many of the arguments to decode, from the first
      * @throws IOException if such an argument is not UTF-8; the message is for the user
      */
-    public static String[] restore(String... arguments) throws IOException {
-        if (Stream.of(arguments).noneMatch(ProcessArguments::hasReplacement) || !Files.isReadable(COMMAND_LINE)) {
-            return arguments;
-        }
-        List<byte[]> all = commandLine();
-        List<byte[]> own = all.subList(Math.max(0, all.size() - arguments.length), all.size());
-        if (own.size() != arguments.length
-                || !IntStream.range(0, own.size())
-                        .allMatch(i -> new String(own.get(i), localeCharset()).equals(arguments[i]))) {
-            return arguments;
-        }
+    public static String[] restore(int count, String... arguments) throws IOException {
         String[] restored = arguments.clone();
-        for (int i = 0; i < restored.length; i++) {
-            if (hasReplacement(restored[i])) {
-                restored[i] = decode(own.get(i), i + 1);
+        for (Map.Entry<Integer, byte[]> lost : originalBytes(List.of(arguments)).entrySet()) {
+            if (lost.getKey() < count) {
+                restored[lost.getKey()] = decode(lost.getValue(), lost.getKey() + 1);
             }
         }
         return restored;
+    }
+
+    /** Given this process's last arguments, returns the bytes of those that have lost some, by index, if known. */
+    public static Map<Integer, byte[]> originalBytes(List<String> arguments) throws IOException {
+        if (arguments.stream().noneMatch(ProcessArguments::hasReplacement) || !Files.isReadable(COMMAND_LINE)) {
+            return Map.of();
+        }
+        List<byte[]> all = commandLine();
+        List<byte[]> own = all.subList(Math.max(0, all.size() - arguments.size()), all.size());
+        if (!own.stream()
+                .map(bytes -> new String(bytes, localeCharset()))
+                .toList()
+                .equals(arguments)) {
+            return Map.of();
+        }
+        return IntStream.range(0, own.size())
+                .filter(i -> hasReplacement(arguments.get(i)))
+                .boxed()
+                .collect(Collectors.toMap(i -> i, own::get));
     }
 
     /** @throws CommandException if an argument has lost bytes to the locale, such as one from an argument file */

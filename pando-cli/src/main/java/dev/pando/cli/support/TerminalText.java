@@ -1,5 +1,10 @@
 package dev.pando.cli.support;
 
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,6 +45,22 @@ public final class TerminalText {
             }
         }
         return result.toString();
+    }
+
+    /** Like {@link #escapeControls(String)}, and escapes bytes that are not UTF-8. */
+    public static String escapeControls(byte[] value) {
+        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+        ByteBuffer bytes = ByteBuffer.wrap(value);
+        CharBuffer chars = CharBuffer.allocate(bytes.remaining());
+        StringBuilder text = new StringBuilder();
+        while (bytes.hasRemaining()) {
+            CoderResult result = decoder.decode(bytes, chars.clear(), true);
+            text.append(escapeControls(chars.flip().toString()));
+            if (result.isError()) {
+                text.append("\\x").append(HexFormat.of().toHexDigits(bytes.get()));
+            }
+        }
+        return text.toString();
     }
 
     /** Replaces each unprintable character by its Unicode escape. */

@@ -63,8 +63,12 @@ final class Chromium implements AutoCloseable {
     }
 
     Page blank(int width, int height, ColorScheme scheme) {
-        BrowserContext context = browser.newContext(
+        return blank(
                 new Browser.NewContextOptions().setViewportSize(width, height).setColorScheme(scheme));
+    }
+
+    Page blank(Browser.NewContextOptions options) {
+        BrowserContext context = browser.newContext(options);
         context.setDefaultTimeout(LIMIT_MS);
         Page page = context.newPage();
         page.onConsoleMessage(message -> {

@@ -23,7 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * Takes the pictures of the console that the documentation shows, when run by hand with an empty folder for data and one for pictures: of three
  * members on ports 10240 to 10242 to which orders are appended, now more and now fewer, of the same without one of them,
- * of the keys of a map, and of a host.
+ * of the keys of a map, of the other recipes, and of a host.
  */
 final class ConsolePictures {
     private static final int WIDTH = 1280;
@@ -54,6 +54,7 @@ final class ConsolePictures {
             append(two, 15);
             take(dark, pictures.resolve("console-dark.png"));
             takeKeys(chromium, data.resolve("map"), pictures.resolve("console-keys.png"));
+            takeRecipes(chromium, WIDTH, ColorScheme.LIGHT, pictures.resolve("console-recipes.png"));
             takeHost(chromium, data.resolve("hosts"), pictures.resolve("console-host.png"));
         }
     }
@@ -72,6 +73,19 @@ final class ConsolePictures {
             page.getByText("1 group cannot serve").waitFor();
             page.locator("#operations progress:not([value='0']):visible").waitFor();
             take(page, file);
+        }
+    }
+
+    static void takeRecipes(Chromium chromium, int width, ColorScheme scheme, Path file) {
+        try (BusyRecipes served = new BusyRecipes("emails")) {
+            Page page = chromium.open(served.server.uri().toString(), width, 3 * HEIGHT, scheme);
+            page.locator("#queues td button").click();
+            page.locator("#dead-letters table").waitFor();
+            BoundingBox first = Objects.requireNonNull(page.locator("#locks").boundingBox());
+            BoundingBox last = Objects.requireNonNull(page.locator("#counters").boundingBox());
+            page.screenshot(new Page.ScreenshotOptions()
+                    .setPath(file)
+                    .setClip(0, first.y - MARGIN, width, last.y + last.height - first.y + 2 * MARGIN));
         }
     }
 

@@ -12,9 +12,9 @@ const BASE = group === null ? "/" : location.pathname;
 
 /** A failed request, with the server's problem details. `status` is 0 if there was no response. */
 export class Problem extends Error {
-  constructor({ status = 0, title, detail = "", whatToDo = "", mayHaveTakenEffect = false }) {
+  constructor({ status = 0, title, detail = "", whatToDo = "", mayHaveTakenEffect = false, credential = "token" }) {
     super(detail || title);
-    Object.assign(this, { status, title, detail, whatToDo, mayHaveTakenEffect });
+    Object.assign(this, { status, title, detail, whatToDo, mayHaveTakenEffect, credential });
   }
 }
 
@@ -38,6 +38,12 @@ export const eventsAfter = async (id) => (await all(await send("GET", "events", 
 
 /** Fetches a page of the map's entries: those with the prefix that follow the key `after`, if one is given. */
 export const keys = (prefix, after, limit) => json("GET", `keys?${new URLSearchParams({ prefix, limit, ...(after === undefined ? {} : { after }) })}`);
+
+/** Fetches a listing, and returns it with its array `field` as `rows`. Undefined parameters are left out. */
+export async function listing(path, field, query = {}) {
+  const page = await json("GET", `${path}?${new URLSearchParams(Object.entries(query).filter(([, value]) => value !== undefined))}`);
+  return { ...page, rows: page[field] };
+}
 
 export const hostStatus = () => json("GET", "status");
 

@@ -37,7 +37,7 @@ const refresh = every(PERIOD_MS, async () => {
   document.title = `${found.length ? "⚠ " : ""}Pando ${location.host}`;
 });
 
-const askOnce = signIn($("token"), "host", refresh);
+const unauthorized = signIn($("token"), "host", refresh);
 
 function show(status, found) {
   const { total, leading } = status.groups;
@@ -95,8 +95,7 @@ function troubles(status, fleet) {
 /** Describes the problem when the host did not respond or returned an error. */
 function unanswered(problem) {
   if (problem.status === UNAUTHORIZED) {
-    askOnce();
-    return { level: "warning", title: "This host requires a token", detail: inWords(problem), remedy: "" };
+    return unauthorized(problem);
   }
   const since = answeredAt === null ? "" : ` The data shown is ${span(Date.now() - answeredAt)} old.`;
   return {

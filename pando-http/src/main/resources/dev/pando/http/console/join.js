@@ -4,7 +4,8 @@ import { showCommand } from "./dialogs.js";
 import { answers, inOrder } from "./member.js";
 import { printable } from "./payload.js";
 
-const MAP = "pando/map";
+const RECIPE_FLAGS = new Map([["pando/map", "--map"], ["pando/lock", "--locks"], ["pando/queue", "--queue"], ["pando/counter", "--counter"]]);
+const REPEATABLE = ["pando/queue", "pando/counter"];
 const NEW_HOST = "NEW-HOST";
 const LOOPBACK = /^(localhost|127(\.\d+){3}|\[(::1|(0:){7}1)\])$/i;
 const ADDRESS = /^(\[[^\]]+\]|[^:]*)(?::(\d{1,5}))?$/;
@@ -12,14 +13,14 @@ const MAX_PORT = 65_535;
 
 /** @param own the status of the member that serves the page, whose settings the new member copies */
 export function showJoin(members, own) {
-  const { map, others } = requiredMachines(own.machines);
+  const { recipes, others } = requiredMachines(own.machines);
   const flags = own.joinFlags ?? [];
   const suggested = suggestAddress(members);
   const via = inOrder(members).sort((a, b) => answers(b) - answers(a)).map((member) => member.address);
   const command = (typed) => {
     const { host, port } = parse(typed, suggested);
     const start = own.peers.length > 0 ? runWords(host, port, own.peers) : joinWords(host, port, via);
-    return ["pando", ...start, ...(map ? flag("--map", map) : []), ...flags].map(shellWord).join(" ");
+    return ["pando", ...start, ...recipes, ...flags].map(shellWord).join(" ");
   };
   showCommand({
     title: "Add a member",
@@ -55,13 +56,18 @@ function tlsPreparation(flags, host) {
   return has(/^--tls-/) ? `First put a member certificate for the new host, its key and the CA's certificate at the paths below.${passwords}` : "";
 }
 
-/** Returns the name of the map that `pando join` must run, and those of the required state machines that it cannot. */
+/** Returns the flags for the recipes that `pando join` must run, and the names of the required state machines that it cannot. */
 function requiredMachines(machines) {
   const details = machines?.details ?? [];
   const required = details.filter((machine) => machine.state === "running" || machine.state === "halted");
   // Even if all its state machines are retired, a cluster admits no member that has none.
-  const map = (required.length ? required : details).find((machine) => machine.kind === MAP);
-  return { map: map?.name, others: required.filter((machine) => machine !== map).map((machine) => printable(machine.name)) };
+  const runnable = (required.length ? required : details).filter(
+    ({ kind }, i, all) => RECIPE_FLAGS.has(kind) && (REPEATABLE.includes(kind) || all.findIndex((each) => each.kind === kind) === i),
+  );
+  return {
+    recipes: runnable.flatMap(({ kind, name }) => flag(RECIPE_FLAGS.get(kind), name)),
+    others: required.filter((machine) => !runnable.includes(machine)).map((machine) => printable(machine.name)),
+  };
 }
 
 /** Suggests the members' common port on another host, or the next port if the members share a host or are on loopback. */

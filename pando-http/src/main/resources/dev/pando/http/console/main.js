@@ -15,6 +15,7 @@ import { Members } from "./members.js";
 import { withoutLostLeader } from "./member.js";
 import { names } from "./names.js";
 import { every } from "./pulse.js";
+import { servesRecipes, showRecipes } from "./recipes.js";
 import { signIn } from "./signin.js";
 import { Verdict } from "./verdict.js";
 import { Watch } from "./watch.js";
@@ -52,6 +53,7 @@ const askMember = every(PERIOD_MS, async () => {
   if (watch.problem === null) {
     show(); // show the status without waiting for the events
     askKeys();
+    showRecipes(watch.own);
     await watch.askEvents();
   }
   show();
@@ -95,7 +97,7 @@ function showCluster(status, called) {
   const own = status.members.find((member) => member.id === watch.own?.self);
   grove.show(status, called, figures.perSecond > 0);
   members.show(status, called, watch.own ?? status, { readOnly: access.readOnly, responding: watch.problem === null });
-  log.collapsible(Boolean(status.map));
+  log.collapsible(servesRecipes(status));
   set($("read-only"), "hidden", !access.readOnly);
   showMachines($("machines"), (watch.own ?? status).machines);
   timeline.show(watch.events);
@@ -119,8 +121,7 @@ function tellFacts(status) {
 /** Describes the problem when the member did not respond or returned an error. */
 function unanswered(problem) {
   if (problem.status === UNAUTHORIZED) {
-    askOnce();
-    return { level: "warning", title: "This member requires a token", detail: inWords(problem), remedy: "" };
+    return unauthorized(problem);
   }
   const since = watch.answeredAt === null ? "" : ` The data shown is ${span(Date.now() - watch.answeredAt)} old.`;
   return {
@@ -131,7 +132,7 @@ function unanswered(problem) {
   };
 }
 
-const askOnce = signIn($("token"), "member", () => {
+const unauthorized = signIn($("token"), "member", () => {
   askMember();
   askLeader();
 });

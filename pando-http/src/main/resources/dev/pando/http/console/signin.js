@@ -1,12 +1,12 @@
 // Asks for the token: once when the server first requires it, and whenever the user presses the button.
 
 import { token } from "./api.js";
-import { askToken } from "./dialogs.js";
+import { askToken, inWords } from "./dialogs.js";
 
 /**
  * @param {string} server "member" or "host"
  * @param {() => void} reload called after a token is entered
- * @returns {() => void} a function to call on each response that requires a token
+ * @returns {(problem: object) => object} a function to call on each 401 response, which returns the headline to show
  */
 export function signIn(button, server, reload) {
   let asked = false;
@@ -17,10 +17,13 @@ export function signIn(button, server, reload) {
       reload();
     });
   button.addEventListener("click", ask);
-  return () => {
-    if (!asked) {
+  return (problem) => {
+    const acceptsToken = problem.credential !== "certificate";
+    button.hidden = !acceptsToken;
+    if (acceptsToken && !asked) {
       asked = true;
       ask();
     }
+    return { level: "warning", title: `This ${server} requires a ${acceptsToken ? "token" : "client certificate"}`, detail: inWords(problem), remedy: "" };
   };
 }

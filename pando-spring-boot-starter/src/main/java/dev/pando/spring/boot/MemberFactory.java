@@ -1,7 +1,9 @@
 package dev.pando.spring.boot;
 
 import dev.pando.Member;
+import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.RegisteredMachine;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -12,6 +14,7 @@ import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.core.SpringProperties;
 
 /**
  * Starts the application's member, and closes it after all beans that depend on it. If the member fails, sets the
@@ -40,13 +43,33 @@ final class MemberFactory implements FactoryBean<Member>, InitializingBean, Disp
 
     @Override
     public void afterPropertiesSet() {
-        Member started = start();
+        Member started = isTrainingRun() ? startStandIn() : ShutdownInterrupt.during(this::start);
         member = started;
         started.closed().whenComplete((done, failure) -> {
             if (failure != null) {
                 broken(started, failure);
             }
         });
+    }
+
+    /** Returns whether Spring will halt the JVM once all beans exist. Spring does not read this from the environment. */
+    private static boolean isTrainingRun() {
+        return "onRefresh".equalsIgnoreCase(SpringProperties.getProperty("spring.context.exit"));
+    }
+
+    /** Starts a disposable member, so that beans can use their state machines while they are created. */
+    private Member startStandIn() {
+        log.info(
+                "This is a training run. Pando uses an empty in-memory member, not the configured cluster or data directory.");
+        RaftOptions standIn = Raft.options().ephemeral().maxEntryBytes(options.maxEntryBytes());
+        for (RegisteredMachine<?, ?> machine : options.machines()) {
+            standIn = register(standIn, machine);
+        }
+        return standIn.start("127.0.0.1:0");
+    }
+
+    private static <C, R> RaftOptions register(RaftOptions options, RegisteredMachine<C, R> machine) {
+        return options.machine(machine.type(), machine.factory());
     }
 
     private void broken(Member stopped, Throwable failure) {

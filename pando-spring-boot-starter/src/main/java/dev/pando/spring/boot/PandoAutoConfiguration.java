@@ -11,6 +11,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 
 /**
@@ -23,13 +24,8 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration
 @ConditionalOnProperty(prefix = "pando", name = "enabled", matchIfMissing = true)
 @EnableConfigurationProperties(PandoProperties.class)
+@Import(RecipeBeanRegistrar.class)
 public class PandoAutoConfiguration {
-
-    /** Static, because the post-processor must exist before any other bean is created. */
-    @Bean
-    static RecipeBeanRegistrar pandoReadyMachines(Environment environment) {
-        return new RecipeBeanRegistrar(environment);
-    }
 
     @Bean
     @ConditionalOnMissingBean

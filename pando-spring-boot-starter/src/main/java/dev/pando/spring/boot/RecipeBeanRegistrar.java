@@ -8,51 +8,68 @@ import dev.pando.recipes.ReplicatedLock;
 import dev.pando.recipes.ReplicatedMap;
 import dev.pando.recipes.ReplicatedQueue;
 import java.util.List;
-import java.util.function.BiFunction;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import java.util.Locale;
 import org.springframework.beans.factory.support.BeanDefinitionBuilder;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
-import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotationMetadata;
 
 /**
  * Defines a bean for each recipe (ready-made state machine) named in {@link PandoProperties}, and registers the recipe
- * with the member. Adds bean definitions before any bean is created, so that recipes can be injected like other beans.
+ * with the member. The definitions use factory methods and constructors, because AOT processing cannot generate code
+ * for an instance supplier.
  */
-final class RecipeBeanRegistrar implements BeanDefinitionRegistryPostProcessor {
+final class RecipeBeanRegistrar implements ImportBeanDefinitionRegistrar {
     private final Environment environment;
+
+    /** The kinds of recipes. In lower case, each name is that of a property and of a factory method below. */
+    enum Kind {
+        MAPS,
+        COUNTERS,
+        LOCKS,
+        ELECTIONS,
+        QUEUES
+    }
+
+    record Registration(Kind kind, String name) implements RaftOptionsCustomizer {
+        @Override
+        public RaftOptions customize(RaftOptions options) {
+            return switch (kind) {
+                case MAPS -> ReplicatedMap.register(options, name);
+                case COUNTERS -> ReplicatedCounter.register(options, name);
+                case LOCKS -> ReplicatedLock.register(options, name);
+                case ELECTIONS -> LeaderElection.register(options, name);
+                case QUEUES -> ReplicatedQueue.register(options, name);
+            };
+        }
+    }
 
     RecipeBeanRegistrar(Environment environment) {
         this.environment = environment;
     }
 
     @Override
-    public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
-        define(registry, "maps", ReplicatedMap.class, ReplicatedMap::register, ReplicatedMap::of);
-        define(registry, "counters", ReplicatedCounter.class, ReplicatedCounter::register, ReplicatedCounter::of);
-        define(registry, "locks", ReplicatedLock.class, ReplicatedLock::register, ReplicatedLock::of);
-        define(registry, "elections", LeaderElection.class, LeaderElection::register, LeaderElection::of);
-        define(registry, "queues", ReplicatedQueue.class, ReplicatedQueue::register, ReplicatedQueue::of);
-    }
-
-    private <T> void define(
-            BeanDefinitionRegistry registry,
-            String property,
-            Class<T> type,
-            BiFunction<RaftOptions, String, RaftOptions> register,
-            BiFunction<Member, String, T> of) {
-        for (String name : names(property)) {
-            registry.registerBeanDefinition(
-                    "pando machine " + name,
-                    BeanDefinitionBuilder.genericBeanDefinition(
-                                    RaftOptionsCustomizer.class, () -> options -> register.apply(options, name))
-                            .getBeanDefinition());
-            registry.registerBeanDefinition(
-                    name,
-                    BeanDefinitionBuilder.genericBeanDefinition(type, () -> of.apply(member(registry), name))
-                            .getBeanDefinition());
+    public void registerBeanDefinitions(AnnotationMetadata metadata, BeanDefinitionRegistry registry) {
+        for (Kind kind : Kind.values()) {
+            String property = kind.name().toLowerCase(Locale.ROOT);
+            for (String name : names(property)) {
+                registry.registerBeanDefinition(
+                        "pando machine " + name,
+                        BeanDefinitionBuilder.rootBeanDefinition(Registration.class)
+                                .addConstructorArgValue(kind)
+                                .addConstructorArgValue(name)
+                                .getBeanDefinition());
+                registry.registerBeanDefinition(
+                        name,
+                        BeanDefinitionBuilder.rootBeanDefinition(RecipeBeanRegistrar.class, property)
+                                .addConstructorArgValue(name)
+                                .setAutowireMode(RootBeanDefinition.AUTOWIRE_CONSTRUCTOR)
+                                .getBeanDefinition());
+            }
         }
     }
 
@@ -62,11 +79,23 @@ final class RecipeBeanRegistrar implements BeanDefinitionRegistryPostProcessor {
                 .orElse(List.of());
     }
 
-    /** Looks up the member. An application's registry is also its bean factory. */
-    private static Member member(BeanDefinitionRegistry registry) {
-        return ((ConfigurableListableBeanFactory) registry).getBean(Member.class);
+    static ReplicatedMap maps(String name, Member member) {
+        return ReplicatedMap.of(member, name);
     }
 
-    @Override
-    public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {}
+    static ReplicatedCounter counters(String name, Member member) {
+        return ReplicatedCounter.of(member, name);
+    }
+
+    static ReplicatedLock locks(String name, Member member) {
+        return ReplicatedLock.of(member, name);
+    }
+
+    static LeaderElection elections(String name, Member member) {
+        return LeaderElection.of(member, name);
+    }
+
+    static ReplicatedQueue queues(String name, Member member) {
+        return ReplicatedQueue.of(member, name);
+    }
 }

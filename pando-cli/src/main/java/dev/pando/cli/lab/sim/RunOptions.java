@@ -94,10 +94,11 @@ final class RunOptions {
 
     @Option(
             names = "--log",
-            paramLabel = "any|machines|raw",
+            paramLabel = "any|machines|raw|files",
             converter = LogUses.class,
             description = "How the log is used: by state machines (machines), directly by listeners (raw), or chosen"
-                    + " per seed (any). Default: any.")
+                    + " per seed (any). With files, the state machines keep their state in temporary files."
+                    + " Default: any.")
     private LogUse logUse = LogUse.ANY;
 
     @Option(
@@ -126,8 +127,8 @@ final class RunOptions {
             return Arrays.stream(LogUse.values())
                     .filter(use -> Replay.nameOf(use).equals(text))
                     .findFirst()
-                    .orElseThrow(() ->
-                            new TypeConversionException("'" + text + "' is invalid; expected any, machines or raw"));
+                    .orElseThrow(() -> new TypeConversionException(
+                            "'" + text + "' is invalid; expected any, machines, raw or files"));
         }
     }
 

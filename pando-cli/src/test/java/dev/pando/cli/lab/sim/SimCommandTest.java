@@ -345,7 +345,7 @@ final class SimCommandTest {
         assertRefused("--seconds -1", "'-1' is not a number such as 30 or 2.5");
         assertRefused("--seconds 86401", "--seconds must be 0 to 86400, not 86401");
         assertRefused("--operations-per-second 0", "--operations-per-second must be 1 or more, not 0");
-        assertRefused("--log mine", "'mine' is invalid; expected any, machines or raw");
+        assertRefused("--log mine", "'mine' is invalid; expected any, machines, raw or files");
         assertRefused("--only-members 0", "--only-members must be 1 to 9, not 0");
         assertRefused("--operations -1", "--operations must be 0 or more, not -1");
         assertRefused("--threads 0", "--threads must be 1 to 1024, not 0");

@@ -1,0 +1,166 @@
+package dev.pando.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.PandoFacade;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The run from which the launcher builds its start-up cache. It runs members, a host and the common client commands on
+ * loopback, so that the JVM records their classes. Its files go to the working directory, which must be empty.
+ */
+final class Training {
+    private static final long TIMEOUT_MINUTES = 20;
+    private static final String RECIPES = " --map m --locks l --queue q --counter c --http 127.0.0.1:0";
+    private static final String CLIENT_COMMANDS = """
+        put k v
+        get k
+        get k --json
+        list
+        delete k
+        lock n -- true
+        locks
+        queue offer x
+        queue take
+        counter add 1
+        status
+        status --json
+        members
+        compact
+        """;
+
+    private Training() {}
+
+    public static void main(String[] args) {
+        CompletableFuture.delayedExecutor(TIMEOUT_MINUTES, TimeUnit.MINUTES).execute(Training::abort);
+        Thread.setDefaultUncaughtExceptionHandler((thread, error) -> {
+            error.printStackTrace();
+            abort();
+        });
+        try {
+            trainMembers();
+            trainHost();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        Main.main(new String[] {"get", "--help"});
+    }
+
+    /** Skips the members' shutdown hooks, which would report success. */
+    private static void abort() {
+        Runtime.getRuntime().halt(ExitCode.FAILED.code());
+    }
+
+    private static void trainMembers() throws IOException {
+        String address;
+        try (ServerSocket free = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+            address = "127.0.0.1:" + free.getLocalPort();
+        }
+        String first = "run --data a --listen " + address + " --peers " + address + RECIPES;
+        Files.writeString(Path.of("client.conf"), "via = " + address);
+        try (Service member = new Service(first)) {
+            CLIENT_COMMANDS.lines().forEach(command -> run(command, Map.of("PANDO_CONFIG", "client.conf")));
+            for (String request : List.of("PUT /map/k", "GET /map/k", "GET /status", "GET /metrics")) {
+                member.request(request);
+            }
+        }
+        try (Service member = new Service(first);
+                Service joiner = new Service("join --data b --listen 127.0.0.1:0 --via " + address + RECIPES)) {
+            run("transfer " + joiner.address() + " --via " + address, Map.of());
+            member.request("PUT /map/k");
+            member.request("GET /map/k");
+        }
+    }
+
+    private static void trainHost() throws IOException {
+        run("certs 127.0.0.1", Map.of());
+        String command = "host --data h --tls-dir pando-tls" + RECIPES + " --listen ";
+        String address = "127.0.0.1:0";
+        for (String client : List.of("groups create g --replicas 1", "put k v --group g")) {
+            try (Service host = new Service(command + address)) {
+                address = host.address();
+                Map<String, String> variables = Map.of("PANDO_TLS_DIR", "pando-tls", "PANDO_VIA", address);
+                run(client, variables);
+                run("groups list", variables);
+            }
+        }
+    }
+
+    private static void run(String command, Map<String, String> variables) {
+        run(command, variables, InputStream.nullInputStream(), OutputStream.nullOutputStream());
+    }
+
+    private static void run(String command, Map<String, String> variables, InputStream in, OutputStream out) {
+        CliContext context =
+                new CliContext(PandoFacade.PANDO, in, new PrintStream(out, true, UTF_8), System.err, false, variables);
+        int exitCode = Main.execute(context, command.split(" "));
+        if (exitCode != ExitCode.OK.code()) {
+            throw new IllegalStateException("`pando " + command + "` exited with " + exitCode + ".");
+        }
+    }
+
+    /** A member or host on a thread of its own, which stops when its input is closed. */
+    private static final class Service implements AutoCloseable {
+        private final Pipe input = Pipe.open();
+        private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+        private final JsonNode started;
+
+        Service(String command) throws IOException {
+            Pipe output = Pipe.open();
+            new Thread(() -> {
+                        run(
+                                command + " --json --exit-with-stdin",
+                                Map.of(),
+                                Channels.newInputStream(input.source()),
+                                Channels.newOutputStream(output.sink()));
+                        stopped.complete(null);
+                    })
+                    .start();
+            started = new ObjectMapper()
+                    .readTree(new BufferedReader(Channels.newReader(output.source(), UTF_8)).readLine());
+        }
+
+        String address() {
+            return started.path("address").asText();
+        }
+
+        void request(String line) throws IOException {
+            URI uri = URI.create(started.path("http").asText());
+            try (Socket socket = new Socket(uri.getHost(), uri.getPort())) {
+                String headers = "Host: " + uri.getAuthority() + "\r\nConnection: close\r\nContent-Length: 1\r\n";
+                socket.getOutputStream().write((line + " HTTP/1.1\r\n" + headers + "\r\nv").getBytes(UTF_8));
+                String response = new String(socket.getInputStream().readAllBytes(), UTF_8);
+                if (!response.startsWith("HTTP/1.1 200")) {
+                    throw new IOException(line + " failed: " + response);
+                }
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            input.sink().close();
+            stopped.join();
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package dev.pando.cli.options;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.MachineHaltedException;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.Failures;
+import dev.pando.cli.support.ProcessArguments;
+import java.io.IOException;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** A command whose parameters are names and values that users choose, and thus arbitrary text. */
+public abstract class DataCommand implements Callable<Integer> {
+    protected final CliContext environment;
+
+    @Option(names = "--json", description = "Print JSON, one object per line.")
+    protected boolean json;
+
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    protected CommandSpec spec;
+
+    protected DataCommand(CliContext environment) {
+        this.environment = environment;
+    }
+
+    @Spec
+    final void setSpec(CommandSpec command) {
+        spec = command;
+        // Otherwise the value -hello would count as -h, and the command would succeed without doing anything.
+        command.parser().posixClusteredShortOptionsAllowed(false);
+    }
+
+    /** Runs the command. Returning means success. */
+    protected abstract void run() throws IOException;
+
+    /** Closes what the command has opened. */
+    protected abstract void release();
+
+    /** Rejects parameters that have lost characters to the locale. */
+    protected void checkParameters() {
+        spec.positionalParameters().forEach(parameter -> ProcessArguments.checkDecoded(parameter.stringValues()));
+    }
+
+    /** Returns whether the command may change the state machine. */
+    protected boolean isWrite() {
+        return false;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        checkParameters();
+        try {
+            run();
+            return ExitCode.OK.code();
+        } catch (MachineHaltedException e) { // unlike a write, a read has no outcome that could be unknown
+            throw isWrite() ? e : new CommandException(ExitCode.FAILED, Failures.messageOf(e), e);
+        } finally {
+            environment.out().flush();
+            release();
+        }
+    }
+
+    protected final void print(JsonNode line) {
+        environment.out().println(Json.line(line));
+    }
+
+    protected final ParameterException usageError(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
+
+    protected final void requireAtLeast(long min, String option, @Nullable Long value) {
+        if (value != null && value < min) {
+            throw usageError(option + " must be at least " + min + ", not " + value);
+        }
+    }
+
+    /** Reads a value from standard input, up to the cluster's maximum entry size. */
+    protected final byte[] readValue(int maxBytes) throws IOException {
+        byte[] bytes = environment.in().readNBytes(maxBytes + 1);
+        if (bytes.length > maxBytes) {
+            throw new CommandException(String.format(
+                    Locale.ROOT,
+                    "the value exceeds the cluster's maximum entry size of %,d bytes; nothing was changed. Split the"
+                            + " value, or raise --max-entry on all members.",
+                    maxBytes));
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,93 @@
+package dev.pando.cli.options;
+
+import dev.pando.MachinesStatus;
+import dev.pando.MachinesStatus.MachineStatus;
+import dev.pando.PandoClient;
+import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.Recipe;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Finds a recipe among the state machines that a member reports. */
+public final class RecipeCatalog {
+    private static final String RETIRED = "retired";
+
+    private final Recipe recipe;
+    private final List<MachineStatus> machines;
+    private final List<MachineStatus> candidates;
+
+    /** Whether the member has state machines but does not name them, as an older version does. */
+    private final boolean isUnknown;
+
+    public RecipeCatalog(Recipe recipe, PandoClient client) {
+        this.recipe = recipe;
+        Optional<MachinesStatus> status = client.status().machines();
+        machines = status.map(MachinesStatus::details).orElse(List.of());
+        candidates = machines.stream()
+                .filter(machine ->
+                        machine.kind().equals(recipe.kind) && !machine.state().equals(RETIRED))
+                .toList();
+        isUnknown = status.isPresent() && machines.isEmpty();
+    }
+
+    public boolean mayHave(String name) {
+        return isUnknown || candidates.stream().anyMatch(each -> each.name().equals(name));
+    }
+
+    /**
+     * Returns the name of the state machine to use.
+     *
+     * @param wanted the name that the user gave, or null for the only one of its kind
+     * @throws CommandException if there is no such state machine
+     */
+    public String choose(@Nullable String wanted) {
+        if (wanted != null) {
+            if (mayHave(wanted)) {
+                return wanted;
+            }
+            throw new CommandException(whyNot(wanted) + "; " + remedy());
+        }
+        if (candidates.size() == 1) {
+            return candidates.get(0).name();
+        }
+        if (isUnknown) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    "the member does not report the names of its state machines; give " + recipe.flag + " NAME");
+        }
+        throw candidates.isEmpty()
+                ? new CommandException("the cluster has no " + recipe.noun + "; " + remedy())
+                : new CommandException(
+                        ExitCode.USAGE, "the cluster has " + candidates.size() + " " + recipe.noun + "s; " + remedy());
+    }
+
+    private String whyNot(String wanted) {
+        return machines.stream()
+                .filter(machine -> machine.name().equals(wanted))
+                .findAny()
+                .map(machine -> "the state machine " + described(machine) + " is not a usable " + recipe.noun)
+                .orElse("the cluster has no " + recipe.noun + " '" + wanted + "'");
+    }
+
+    private String remedy() {
+        if (!candidates.isEmpty()) {
+            return "give " + recipe.flag + " with "
+                    + candidates.stream().map(each -> "'" + each.name() + "'").collect(Collectors.joining(" or "));
+        }
+        if (machines.isEmpty()) {
+            return "its log is raw, so use `pando append` and `pando tail`, or start a new cluster with " + recipe.flag
+                    + " NAME";
+        }
+        return "it runs " + machines.stream().map(RecipeCatalog::described).collect(Collectors.joining(", "))
+                + ". Register a " + recipe.noun + " on every member with " + recipe.className
+                + ".register (in the CLI, " + recipe.flag + " NAME)";
+    }
+
+    private static String described(MachineStatus machine) {
+        String kind = machine.kind().isEmpty() ? "no kind" : machine.kind();
+        return "'" + machine.name() + "' (" + (machine.state().equals(RETIRED) ? RETIRED : kind) + ")";
+    }
+}

@@ -1,0 +1,190 @@
+package dev.pando.cli.recipes;
+
+import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.ExitCode;
+import dev.pando.recipes.LockHandle;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jline.utils.Signals;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ties a child process to a lock, and handles this process's signals until it is closed. Other threads only queue
+ * events; the command's thread acts on them.
+ */
+final class LockSupervisor implements AutoCloseable {
+    /** Shells report death by a signal as this number plus the signal's. */
+    private static final int SIGNALLED = 128;
+
+    private static final int HIGHEST_SIGNAL = 64;
+
+    private static final long SCAN_INTERVAL_MS = 500;
+    private static final long EXIT_POLL_MS = 10;
+
+    /** How long descendants may outlive a child that a signal has ended. The lock is held meanwhile. */
+    private static final Duration STOP_GRACE = Duration.ofSeconds(5);
+
+    /** A lock is first granted for at most this long, whatever its lease. */
+    private static final Duration FIRST_LEASE = Duration.ofSeconds(5);
+
+    /** The signals, by their names, and the end of the child or the lock. The JVM reserves SIGQUIT and SIGUSR2. */
+    private enum Event {
+        HUP,
+        INT,
+        TERM,
+        USR1,
+        ENDED
+    }
+
+    /** The numbers of the signals that end the wait for the lock. */
+    private static final Map<Event, Integer> STOP_SIGNALS = Map.of(Event.HUP, 1, Event.INT, 2, Event.TERM, 15);
+
+    private final String name;
+
+    /** The time from SIGTERM to SIGKILL: half of the fifth of the lease that remains when a loss is reported. */
+    private final Duration lossGrace;
+
+    private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
+    private final Map<String, Object> formerHandlers = new HashMap<>();
+
+    // Guarded by this.
+    private @Nullable Thread waiter;
+    private int stopSignal;
+
+    LockSupervisor(String name, Duration lease) {
+        this.name = name;
+        this.lossGrace = (lease.compareTo(FIRST_LEASE) < 0 ? lease : FIRST_LEASE).dividedBy(10);
+    }
+
+    /** Starts to handle signals, and runs a wait that they interrupt. */
+    Optional<LockHandle> acquire(Supplier<Optional<LockHandle>> wait) {
+        setWaiter(Thread.currentThread());
+        try {
+            for (Event signal : List.of(Event.HUP, Event.INT, Event.TERM, Event.USR1)) {
+                formerHandlers.put(signal.name(), Signals.register(signal.name(), () -> onSignal(signal)));
+            }
+            return wait.get();
+        } finally {
+            setWaiter(null);
+            Thread.interrupted();
+        }
+    }
+
+    private synchronized void setWaiter(@Nullable Thread thread) {
+        waiter = thread;
+    }
+
+    private synchronized void onSignal(Event signal) {
+        if (waiter == null) {
+            events.add(signal);
+        } else if (STOP_SIGNALS.containsKey(signal)) {
+            stopSignal = STOP_SIGNALS.get(signal);
+            waiter.interrupt();
+        }
+    }
+
+    /** Returns the exit code after a signal has interrupted the wait. */
+    synchronized int signalExitCode() {
+        return SIGNALLED + stopSignal;
+    }
+
+    /**
+     * Runs the command, or waits for a signal if it is empty, and returns the exit code.
+     *
+     * @throws CommandException if the lock was lost
+     */
+    int supervise(LockHandle lock, List<String> command) throws IOException {
+        if (signalExitCode() > SIGNALLED) { // the signal arrived together with the lock
+            return signalExitCode();
+        }
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        Thread supervising = Thread.currentThread();
+        var unused = lock.lost().thenRun(() -> {
+            events.add(Event.ENDED);
+            if (!Thread.currentThread().equals(supervising)) {
+                ended.join(); // the handle releases the rest of the lease when this action returns
+            }
+        });
+        try {
+            int exitCode = command.isEmpty() || !lock.isHeld() ? awaitSignal(lock) : run(lock, command);
+            if (!lock.isHeld()) {
+                throw new CommandException(
+                        ExitCode.LOCK_LOST,
+                        "lost '" + name + "' (token " + lock.token() + ")"
+                                + (command.isEmpty() ? "" : ", so the command was ended")
+                                + ". Unless it was unlocked, check `pando status` or raise --ttl.");
+            }
+            return exitCode;
+        } finally {
+            ended.complete(true);
+        }
+    }
+
+    private int awaitSignal(LockHandle lock) {
+        Event event = null;
+        while (lock.isHeld() && (event == null || !STOP_SIGNALS.containsKey(event))) {
+            event = next(SCAN_INTERVAL_MS);
+        }
+        return ExitCode.OK.code();
+    }
+
+    private int run(LockHandle lock, List<String> command) throws IOException {
+        try (ProcessTree tree = new ProcessTree(command, Map.of("PANDO_LOCK_TOKEN", Long.toString(lock.token())))) {
+            Process child = tree.child();
+            var unused = child.onExit().thenRun(() -> events.add(Event.ENDED));
+            boolean isStopping = false;
+            while (child.isAlive() && lock.isHeld()) {
+                Event event = next(SCAN_INTERVAL_MS);
+                tree.scan();
+                if (event == Event.INT || event == Event.TERM) {
+                    isStopping = true;
+                    tree.signalAll(event.name());
+                } else if (event == Event.HUP || event == Event.USR1) { // often a request to reload
+                    tree.signalChild(event.name());
+                }
+            }
+            if (!lock.isHeld() || isStopping || isDeathBySignal(child.exitValue())) {
+                terminate(tree, lock);
+            } else {
+                tree.detach(); // the command may have started a service
+            }
+            return child.isAlive() ? ExitCode.LOCK_LOST.code() : child.exitValue();
+        }
+    }
+
+    private static boolean isDeathBySignal(int exitCode) {
+        return exitCode > SIGNALLED && exitCode <= SIGNALLED + HIGHEST_SIGNAL;
+    }
+
+    /** Gives the processes time to exit. Closing the tree kills those that remain. */
+    private void terminate(ProcessTree tree, LockHandle lock) {
+        long startNanos = System.nanoTime();
+        tree.scan();
+        tree.signalAll(Event.TERM.name());
+        while (tree.scan() && System.nanoTime() - startNanos < (lock.isHeld() ? STOP_GRACE : lossGrace).toNanos()) {
+            var unused = next(EXIT_POLL_MS);
+        }
+    }
+
+    private @Nullable Event next(long timeoutMs) {
+        try {
+            return events.poll(timeoutMs, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            return Event.TERM;
+        }
+    }
+
+    @Override
+    public void close() {
+        formerHandlers.forEach(Signals::unregister);
+    }
+}

@@ -1,0 +1,348 @@
+package dev.pando.cli.recipes;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.cli.options.DurationConverter;
+import dev.pando.cli.options.PathConverter;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.ParentCommand;
+import dev.pando.cli.support.Recipe;
+import dev.pando.cli.support.TerminalText;
+import dev.pando.recipes.QueueItem;
+import dev.pando.recipes.QueueStatus;
+import dev.pando.recipes.ReplicatedQueue;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The subcommands of {@code pando queue}. */
+public abstract class QueueCommand extends RecipeCommand {
+    @Option(
+            names = "--queue",
+            paramLabel = "NAME",
+            split = ",",
+            hideParamSyntax = true,
+            description = "The queue's name. Default: the cluster's only queue.")
+    private List<String> names = List.of();
+
+    private QueueCommand(CliContext environment) {
+        super(environment);
+    }
+
+    final ReplicatedQueue open() {
+        return ReplicatedQueue.of(client(), choose(Recipe.QUEUE, names));
+    }
+
+    static ObjectNode json(QueueItem item) {
+        ObjectNode line = Json.object().put("id", item.id()).put("takes", item.takes());
+        Json.putBytes(line, "value", item.bytes());
+        return line;
+    }
+
+    private static final class Lease {
+        @Option(
+                names = "--ttl",
+                paramLabel = "TIME",
+                converter = DurationConverter.class,
+                description = "The lease, after which the item returns to the queue. Default: 30s.")
+        private Duration ttl = Duration.ofSeconds(30);
+    }
+
+    private abstract static class OnTakenItem extends QueueCommand {
+        @Parameters(
+                paramLabel = "TOKEN",
+                preprocessor = RejectName.class,
+                description = "The token from `take`. Exit with 9 if its lease has ended.")
+        private long token;
+
+        OnTakenItem(CliContext environment) {
+            super(environment);
+        }
+
+        abstract boolean change(long token);
+
+        @Override
+        protected final void run() {
+            reportDone(change(token), ExitCode.CONFLICT, "no item is held under token " + token);
+        }
+    }
+
+    private abstract static class OnDeadLetter extends QueueCommand {
+        @Parameters(
+                paramLabel = "ID",
+                preprocessor = RejectName.class,
+                description = "The dead letter's id. Exit with 8 if there is none.")
+        private long id;
+
+        OnDeadLetter(CliContext environment) {
+            super(environment);
+        }
+
+        abstract boolean change(long id);
+
+        @Override
+        protected final void run() {
+            reportDone(change(id), ExitCode.NOT_FOUND, "there is no dead letter " + id);
+        }
+    }
+
+    @Command(
+            name = "queue",
+            synopsisSubcommandLabel = "COMMAND",
+            description = "Offers, takes and inspects the items of a work queue.")
+    public static final class Parent extends ParentCommand {
+        @Override
+        public List<Object> subcommands(CliContext environment) {
+            return List.of(
+                    new Offer(environment),
+                    new Take(environment),
+                    new Renew(environment),
+                    new Done(environment),
+                    new GiveBack(environment),
+                    new Status(environment),
+                    new Limit(environment),
+                    new DeadLetters(environment),
+                    new Requeue(environment),
+                    new Discard(environment));
+        }
+    }
+
+    @Command(
+            name = "offer",
+            description = {
+                "Adds an item and prints its id.",
+                "Write -- before a value that starts with - or @.",
+                "With --json: id."
+            })
+    private static final class Offer extends QueueCommand {
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "VALUE",
+                description = "The item. Default, or -: standard input, byte for byte.")
+        private String value = PathConverter.STANDARD_STREAM;
+
+        Offer(CliContext environment) {
+            super(environment);
+        }
+
+        @Override
+        protected void run() throws IOException {
+            ReplicatedQueue queue = open();
+            byte[] bytes = value.equals(PathConverter.STANDARD_STREAM)
+                    ? readValue(client().maxEntryBytes())
+                    : value.getBytes(StandardCharsets.UTF_8);
+            long id = queue.offer(bytes);
+            report(() -> Json.object().put("id", id), id);
+        }
+    }
+
+    @Command(
+            name = "take",
+            description = {
+                "Takes the first item for a lease, or exits with 8 if there is none.",
+                "Prints a line with the token, and then the item as `pando get` prints a value.",
+                "With --json: id, takes, value (valueBase64 if not UTF-8) and token."
+            })
+    private static final class Take extends QueueCommand {
+        @Mixin
+        private Lease lease = new Lease();
+
+        @Option(
+                names = "--wait",
+                paramLabel = "TIME",
+                converter = DurationConverter.class,
+                description = "How long to wait for an item. Default: 0.")
+        private Duration maxWait = Duration.ZERO;
+
+        @Option(names = "--raw", description = "Print no newline after the item.")
+        private boolean raw;
+
+        Take(CliContext environment) {
+            super(environment);
+        }
+
+        @Override
+        protected void run() {
+            QueueItem item = (maxWait.isZero() ? open().take(lease.ttl) : open().take(lease.ttl, maxWait))
+                    .orElseThrow(() -> new CommandException(ExitCode.NOT_FOUND, "no item is ready"));
+            report(() -> json(item).put("token", item.token()), item.token());
+            if (!json) {
+                environment.out().writeBytes(item.bytes());
+                environment.out().print(raw ? "" : "\n");
+            }
+        }
+    }
+
+    @Command(
+            name = "renew",
+            description = {"Restarts the lease of a taken item.", "With --json: done."})
+    private static final class Renew extends OnTakenItem {
+        @Mixin
+        private Lease lease = new Lease();
+
+        Renew(CliContext environment) {
+            super(environment);
+        }
+
+        @Override
+        boolean change(long token) {
+            return open().renew(token, lease.ttl);
+        }
+    }
+
+    @Command(
+            name = "done",
+            description = {"Removes a taken item permanently.", "With --json: done."})
+    private static final class Done extends OnTakenItem {
+        Done(CliContext environment) {
+            super(environment);
+        }
+
+        @Override
+        boolean change(long token) {
+            return open().done(token);
+        }
+    }
+
+    @Command(
+            name = "give-back",
+            description = {"Returns a taken item to the queue.", "With --json: done."})
+    private static final class GiveBack extends OnTakenItem {
+        @Option(
+                names = "--delay",
+                paramLabel = "TIME",
+                converter = DurationConverter.class,
+                description = "How long the item cannot be taken. Default: 0.")
+        private Duration delay = Duration.ZERO;
+
+        GiveBack(CliContext environment) {
+            super(environment);
+        }
+
+        @Override
+        boolean change(long token) {
+            return open().giveBack(token, delay);
+        }
+    }
+
+    @Command(
+            name = "status",
+            description = {
+                "Counts the items in each state.",
+                "With --json: ready, taken, delayed, deadLetters and deliveryLimit (0 for none)."
+            })
+    private static final class Status extends QueueCommand {
+
+        Status(CliContext environment) {
+            super(environment);
+        }
+
+        @Override
+        protected boolean isWrite() {
+            return false;
+        }
+
+        @Override
+        protected void run() {
+            QueueStatus status = open().status();
+            report(
+                    () -> Json.object()
+                            .put("ready", status.ready())
+                            .put("taken", status.taken())
+                            .put("delayed", status.delayed())
+                            .put("deadLetters", status.deadLetters())
+                            .put("deliveryLimit", status.deliveryLimit()),
+                    status.ready() + " ready, " + status.taken() + " taken, " + status.delayed() + " delayed, "
+                            + status.deadLetters() + " dead letter(s), "
+                            + (status.deliveryLimit() == 0
+                                    ? "no delivery limit"
+                                    : "delivery limit " + status.deliveryLimit()));
+        }
+    }
+
+    @Command(
+            name = "limit",
+            description = {
+                "Sets how often an item is delivered before it becomes a dead letter.",
+                "With --json: deliveryLimit."
+            })
+    private static final class Limit extends QueueCommand {
+        @Parameters(paramLabel = "N", preprocessor = RejectName.class, description = "The limit, or 0 for none.")
+        private int limit;
+
+        Limit(CliContext environment) {
+            super(environment);
+        }
+
+        @Override
+        protected void run() {
+            open().limitDeliveries(limit);
+            report(() -> Json.object().put("deliveryLimit", limit));
+        }
+    }
+
+    @Command(
+            name = "dead-letters",
+            description = {
+                "Lists the dead letters: id, deliveries and value, separated by tabs.",
+                "With --json: id, takes and value (valueBase64 if not UTF-8)."
+            })
+    private static final class DeadLetters extends QueueCommand {
+
+        DeadLetters(CliContext environment) {
+            super(environment);
+        }
+
+        @Override
+        protected boolean isWrite() {
+            return false;
+        }
+
+        @Override
+        protected void run() {
+            ReplicatedQueue queue = open();
+            List<QueueItem> page = queue.deadLetters(0, PAGE_SIZE);
+            while (!page.isEmpty() && !environment.out().checkError()) {
+                for (QueueItem item : page) {
+                    report(() -> json(item), item.id(), item.takes(), TerminalText.escapeControls(item.bytes()));
+                }
+                page = queue.deadLetters(page.get(page.size() - 1).id(), PAGE_SIZE);
+            }
+        }
+    }
+
+    @Command(
+            name = "requeue",
+            description = {"Returns a dead letter to the queue.", "With --json: done."})
+    private static final class Requeue extends OnDeadLetter {
+        Requeue(CliContext environment) {
+            super(environment);
+        }
+
+        @Override
+        boolean change(long id) {
+            return open().requeue(id);
+        }
+    }
+
+    @Command(
+            name = "discard",
+            description = {"Removes a dead letter permanently.", "With --json: done."})
+    private static final class Discard extends OnDeadLetter {
+        Discard(CliContext environment) {
+            super(environment);
+        }
+
+        @Override
+        boolean change(long id) {
+            return open().discard(id);
+        }
+    }
+}

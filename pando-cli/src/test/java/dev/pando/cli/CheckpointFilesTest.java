@@ -1,0 +1,265 @@
+package dev.pando.cli;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
+
+import dev.pando.Codec;
+import dev.pando.CommandContext;
+import dev.pando.FileStateMachine;
+import dev.pando.Host;
+import dev.pando.MachineType;
+import dev.pando.Member;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.cli.output.BackupFile;
+import dev.pando.cli.support.PandoFacade;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The commands on real data of a {@link FileStateMachine}, whose checkpoint holds "first" and whose log holds "second". */
+@Tag("slow")
+@Timeout(120)
+final class CheckpointFilesTest {
+    private static final MachineType<String, String> TYPE =
+            new MachineType<>("notes", Codec.strings(), Codec.strings());
+    private static final RaftOptions OPTIONS =
+            Raft.options().segmentBytes(64 << 10).machineInDirectory(TYPE, context -> new Notes(context.directory()));
+    private static final String ANY_PORT = "127.0.0.1:0";
+
+    private final Cli cli = new Cli(PandoFacade.PANDO);
+
+    @TempDir
+    private Path folder;
+
+    private Path data;
+    private Path backup;
+
+    /** Keeps each command in an immutable file. A query returns them all. */
+    private record Notes(Path directory) implements FileStateMachine<String, String> {
+        private List<Path> files() {
+            return Stream.iterate(0, i -> i + 1)
+                    .map(i -> directory.resolve("note-" + i))
+                    .takeWhile(Files::exists)
+                    .toList();
+        }
+
+        @Override
+        public String apply(CommandContext context, String note) {
+            try {
+                Files.writeString(directory.resolve("note-" + files().size()), note);
+                return note;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public String query(String unused) {
+            return files().stream().map(file -> contentOf(file.toFile())).collect(Collectors.joining(" "));
+        }
+
+        @Override
+        public Callable<Set<Path>> checkpoint(Path empty) throws IOException {
+            Set<Path> links = new HashSet<>();
+            for (Path file : files()) {
+                links.add(Files.createLink(empty.resolve(file.getFileName()), file));
+            }
+            return () -> links;
+        }
+    }
+
+    enum Damage {
+        CHANGED,
+        TRUNCATED,
+        MISSING;
+
+        void applyTo(Path file) throws IOException {
+            switch (this) {
+                case CHANGED -> Files.writeString(file, "FIRST");
+                case TRUNCATED -> Files.writeString(file, "fir");
+                case MISSING -> Files.delete(file);
+            }
+        }
+    }
+
+    @BeforeEach
+    void choosePaths() {
+        data = folder.resolve("data");
+        backup = folder.resolve("notes.backup");
+    }
+
+    private String run(int exitCode, Object... arguments) {
+        int code = cli.run(Stream.of(arguments).map(String::valueOf).toArray(String[]::new));
+        String output = cli.out() + cli.err();
+
+        assertThat(code).as(output).isEqualTo(exitCode);
+        return output;
+    }
+
+    private Member startMember() {
+        Member member = OPTIONS.dataDir(data).start(ANY_PORT);
+        member.machine(TYPE).submit("first");
+        run(0, "compact", "--via", member.self().address());
+        member.machine(TYPE).submit("second");
+        return member;
+    }
+
+    private Host openHost() {
+        return Raft.options().dataDir(data).host(ANY_PORT, group -> OPTIONS);
+    }
+
+    private Host startHost() {
+        Host host = openHost();
+        Member member = host.start("a");
+        member.machine(TYPE).submit("first");
+        run(0, "compact", "--via", host.address(), "--group", "a");
+        member.machine(TYPE).submit("second");
+        return host;
+    }
+
+    private Path checkpointFile() throws IOException {
+        try (Stream<Path> paths = Files.walk(data)) {
+            return paths.filter(path -> path.toString().endsWith(".file"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    private static void assertHasBothNotes(Member member) {
+        try (member) {
+            assertThat(member.machine(TYPE).read("")).isEqualTo("first second");
+        }
+    }
+
+    @Test
+    void intactDataIsVerifiedDumpedRepairedAndRecovered() throws IOException {
+        startMember().close();
+        Path leftover = Files.writeString(checkpointFile().resolveSibling("0123.file"), "unlisted");
+
+        assertThat(run(0, "verify", data)).contains("note-0");
+        assertThat(run(0, "dump", data)).contains("second");
+        assertThat(run(0, "repair", data)).contains("deleted: " + leftover);
+        run(0, "recover", "--data", data, "--yes");
+
+        assertThat(leftover).doesNotExist();
+        assertHasBothNotes(OPTIONS.dataDir(data).resume(ANY_PORT));
+        assertHasBothNotes(
+                OPTIONS.dataDir(folder.resolve("data.before-recovery")).resume(ANY_PORT));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void damagedFileIsNamedAndNeitherRepairedNorRecovered(Damage damage) throws IOException {
+        startMember().close();
+        damage.applyTo(checkpointFile());
+
+        assertThat(run(1, "verify", data)).contains("'note-0'").doesNotContain("predecessor");
+        assertThat(run(0, "dump", data)).contains("second");
+        assertThat(run(1, "repair", data)).contains("'note-0'");
+        assertThat(run(1, "recover", "--data", data, "--yes")).contains("'note-0'");
+    }
+
+    @Test
+    void backupEmbedsTheFilesAndDetectsTheirCorruption() throws IOException {
+        try (Member member = startMember()) {
+            run(0, "backup", "--via", member.self().address(), backup);
+        }
+
+        run(0, "verify", backup);
+        assertHasBothNotes(OPTIONS.dataDir(folder.resolve("restored")).restore(ANY_PORT, backup));
+        assertThat(run(
+                        1,
+                        "start",
+                        "--data",
+                        folder.resolve("other"),
+                        "--listen",
+                        ANY_PORT,
+                        "--exit-with-stdin",
+                        "--restore",
+                        backup))
+                .contains("notes");
+
+        Files.writeString(backup, Files.readString(backup, ISO_8859_1).replace("first", "FIRST"), ISO_8859_1);
+        run(1, "verify", backup);
+    }
+
+    @Test
+    void backupOfACorruptFileFails() throws IOException {
+        try (Member member = startMember()) {
+            Damage.CHANGED.applyTo(checkpointFile());
+
+            assertThat(run(
+                            4,
+                            "backup",
+                            "--timeout",
+                            "1s",
+                            "--via",
+                            member.self().address(),
+                            backup))
+                    .contains("corrupt");
+            assertThat(backup).doesNotExist();
+        }
+    }
+
+    @Test
+    void hostedGroupIsBackedUpRestoredAndRecovered() {
+        Path backups = folder.resolve("backups");
+        try (Host host = startHost()) {
+            run(0, "groups", "backup", "a", "--via", host.address(), "--to", backups);
+            run(0, "verify", backups);
+            run(
+                    0,
+                    "groups",
+                    "restore",
+                    "b",
+                    "--via",
+                    host.address(),
+                    "--from",
+                    BackupFile.of(backups, "a"),
+                    "--replicas",
+                    1,
+                    "--advance-index",
+                    1000);
+        }
+
+        run(0, "verify", data);
+        run(0, "repair", data, "--group", "a");
+        run(0, "recover", "--data", data, "--group", "a", "--yes");
+
+        try (Host host = openHost()) {
+            assertHasBothNotes(host.member("a").orElseThrow());
+            assertHasBothNotes(host.member("b").orElseThrow());
+        }
+    }
+
+    @Test
+    void missingFileOfAHostedGroupIsNamed() throws IOException {
+        startHost().close();
+        Damage.MISSING.applyTo(checkpointFile());
+
+        assertThat(run(1, "verify", data)).contains("'note-0'").doesNotContain("predecessor");
+        assertThat(run(1, "repair", data, "--group", "a")).contains("'note-0'");
+        assertThat(run(1, "recover", "--data", data, "--group", "a", "--yes")).contains("'note-0'");
+    }
+
+    @Test
+    void versionNamesTheSnapshotFormatWithFiles() {
+        assertThat(run(0, "version")).contains("snapshot 2");
+    }
+}

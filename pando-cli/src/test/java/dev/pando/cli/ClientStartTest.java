@@ -1,0 +1,62 @@
+package dev.pando.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Guards the start-up time of client commands, which is mostly class loading. */
+final class ClientStartTest {
+    private static final String SERVER_CLASSES =
+            "dev\\.pando\\.(runtime|http|fleet|micrometer|testkit|sim|storage\\.[a-z]+|cli\\.(member|lab|groups|certs))\\..*"
+                    + "|.*\\.(RaftCore|RaftOptions|MapMachine)|(org\\.eclipse|org\\.bouncycastle|io\\.micrometer)\\..*";
+
+    @Test
+    @Tag("slow")
+    @Timeout(120)
+    void getWithAMembersSettingsLoadsNoServerClassOrOtherCommand(@TempDir Path dir) throws Exception {
+        try (MemberInProcess member = MemberInProcess.run("start", dir.resolve("data"), "--map", "m")) {
+            Path config = Files.writeString(dir.resolve("conf"), "map = m\nhttp = :0\npeers = " + member.address());
+            ProcessBuilder builder = new ProcessBuilder(
+                    System.getProperty("java.home") + "/bin/java",
+                    "-XX:TieredStopAtLevel=1",
+                    "-Xlog:class+load::none",
+                    Main.class.getName(),
+                    "--log-level=warn",
+                    "get",
+                    "key");
+            builder.environment()
+                    .putAll(Map.of(
+                            "CLASSPATH",
+                            System.getProperty("java.class.path"),
+                            "PANDO_CONFIG",
+                            config.toString(),
+                            "PANDO_SERVICE_PORT",
+                            "1"));
+            Process get = builder.redirectErrorStream(true).start();
+            List<String> loaded =
+                    get.inputReader().lines().map(line -> line.split(" ", 2)[0]).toList();
+
+            assertThat(get.waitFor()).isEqualTo(8);
+            assertThat(loaded).filteredOn(name -> name.matches(SERVER_CLASSES)).isEmpty();
+            assertThat(loaded)
+                    .filteredOn(name -> name.matches(".*\\.(Get|Put|Status)Command|.*\\.(ObjectMapper|LoggerContext)"))
+                    .containsExactly("dev.pando.cli.map.GetCommand");
+        }
+    }
+
+    @Test
+    void onlyTheNamedSubcommandIsBuilt() {
+        String[] words = {"--verbose", "--log-format", "json", "queue", "take"};
+
+        assertThat(Commands.neededBy(words, new Cli(new FakeCluster()).environment()))
+                .flatExtracting(command -> command.getSubcommands().keySet())
+                .containsExactly("take");
+    }
+}

@@ -1,0 +1,159 @@
+package dev.pando.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.PandoClient;
+import dev.pando.cli.support.PandoFacade;
+import dev.pando.recipes.ReplicatedLock;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code pando lock} as a real process. Its output ends only when all descendants have closed the pipe. */
+@Tag("slow")
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class LockProcessTest {
+    /** Ignores SIGTERM, as its child does. */
+    private static final String STUBBORN = "trap '' TERM; sleep 200 & echo $PANDO_LOCK_TOKEN; wait";
+
+    private static MemberInProcess member;
+
+    private final Cli cli = new Cli(PandoFacade.PANDO).variable("PANDO_VIA", member.address());
+    private Process pando;
+    private BufferedReader output;
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws Exception {
+        member = MemberInProcess.run("start", data, "--locks", "l");
+    }
+
+    @AfterAll
+    static void stop() {
+        member.close();
+    }
+
+    @AfterEach
+    void kill() {
+        pando.descendants().forEach(ProcessHandle::destroyForcibly);
+        pando.destroyForcibly();
+    }
+
+    /** @param words the arguments in shell syntax, in which {@code $1} is the script */
+    private void lock(String words, String script) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(
+                "sh",
+                "-c",
+                "exec \"$0\" -XX:TieredStopAtLevel=1 dev.pando.cli.Main lock --log-level off " + words,
+                System.getProperty("java.home") + "/bin/java",
+                script);
+        builder.environment().keySet().removeIf(name -> name.matches(".*JAVA.*_OPTIONS"));
+        builder.environment()
+                .putAll(Map.of(
+                        "CLASSPATH",
+                        System.getProperty("java.class.path"),
+                        "PANDO_VIA",
+                        member.address(),
+                        "PANDO_LOCK_TOKEN",
+                        "outer",
+                        "LC_ALL",
+                        "C"));
+        // Java closes a process's own pipe when the process exits.
+        List<Process> pipeline =
+                ProcessBuilder.startPipeline(List.of(builder.redirectErrorStream(true), new ProcessBuilder("cat")));
+        pando = pipeline.get(0);
+        output = pipeline.get(1).inputReader(StandardCharsets.ISO_8859_1);
+    }
+
+    @Test
+    void passesTheTokenArgumentsStreamsAndExitCode() throws Exception {
+        lock(
+                "a -- sh -c \"$1\" sh --help --json @pom.xml @@ -- '' '${sys:user.dir}' \"$(printf '\\303\\251\\377')\"",
+                "echo $PANDO_LOCK_TOKEN; printf '%s|' \"$@\"; cat >&2; exit 42");
+        pando.outputWriter().append("input").close();
+
+        assertThat(output.readLine()).matches("\\d+");
+        assertThat(output.lines()).containsExactly("--help|--json|@pom.xml|@@|--||${sys:user.dir}|Ã©ÿ|input");
+        assertThat(pando.waitFor()).isEqualTo(42);
+        assertThat(cli.run("elect", "a")).isEqualTo(8);
+    }
+
+    @Test
+    void missingProgramExitsWith127() throws Exception {
+        lock("missing -- ./missing", "");
+
+        assertThat(pando.waitFor()).isEqualTo(127);
+    }
+
+    @Test
+    void forwardsSignalsAndHoldsTheLockUntilTheChildExits() throws Exception {
+        lock(
+                "b -- sh -c \"$1\"",
+                "trap 'echo usr1' USR1; trap 'echo term; read x; exit 7' TERM; sleep 200 & kill -USR1 $PPID; wait; wait");
+        assertThat(output.readLine()).isEqualTo("usr1");
+
+        pando.toHandle().destroy();
+        assertThat(output.readLine()).isEqualTo("term");
+        assertThat(cli.run("elect", "b")).isZero();
+        pando.getOutputStream().close();
+
+        assertThat(output.lines()).isEmpty();
+        assertThat(pando.waitFor()).isEqualTo(7);
+        assertThat(cli.run("elect", "b")).isEqualTo(8);
+    }
+
+    @Test
+    void losingTheLockKillsDescendantsThatIgnoreSigterm() throws Exception {
+        lock("c --ttl 5s -- sh -c \"$1\"", STUBBORN);
+
+        assertThat(cli.run("unlock", "c", output.readLine())).isZero();
+
+        assertThat(output.lines()).singleElement().asString().contains("lost 'c'");
+        assertThat(pando.waitFor()).isEqualTo(11);
+    }
+
+    @Test
+    void failingCommandLeavesItsBackgroundProcessesRunning() throws Exception {
+        lock("f -- sh -c \"$1\"", "(while kill -0 $PPID 2>/dev/null; do sleep 0.1; done; echo survived) & exit 255");
+
+        assertThat(pando.waitFor()).isEqualTo(255);
+        assertThat(output.lines()).containsExactly("survived");
+    }
+
+    @Test
+    void killingPandoKillsTheDescendants() throws Exception {
+        lock("d -- sh -c \"$1\"", "trap 'kill -KILL $PPID' USR1; sleep 200 & kill -USR1 $PPID; wait; wait");
+
+        assertThat(output.lines()).isEmpty();
+        assertThat(pando.waitFor()).isEqualTo(137);
+    }
+
+    @Test
+    void signalWhileWaitingRunsNothing() throws Exception {
+        try (PandoClient client = PandoClient.connect(member.address())) {
+            ReplicatedLock locks = ReplicatedLock.of(client, "l");
+            locks.tryLock("e", "test", Duration.ofHours(1));
+            lock("e -- echo ran", "");
+            while (pando.isAlive() && locks.list("e", null, 1).get(0).waiting() == 0) {
+                pando.waitFor(20, TimeUnit.MILLISECONDS);
+            }
+
+            pando.toHandle().destroy();
+
+            assertThat(output.lines()).isEmpty();
+            assertThat(pando.waitFor()).isEqualTo(143);
+            assertThat(locks.list("e", null, 1).get(0).waiting()).isZero();
+        }
+    }
+}

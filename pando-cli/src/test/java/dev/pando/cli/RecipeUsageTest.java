@@ -1,0 +1,106 @@
+package dev.pando.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.cli.support.PandoFacade;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Mistakes on the command lines of locks, elections, queues and counters. */
+@Tag("slow")
+@Timeout(60)
+final class RecipeUsageTest {
+    private static MemberInProcess member;
+
+    private final Cli cli = new Cli(PandoFacade.PANDO).variable("PANDO_VIA", member.address());
+
+    @TempDir
+    Path dir;
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws Exception {
+        member = MemberInProcess.run("start", data, "--locks=l", "--queue=jobs", "--counter=ids");
+    }
+
+    @AfterAll
+    static void stop() {
+        member.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            lock n true hello --verbose --json | write -- before the command
+            lock n true -h                     | write -- before the command
+            lock n true -l                     | write -- before the command
+            lock n true --help -- x            | write -- before the command
+            elect n me true -h                 | write -- before the command
+            lock -- true                       | missing NAME before --
+            elect n -- true x                  | missing CANDIDATE before --
+            elect -- true x                    | missing NAME and CANDIDATE before --
+            lock n --                          | missing COMMAND after --
+            queue offer jobs x                 | --queue NAME
+            queue done jobs 42                 | --queue NAME
+            counter get ids                    | --counter NAME
+            counter add ids 5                  | --counter NAME
+            """)
+    void usageErrorNamesTheRemedy(String line, String remedy) {
+        assertThat(cli.run(line.split(" "))).isEqualTo(2);
+        assertThat(cli.err()).hasLineCount(1).contains(remedy);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lock n --wait 1m --", "elect n me --", "lock -- -n --"})
+    void commandKeepsItsOptions(String start) {
+        assertThat(cli.run((start + " test --json = --json").split(" ")))
+                .as(cli.err())
+                .isZero();
+        assertThat(cli.out()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lock --help", "lock n --help", "elect n me -h"})
+    void helpListsTheExitCodesOfACommandThatCannotStart(String line) {
+        assertThat(cli.run(line.split(" "))).isZero();
+        assertThat(cli.out()).contains("Usage:", " 126 ", " 127 ");
+    }
+
+    @Test
+    void offeringAnArgumentFileSuggestsStandardInput() throws IOException {
+        Path file = Files.writeString(dir.resolve("item"), "two words");
+        assertThat(cli.run("queue", "offer", "@" + file)).isEqualTo(2);
+        assertThat(cli.err()).contains("`pando queue offer < " + file + "`").doesNotContain("pando put");
+    }
+
+    @Test
+    void joinWithoutTheRecipesNamesTheirFlags() {
+        assertThat(cli.run("join", "--election-timeout=200ms", "--listen=127.0.0.1:0", "--data=" + dir))
+                .isEqualTo(1);
+        assertThat(cli.err()).contains("--locks l)", "--queue jobs)", "--counter ids)");
+    }
+
+    @Test
+    void joiningARawLogNamesTheFlagsToRemove(@TempDir Path data) throws Exception {
+        try (MemberInProcess raw = MemberInProcess.run("start", data)) {
+            cli.variable("PANDO_VIA", raw.address());
+            assertThat(cli.run(
+                            "join",
+                            "--election-timeout=200ms",
+                            "--listen=127.0.0.1:0",
+                            "--data=" + dir,
+                            "--locks=l",
+                            "--queue=a,b"))
+                    .isEqualTo(1);
+            assertThat(cli.err()).contains("(in the CLI, without --locks and --queue)");
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package dev.pando.http;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.Consistency;
+import dev.pando.recipes.NumberedRequest;
+import dev.pando.recipes.ReplicatedCounter;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The {@code /counters} endpoints. */
+final class CounterEndpoints {
+    private final ServerContext service;
+    private final NamedRecipes<ReplicatedCounter> counters;
+
+    CounterEndpoints(ServerContext service) {
+        this.service = service;
+        this.counters = new NamedRecipes<>(
+                service, "counter", service.recipes().counters(), ReplicatedCounter::of, NumberedRequest::counter);
+    }
+
+    List<Route> routes() {
+        return List.of(
+                Route.guarded("GET", "/counters", exchange -> counters.list(exchange, this::read), "consistency"),
+                Route.guarded("GET", "/counters/{name}", exchange -> counters.get(exchange, this::read), "consistency"),
+                RequestFields.post("/counters/{name}/add", this::add, "delta"),
+                RequestFields.post("/counters/{name}/compare-and-set", this::compareAndSet, "expected", "value"));
+    }
+
+    private CompletableFuture<ObjectNode> read(String name, ReplicatedCounter counter, Consistency consistency) {
+        return service.within(counter.getAsync(consistency)).thenApply(value -> json(name, value));
+    }
+
+    private void add(Exchange exchange, RequestFields fields) {
+        exchange.then(
+                counters.write(exchange, counter -> counter.addAsync(fields.number("delta"))),
+                value -> exchange.respond(json(exchange.parameter(), value)));
+    }
+
+    private void compareAndSet(Exchange exchange, RequestFields fields) {
+        long expected = fields.number("expected");
+        exchange.confirm(
+                counters.write(exchange, counter -> counter.compareAndSetAsync(expected, fields.number("value"))),
+                () -> new ProblemException(
+                        Problem.VALUE_MISMATCH, "The counter's value is not " + expected + ", so it was not changed."));
+    }
+
+    /** JavaScript rounds numbers beyond 53 bits, so the value is also sent as text. */
+    private static ObjectNode json(String name, long value) {
+        return Json.object().put("name", name).put("value", value).put("valueText", Long.toString(value));
+    }
+}

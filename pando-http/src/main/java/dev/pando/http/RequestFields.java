@@ -1,0 +1,55 @@
+package dev.pando.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+
+/** The fields of a JSON request body. Each accessor throws {@link ProblemException} for a missing or invalid value. */
+record RequestFields(ObjectNode body) {
+    /** A write whose arguments are the fields of its body. */
+    @FunctionalInterface
+    interface Action {
+        void run(Exchange exchange, RequestFields fields);
+    }
+
+    /** Returns a POST route whose body may have only the given fields. */
+    static Route post(String path, Action action, String... allowed) {
+        return Route.guarded(
+                "POST",
+                path,
+                exchange -> exchange.then(
+                        exchange.jsonBody(allowed), body -> action.run(exchange, new RequestFields(body))));
+    }
+
+    String text(String name) {
+        if (!required(name).isTextual()) {
+            throw ProblemException.invalid("'" + name + "' must be a string.");
+        }
+        return body.path(name).asText();
+    }
+
+    /** Also accepts the digits as a string, for languages whose numbers have fewer than 64 bits. */
+    long number(String name, long min, long max) {
+        JsonNode value = required(name);
+        return Exchange.number("'" + name + "'", value.isTextual() ? value.asText() : value.toString(), min, max);
+    }
+
+    long number(String name) {
+        return number(name, Long.MIN_VALUE, Long.MAX_VALUE);
+    }
+
+    Duration duration(String name, long minMs) {
+        return Duration.ofMillis(number(name, minMs, Long.MAX_VALUE));
+    }
+
+    Duration durationOrZero(String name) {
+        return body.hasNonNull(name) ? duration(name, 0) : Duration.ZERO;
+    }
+
+    private JsonNode required(String name) {
+        if (!body.has(name)) {
+            throw ProblemException.invalid("The request body needs the field '" + name + "'.");
+        }
+        return body.path(name);
+    }
+}

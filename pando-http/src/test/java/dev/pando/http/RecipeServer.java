@@ -1,0 +1,69 @@
+package dev.pando.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pando.Listener;
+import dev.pando.Member;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.recipes.LockStatus;
+import dev.pando.recipes.ReplicatedCounter;
+import dev.pando.recipes.ReplicatedLock;
+import dev.pando.recipes.ReplicatedQueue;
+import java.io.IOException;
+import java.net.Socket;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** A member that serves the lock table {@code locks}, the queue {@code jobs} and the counter {@code visits}. */
+final class RecipeServer implements AutoCloseable {
+    static final HttpOptions OPTIONS =
+            HttpServer.options().locks("locks").queues(List.of("jobs")).counters(List.of("visits"));
+
+    final Member member;
+    final HttpServer server;
+    final Client client;
+    final ReplicatedLock locks;
+    final ReplicatedQueue jobs;
+
+    RecipeServer(HttpOptions options) {
+        ServedMap map = new ServedMap("settings");
+        member = map.register(register(Raft.options().ephemeral())).start(":0");
+        server = options.map(map).start(member, ":0");
+        client = new Client(server);
+        locks = ReplicatedLock.of(member, "locks");
+        jobs = ReplicatedQueue.of(member, "jobs");
+    }
+
+    static RaftOptions register(RaftOptions options) {
+        return ReplicatedCounter.register(
+                ReplicatedQueue.register(ReplicatedLock.register(options, "locks"), "jobs"), "visits");
+    }
+
+    /** Sends a request without waiting for its response. */
+    static void send(Socket socket, String path, String json) throws IOException {
+        String head = "POST " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
+                + "Content-Type: application/json\r\nContent-Length: " + json.length() + "\r\n\r\n";
+        socket.getOutputStream().write((head + json).getBytes(UTF_8));
+    }
+
+    void awaitWaiters(int count) {
+        await(() ->
+                locks.list("", null, 100).stream().mapToInt(LockStatus::waiting).sum() == count);
+    }
+
+    /** Waits for a condition on the replicated state, which is checked after each commit. */
+    void await(BooleanSupplier condition) {
+        try (Listener commits = member.log().listen(1)) {
+            while (!condition.getAsBoolean()) {
+                commits.next();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        server.close();
+        member.close();
+    }
+}

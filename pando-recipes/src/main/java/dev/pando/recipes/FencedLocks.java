@@ -1,0 +1,104 @@
+package dev.pando.recipes;
+
+import dev.pando.ClosedException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Provides the locks of a {@link ReplicatedLock} as {@link FencedLock}s. Share one instance within a process: a thread
+ * reenters a lock only through the instance that it locked it with. Only locks that are held or awaited take memory.
+ * This class is thread-safe.
+ *
+ * @apiNote Application API.
+ * @since 0.3
+ */
+public final class FencedLocks implements AutoCloseable {
+    private final ReplicatedLock locks;
+    private final String owner;
+    private final Duration lease;
+    private final Map<Key, Hold> holds = new ConcurrentHashMap<>();
+
+    /** Held while a request is sent and listed, so that {@link #close} misses none. Guards {@link #isClosed}. */
+    private final Object requests = new Object();
+
+    private boolean isClosed;
+
+    private record Key(String name, Thread thread) {}
+
+    /** One thread's use of one lock, from its request until its last unlock. */
+    static final class Hold {
+        final LockAcquisition acquisition;
+
+        /** The number of unlocks that the thread owes. Only that thread uses it. */
+        long count;
+
+        private Hold(LockAcquisition acquisition) {
+            this.acquisition = acquisition;
+        }
+
+        LockHandle handle() {
+            return acquisition.result().join().orElseThrow();
+        }
+    }
+
+    private FencedLocks(ReplicatedLock locks, String owner, Duration lease) {
+        this.locks = Arguments.required(locks, "locks");
+        this.owner = Arguments.text(owner, "owner");
+        this.lease = Duration.ofMillis(Durations.toMs(lease, "lease", LeaseRenewer.MIN_LEASE_MS));
+    }
+
+    /** Creates an instance that passes this owner and lease to {@link ReplicatedLock#acquire}. */
+    public static FencedLocks of(ReplicatedLock locks, String owner, Duration lease) {
+        return new FencedLocks(locks, owner, lease);
+    }
+
+    /** Returns a lock without acquiring it. All results for one name are interchangeable. */
+    public FencedLock get(String name) {
+        return new FencedLock(this, Arguments.text(name, "name"));
+    }
+
+    /** Returns the current thread's hold, or null. */
+    @Nullable Hold find(String name) {
+        return holds.get(new Key(name, Thread.currentThread()));
+    }
+
+    /** Requests a lock for the current thread, which must call {@link #end} eventually. */
+    Hold begin(String name, Duration timeout) {
+        synchronized (requests) {
+            if (isClosed) {
+                throw closed(name);
+            }
+            Hold hold = new Hold(locks.acquisition(name, owner, lease, timeout, new DaemonTimer("pando-lock " + name)));
+            holds.put(new Key(name, Thread.currentThread()), hold);
+            return hold;
+        }
+    }
+
+    void end(String name) {
+        holds.remove(new Key(name, Thread.currentThread()));
+    }
+
+    private static ClosedException closed(String name) {
+        return new ClosedException("The lock '" + name + "' was not acquired, because its FencedLocks is closed.");
+    }
+
+    /**
+     * Reports all held locks as {@linkplain FencedLock#lost lost}, releases them, and waits up to 5 s for the cluster to
+     * confirm that. Waiting and later callers get a {@link ClosedException}. Call this method before closing the member
+     * or client. It is idempotent.
+     */
+    @Override
+    public void close() {
+        synchronized (requests) {
+            isClosed = true;
+        }
+        Map<Key, Hold> open = new LinkedHashMap<>(holds);
+        // Waiters go first, so that none of them receives a lock that is released here.
+        open.forEach((key, hold) -> hold.acquisition.result().completeExceptionally(closed(key.name)));
+        open.forEach((key, hold) -> hold.acquisition.revoke(closed(key.name)));
+        open.values().forEach(hold -> hold.acquisition.awaitRelease());
+    }
+}

@@ -1,0 +1,33 @@
+package dev.pando.recipes;
+
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * A held lock and the callers that wait for it.
+ *
+ * @param waiting the number of callers in line
+ * @param waiters the owners of the first of them, in the order in which they will be served. At most 100, and fewer
+ *     if their labels are very long
+ * @apiNote Application API.
+ * @since 0.3
+ */
+public record LockStatus(String name, LockHolder holder, int waiting, List<String> waiters) {
+    public LockStatus {
+        waiters = List.copyOf(waiters);
+    }
+
+    void write(DataOutput out) throws IOException {
+        Wire.writeText(out, name);
+        LockHolder.FORMAT.write(holder, out);
+        out.writeInt(waiting);
+        Wire.writeList(out, waiters, (owner, target) -> Wire.writeText(target, owner));
+    }
+
+    static LockStatus read(DataInput in) throws IOException {
+        return new LockStatus(
+                Wire.readText(in), LockHolder.FORMAT.read(in), in.readInt(), Wire.readList(in, Wire::readText));
+    }
+}

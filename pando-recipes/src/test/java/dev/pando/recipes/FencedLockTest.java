@@ -1,0 +1,255 @@
+package dev.pando.recipes;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.ClosedException;
+import dev.pando.Machine;
+import dev.pando.Member;
+import dev.pando.PandoClient;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The {@link Lock} contract, with real threads and a real member. */
+@Timeout(60)
+@SuppressWarnings("LockNotBeforeTry") // closing the member ends all locks
+final class FencedLockTest {
+    private static final Duration LONG = Duration.ofMinutes(10);
+
+    private final Member member =
+            ReplicatedLock.register(Raft.options().ephemeral(), "locks").start("127.0.0.1:0");
+    private final ReplicatedLock table = ReplicatedLock.of(member, "locks");
+
+    /** Gains a permit whenever a caller has joined a line. */
+    private final Semaphore waiters = new Semaphore(0);
+
+    /** While incomplete, withholds the responses to new commands. */
+    private volatile CompletableFuture<?> responses = completedFuture(null);
+
+    /** Runs once, on the thread that makes the next request. */
+    private final AtomicReference<Runnable> duringRequest = new AtomicReference<>(() -> {});
+
+    private final FencedLocks locks = locks(LONG);
+    private final FencedLock lock = locks.get("l");
+
+    private record Caller<T>(Thread thread, Future<T> result) {}
+
+    @SuppressWarnings("unchecked")
+    private FencedLocks locks(Duration lease) {
+        Machine<?, ?> real = member.machine(ReplicatedLock.type("locks")).withReserve();
+        Object observed = Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Machine.class}, (proxy, method, arguments) -> {
+                    Object result = method.invoke(real, arguments);
+                    if (method.getName().equals("submitAsync")) {
+                        duringRequest.getAndSet(() -> {}).run();
+                    }
+                    waiters.release(method.getName().equals("awaitAsync") ? 1 : 0);
+                    return switch (method.getName()) {
+                        case "withReserve" -> proxy;
+                        case "submitAsync" ->
+                            ((CompletableFuture<?>) result).thenCombine(responses, (response, open) -> response);
+                        default -> result;
+                    };
+                });
+        return FencedLocks.of(new ReplicatedLock((Machine<LockCommand, LockCommand.Result>) observed), "me", lease);
+    }
+
+    private static <T> Caller<T> start(Callable<T> call) {
+        FutureTask<T> result = new FutureTask<>(call);
+        Thread thread = new Thread(result);
+        thread.start();
+        return new Caller<>(thread, result);
+    }
+
+    private <T> Caller<T> startWaiter(Callable<T> call) throws InterruptedException {
+        Caller<T> caller = start(call);
+        waiters.acquire();
+        return caller;
+    }
+
+    @AfterEach
+    void close() {
+        responses.complete(null);
+        locks.close();
+        member.close();
+    }
+
+    @Test
+    void reentryKeepsTheTokenAndTheLastUnlockReleases() throws Exception {
+        lock.lock();
+        long token = table.holder("l").orElseThrow().token();
+        locks.get("l").lockInterruptibly();
+        assertThat(lock.tryLock()).isTrue();
+        for (int i = 0; i < 3; i++) {
+            assertThat(lock.token()).isEqualTo(token);
+            lock.unlock();
+        }
+        assertThat(table.holder("l")).isEmpty();
+        assertThat(locks).extracting("holds").isEqualTo(Map.of());
+        assertThat(lock.tryLock(-1, TimeUnit.DAYS)).isTrue();
+        assertThat(lock.token()).isGreaterThan(token);
+    }
+
+    @Test
+    void anotherThreadCanNeitherLockNorUnlock() throws Exception {
+        lock.lock();
+        Caller<List<Boolean>> other = start(() -> {
+            assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
+            assertThatThrownBy(lock::token).isInstanceOf(IllegalMonitorStateException.class);
+            return List.of(lock.tryLock(), lock.tryLock(20, TimeUnit.MILLISECONDS), lock.isHeldByCurrentThread());
+        });
+        assertThat(other.result.get()).containsOnly(false);
+        lock.unlock();
+        assertThat(locks).extracting("holds").isEqualTo(Map.of());
+    }
+
+    @Test
+    void onlyInterruptibleMethodsConsumeAPendingInterrupt() {
+        Thread.currentThread().interrupt();
+        lock.lock();
+        lock.unlock();
+        assertThat(lock.tryLock()).isTrue();
+        assertThatThrownBy(lock::lockInterruptibly).isInstanceOf(InterruptedException.class);
+        assertThat(Thread.interrupted()).isFalse();
+    }
+
+    @Test
+    void interruptedWaiterLeavesTheLineOnlyIfItIsInterruptible() throws Exception {
+        lock.lock();
+        Caller<Boolean> leaves = startWaiter(() -> {
+            assertThatThrownBy(lock::lockInterruptibly).isInstanceOf(InterruptedException.class);
+            return Thread.interrupted();
+        });
+        Caller<Boolean> stays = startWaiter(() -> {
+            lock.lock();
+            return Thread.interrupted() && lock.isHeldByCurrentThread();
+        });
+        Caller<Boolean> last = startWaiter(() -> lock.tryLock(Long.MAX_VALUE, TimeUnit.DAYS));
+        stays.thread.interrupt();
+        leaves.thread.interrupt();
+        assertThat(leaves.result.get()).isFalse();
+        lock.unlock();
+        assertThat(stays.result.get()).isTrue();
+        assertThat(last.result).isNotDone();
+    }
+
+    @Test
+    void holdersOnAMemberAndAClientSeeEachOthersWrites() throws Exception {
+        List<Long> tokens = new ArrayList<>();
+        try (PandoClient client = PandoClient.connect(List.of(member.self().address()));
+                FencedLocks remote = FencedLocks.of(ReplicatedLock.of(client, "locks"), "client", LONG)) {
+            List<Caller<?>> callers = new ArrayList<>();
+            for (FencedLock each : List.of(lock, lock, remote.get("l"), remote.get("l"))) {
+                callers.add(start(() -> {
+                    for (int i = 0; i < 10; i++) {
+                        each.lock();
+                        tokens.add(each.token());
+                        each.unlock();
+                    }
+                    return null;
+                }));
+            }
+            for (Caller<?> caller : callers) {
+                caller.result.get();
+            }
+        }
+        assertThat(tokens).hasSize(40).isSorted().doesNotHaveDuplicates();
+    }
+
+    @Test
+    void closeWaitsForARequestThatIsBeingSent() throws Exception {
+        FutureTask<Optional<LockHolder>> holderAfterClose = new FutureTask<>(() -> {
+            locks.close();
+            return table.holder("l");
+        });
+        Thread closer = new Thread(holderAfterClose);
+        duringRequest.set(() -> {
+            table.tryLock("other", "me", LONG); // takes effect after the request
+            closer.start();
+            while (closer.isAlive() && closer.getState() != Thread.State.BLOCKED) {
+                Thread.onSpinWait();
+            }
+        });
+
+        start(() -> lock.tryLock(1, TimeUnit.DAYS));
+
+        assertThat(holderAfterClose.get()).isEmpty();
+    }
+
+    @Test
+    void closeRevokesHoldersAndFailsWaiters() throws Exception {
+        lock.lock();
+        Future<Optional<LockHolder>> holderAtLoss = lock.lost().thenApply(lost -> table.holder("l"));
+        Caller<Boolean> waiter = startWaiter(() -> lock.tryLock(1, TimeUnit.DAYS));
+        locks.close();
+        assertThat(holderAtLoss.get()).isPresent();
+        assertThat(table.holder("l")).isEmpty();
+        assertThatThrownBy(waiter.result::get).hasCauseInstanceOf(ClosedException.class);
+        assertThatThrownBy(lock::unlock).hasMessageContaining("has lost the lock 'l'");
+        assertThatThrownBy(lock::lock).isInstanceOf(ClosedException.class);
+    }
+
+    @Test
+    @Tag("slow")
+    void unresponsiveClusterFailsTryLockAndReportsTheLossUntilTheLastUnlock() throws Exception {
+        try (FencedLocks brief = locks(Duration.ofSeconds(3))) {
+            FencedLock held = brief.get("held");
+            held.lock();
+            held.lock();
+            responses = new CompletableFuture<Void>();
+            assertThat(lock.tryLock()).isFalse();
+            held.lost().get();
+            assertThat(held.isHeldByCurrentThread()).isFalse();
+            for (Runnable call : List.<Runnable>of(held::token, held::lock, held::unlock, held::unlock)) {
+                assertThatThrownBy(call::run)
+                        .isInstanceOf(IllegalMonitorStateException.class)
+                        .hasMessageContaining("has lost the lock 'held'");
+            }
+            responses.complete(null);
+            assertThat(held.tryLock(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(table.holder("l")).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void failedTryLockKeepsNoThreadWhileThereIsNoQuorum(@TempDir Path dir) throws Exception {
+        RaftOptions options = ReplicatedLock.register(Raft.options().segmentBytes(64 << 10), "locks");
+        try (Member alone = options.dataDir(dir.resolve("1")).start("127.0.0.1:0")) {
+            options.dataDir(dir.resolve("2"))
+                    .join("127.0.0.1:0", alone.self().address())
+                    .close();
+            FencedLock unavailable = FencedLocks.of(ReplicatedLock.of(alone, "locks"), "test", LONG)
+                    .get("no quorum");
+
+            assertThat(unavailable.tryLock()).as("acquired").isFalse();
+
+            for (Thread thread : Thread.getAllStackTraces().keySet()) {
+                if (thread.getName().equals("pando-lock no quorum")) {
+                    thread.join(20_000);
+                    assertThat(thread.getState()).isEqualTo(Thread.State.TERMINATED);
+                }
+            }
+        }
+    }
+}

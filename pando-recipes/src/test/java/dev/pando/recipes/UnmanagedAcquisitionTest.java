@@ -1,0 +1,78 @@
+package dev.pando.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.Machine;
+import dev.pando.Member;
+import dev.pando.Raft;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Waiting for a lock on behalf of an external caller, with a real member. */
+@Timeout(60)
+final class UnmanagedAcquisitionTest {
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final Duration SHORT = Duration.ofMillis(100);
+
+    private static Member start(int maxLevel) {
+        return ReplicatedLock.register(Raft.options().ephemeral().maxProtocolLevel(maxLevel), "locks")
+                .start("127.0.0.1:0");
+    }
+
+    @Test
+    void atLevel2ARenewalStartsTheWholeLease() {
+        try (Member member = start(2)) {
+            ReplicatedLock locks = ReplicatedLock.of(member, "locks");
+            locks.tryLock("l", "ann", SHORT);
+
+            LockHolder bob =
+                    locks.acquireUnmanagedAsync("l", "bob", HOUR, HOUR).join().orElseThrow();
+
+            assertThat(bob.expiresAtMs()).isGreaterThan(HOUR.toMillis());
+            assertThat(locks.holder("l")).contains(bob);
+            assertThat(member.committedProtocolLevel()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void commitSlowerThanTheLeaseCostsNoWaiterItsPlace() {
+        try (Member member = start(3)) {
+            ReplicatedLock locks = ReplicatedLock.of(member, "locks");
+            CompletableFuture<Void> granted = new CompletableFuture<>();
+            CompletableFuture<Void> resumed = new CompletableFuture<>();
+            CompletableFuture<Optional<LockHolder>> ann =
+                    withDelayedDetach(member, granted, resumed).acquireUnmanagedAsync("l", "ann", SHORT, HOUR);
+            granted.join();
+            CompletableFuture<Optional<LockHolder>> bob = locks.acquireUnmanagedAsync("l", "bob", HOUR, HOUR);
+            locks.tryLock("clock", "test", SHORT);
+            locks.acquire("clock", "test", HOUR, HOUR).orElseThrow().close(); // that lease has ended
+
+            assertThat(locks.list("l", null, 1))
+                    .singleElement()
+                    .extracting(lock -> lock.holder().owner(), LockStatus::waiters)
+                    .containsExactly("ann", List.of("bob"));
+            resumed.complete(null);
+            assertThat(ann.join().orElseThrow().token())
+                    .isLessThan(bob.join().orElseThrow().token());
+        }
+    }
+
+    @SuppressWarnings("unchecked") // the proxy forwards to a handle of that type
+    private static ReplicatedLock withDelayedDetach(
+            Member member, CompletableFuture<Void> granted, CompletableFuture<Void> resumed) {
+        Machine<LockCommand, LockCommand.Result> real = member.machine(ReplicatedLock.type("locks"));
+        return new ReplicatedLock((Machine<LockCommand, LockCommand.Result>) Proxy.newProxyInstance(
+                Machine.class.getClassLoader(), new Class<?>[] {Machine.class}, (proxy, method, arguments) -> {
+                    if (arguments != null && arguments[0] instanceof LockCommand.Detach detach) {
+                        granted.complete(null);
+                        return resumed.thenCompose(done -> real.submitAsync(detach));
+                    }
+                    return method.getName().equals("withReserve") ? proxy : method.invoke(real, arguments);
+                }));
+    }
+}

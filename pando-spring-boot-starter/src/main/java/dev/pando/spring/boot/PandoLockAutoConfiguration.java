@@ -1,0 +1,101 @@
+package dev.pando.spring.boot;
+
+import dev.pando.Member;
+import dev.pando.Peer;
+import dev.pando.recipes.FencedLocks;
+import dev.pando.recipes.ReplicatedLock;
+import java.util.List;
+import java.util.Optional;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.Ordered;
+import org.springframework.core.task.TaskExecutor;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.scheduling.TaskScheduler;
+
+/**
+ * Adapts the application's only or primary {@link ReplicatedLock} to {@link FencedLocks} and, if their classes are
+ * present, to Spring Integration's {@code LockRegistry} and ShedLock's {@code LockProvider}. Runs last, so that it also
+ * backs off for the beans of other auto-configurations.
+ *
+ * @apiNote Application API.
+ * @since 0.3
+ */
+@AutoConfiguration(after = PandoAutoConfiguration.class)
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
+@ConditionalOnSingleCandidate(ReplicatedLock.class)
+@EnableConfigurationProperties(LockProperties.class)
+public class PandoLockAutoConfiguration {
+
+    @Bean
+    @ConditionalOnMissingBean
+    FencedLocks pandoFencedLocks(
+            ReplicatedLock locks, LockProperties properties, ConfigurableListableBeanFactory beans) {
+        closeAfterExecutors("pandoFencedLocks", beans);
+        try {
+            return FencedLocks.of(locks, owner(properties, beans), properties.lease());
+        } catch (IllegalArgumentException e) {
+            throw new InvalidConfigurationPropertyValueException(
+                    "pando.lock", properties, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static String owner(LockProperties properties, ConfigurableListableBeanFactory beans) {
+        if (properties.owner() != null) {
+            return properties.owner();
+        }
+        Member member = beans.getBeanProvider(Member.class).getIfUnique();
+        // A test's mock of the member has no address.
+        return Optional.ofNullable(member)
+                .map(Member::self)
+                .map(Peer::address)
+                .orElse("process " + ProcessHandle.current().pid());
+    }
+
+    /** Keeps an adapter's locks while executors wait for their last tasks, which they may do when they are destroyed. */
+    private static void closeAfterExecutors(String adapter, ConfigurableListableBeanFactory beans) {
+        for (Class<?> type : List.of(TaskExecutor.class, TaskScheduler.class)) {
+            for (String executor : beans.getBeanNamesForType(type, false, false)) {
+                beans.registerDependentBean(adapter, executor);
+            }
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.integration.support.locks.LockRegistry")
+    static class SpringIntegration {
+        /** The leader initiator reenters its lock at each heartbeat, and steps down when that throws after a loss. */
+        @Bean
+        @ConditionalOnMissingBean
+        LockRegistry pandoLockRegistry(FencedLocks pandoFencedLocks) {
+            return key -> {
+                if (key instanceof String name) {
+                    return pandoFencedLocks.get(name);
+                }
+                throw new IllegalArgumentException(
+                        "The lock key " + key + " is not a String. Pass a name that is the same in every process.");
+            };
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "net.javacrumbs.shedlock.core.ExtensibleLockProvider")
+    static class ShedLock {
+        @Bean
+        @ConditionalOnMissingBean(LockProvider.class)
+        ShedLockProvider pandoLockProvider(
+                ReplicatedLock locks, LockProperties properties, ConfigurableListableBeanFactory beans) {
+            closeAfterExecutors("pandoLockProvider", beans);
+            return new ShedLockProvider(locks, owner(properties, beans));
+        }
+    }
+}

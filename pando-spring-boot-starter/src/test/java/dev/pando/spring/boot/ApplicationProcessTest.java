@@ -1,0 +1,151 @@
+package dev.pando.spring.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Signals, AOT processing and training runs, each of which needs an application in its own JVM. */
+@Tag("slow")
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class ApplicationProcessTest {
+    private static final String MAIN = RecipesApplication.class.getName();
+    private static final String CLASS_PATH = System.getProperty("java.class.path");
+
+    @TempDir
+    Path dir;
+
+    private final List<Process> processes = new CopyOnWriteArrayList<>();
+
+    @BeforeEach
+    void configure() throws IOException {
+        Files.writeString(dir.resolve("logback.xml"), """
+                <configuration>
+                  <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
+                    <encoder><pattern>%m%n</pattern></encoder>
+                  </appender>
+                  <root level="warn"><appender-ref ref="out"/></root>
+                </configuration>
+                """);
+        Files.writeString(dir.resolve("application.properties"), """
+                pando.data-dir=data
+                pando.counters=visits,visits-2
+                pando.maps=settings
+                pando.locks=locks
+                pando.elections=elections
+                pando.queues=mail/out
+                spring.main.banner-mode=off
+                logging.config=file:logback.xml
+                """);
+    }
+
+    @AfterEach
+    void stop() {
+        processes.forEach(process -> process.destroyForcibly().onExit().join());
+    }
+
+    private Process java(String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-cp",
+                "generated" + File.pathSeparator + CLASS_PATH));
+        command.addAll(List.of(arguments));
+        Process process = new ProcessBuilder(command)
+                .directory(dir.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(dir.resolve("output").toFile())
+                .start();
+        processes.add(process);
+        return process;
+    }
+
+    private String outputOf(Process process, int exitCode) throws Exception {
+        boolean hasExited = process.waitFor(90, TimeUnit.SECONDS);
+        String output = Files.readString(dir.resolve("output"));
+        assertThat(hasExited).as("exited: %s", output).isTrue();
+        assertThat(process.exitValue()).as("%s", output).isEqualTo(exitCode);
+        return output;
+    }
+
+    private static ServerSocket listen() throws IOException {
+        return new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    }
+
+    /** Starts an application whose only peer never responds. */
+    private Process startWith(ServerSocket peer, String... arguments) throws IOException {
+        String own;
+        try (ServerSocket free = listen()) {
+            own = "127.0.0.1:" + free.getLocalPort();
+        }
+        Files.writeString(
+                dir.resolve("application.properties"),
+                "pando.advertise=" + own + "\npando.peers=" + own + ",127.0.0.1:" + peer.getLocalPort(),
+                StandardOpenOption.APPEND);
+        return java(arguments);
+    }
+
+    @Test
+    void sigtermEndsAnApplicationThatWaitsForItsPeers() throws Exception {
+        try (ServerSocket peer = listen()) {
+            Process process = startWith(peer, MAIN);
+            peer.accept().close();
+            process.destroy();
+            assertThat(outputOf(process, 143)).contains("interrupted while the member was starting");
+        }
+    }
+
+    @Test
+    void trainingRunExitsWithoutPeersOrData() throws Exception {
+        try (ServerSocket peer = listen()) {
+            assertThat(outputOf(startWith(peer, "-Dspring.context.exit=onRefresh", MAIN), 0))
+                    .contains("visits=1");
+        }
+        assertThat(dir.resolve("data")).doesNotExist();
+    }
+
+    @Test
+    void aotProcessedApplicationHasItsRecipesAndAdapters() throws Exception {
+        outputOf(
+                java(
+                        "org.springframework.boot.SpringApplicationAotProcessor",
+                        MAIN,
+                        "sources",
+                        "generated",
+                        "generated",
+                        "group",
+                        "artifact"),
+                0);
+        assertThat(dir.resolve("data")).doesNotExist();
+
+        String generated = dir.resolve("generated").toString();
+        List<String> javac = new ArrayList<>(
+                List.of("-proc:none", "-d", generated, "-cp", generated + File.pathSeparator + CLASS_PATH));
+        try (Stream<Path> files = Files.walk(dir.resolve("sources"))) {
+            files.filter(Files::isRegularFile).forEach(file -> javac.add(file.toString()));
+        }
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, javac.toArray(String[]::new)))
+                .isZero();
+
+        assertThat(outputOf(java("-Dspring.aot.enabled=true", MAIN, "--pando.found=true", "--pando.listen=:0"), 0))
+                .contains("visits=1", "aot=true locked=true");
+    }
+}

@@ -1,0 +1,204 @@
+package dev.pando.spring.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.ClosedException;
+import dev.pando.Member;
+import dev.pando.Raft;
+import dev.pando.recipes.FencedLocks;
+import dev.pando.recipes.LockHolder;
+import dev.pando.recipes.ReplicatedLock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
+import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import net.javacrumbs.shedlock.support.LockException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.integration.leader.DefaultCandidate;
+import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
+import org.springframework.integration.support.locks.DefaultLockRegistry;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+
+/** The lock adapters in applications that share one member, which outlives them. */
+@Tag("slow")
+@Timeout(120)
+final class LockAdaptersTest {
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    private final Member member = ReplicatedLock.register(
+                    ReplicatedLock.register(Raft.options().ephemeral(), "locks"), "more")
+            .start("127.0.0.1:0");
+    private final ReplicatedLock table = ReplicatedLock.of(member, "locks");
+    private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    private final ApplicationContextRunner application = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(PandoAutoConfiguration.class, PandoLockAutoConfiguration.class))
+            .withInitializer(context -> context.getBeanFactory().registerSingleton("member", member))
+            .withPropertyValues("pando.locks=locks");
+
+    @AfterEach
+    void close() {
+        member.close();
+    }
+
+    private static LockConfiguration task(String name, Duration atLeast) {
+        return new LockConfiguration(ClockProvider.now(), name, HOUR, atLeast);
+    }
+
+    private LockRegistryLeaderInitiator campaign(ConfigurableApplicationContext context, String id) {
+        LockRegistryLeaderInitiator initiator = new LockRegistryLeaderInitiator(
+                context.getBean(LockRegistry.class), new DefaultCandidate(id, "leader"));
+        initiator.setHeartBeatMillis(50);
+        initiator.setApplicationEventPublisher(
+                event -> events.add(id + " " + event.getClass().getSimpleName()));
+        initiator.start();
+        return initiator;
+    }
+
+    @Test
+    void leaderInitiatorNoticesALossAndCampaignsAgain() {
+        ApplicationContextRunner candidate = application.withPropertyValues("pando.lock.lease=3s");
+        candidate.run(
+                first -> candidate.withPropertyValues("pando.lock.owner=b").run(second -> {
+                    LockRegistryLeaderInitiator a = campaign(first, "a");
+                    assertThat(events.take()).isEqualTo("a OnGrantedEvent");
+                    table.unlock("leader", table.holder("leader").orElseThrow().token());
+                    assertThat(List.of(events.take(), events.take()))
+                            .containsExactly("a OnRevokedEvent", "a OnGrantedEvent");
+
+                    LockRegistryLeaderInitiator b = campaign(second, "b");
+                    assertThat(table.holder("leader").map(LockHolder::owner))
+                            .contains(member.self().address());
+                    a.stop();
+                    assertThat(List.of(events.take(), events.take()))
+                            .containsExactlyInAnyOrder("a OnRevokedEvent", "b OnGrantedEvent");
+                    assertThat(table.holder("leader").map(LockHolder::owner)).contains("b");
+                    b.stop();
+                }));
+        assertThat(table.holder("leader")).isEmpty();
+    }
+
+    @Test
+    void adaptersKeepNothingPerKey() {
+        application.run(context -> {
+            var registry = context.getBean(LockRegistry.class);
+            LockProvider provider = context.getBean(LockProvider.class);
+            for (int i = 0; i < 20; i++) {
+                assertThat(registry.obtain("key " + i).tryLock()).isTrue();
+                registry.obtain("key " + i).unlock();
+                provider.lock(task("key " + i, Duration.ZERO))
+                        .flatMap(lock -> lock.extend(HOUR, Duration.ZERO))
+                        .orElseThrow()
+                        .unlock();
+            }
+            assertThat(context.getBean(FencedLocks.class)).extracting("holds").isEqualTo(Map.of());
+            assertThat(provider).extracting("held").isEqualTo(Set.of());
+            assertThatIllegalArgumentException().isThrownBy(() -> registry.obtain(new Object()));
+        });
+    }
+
+    @EnableSchedulerLock(defaultLockAtMostFor = "1h")
+    static class Job {
+        @SchedulerLock(name = "job", lockAtLeastFor = "30m")
+        public void run(Runnable work) {
+            work.run();
+        }
+    }
+
+    @Test
+    void annotatedTaskRunsInOneApplication() {
+        for (String id : List.of("a", "b")) {
+            application.withUserConfiguration(Job.class).run(context -> context.getBean(Job.class)
+                    .run(() -> events.add(id)));
+        }
+        assertThat(events).containsExactly("a");
+    }
+
+    @Test
+    void closingReleasesLocksAfterExecutorsButObservesLockAtLeastFor() {
+        Supplier<List<String>> held = () -> Stream.of("registry", "task", "at least")
+                .filter(name -> table.holder(name).isPresent())
+                .toList();
+        application
+                .withBean(ThreadPoolTaskScheduler.class, () -> new ThreadPoolTaskScheduler() {
+                    @Override
+                    public void destroy() {
+                        super.destroy();
+                        events.addAll(held.get());
+                    }
+                })
+                .run(context -> {
+                    assertThat(context.getBean(LockRegistry.class)
+                                    .obtain("registry")
+                                    .tryLock())
+                            .isTrue();
+                    context.getBean(LockProvider.class).lock(task("task", Duration.ZERO));
+                    context.getBean(LockProvider.class).lock(task("at least", HOUR));
+                });
+        assertThat(events).containsExactly("registry", "task", "at least");
+        assertThat(held.get()).containsExactly("at least");
+    }
+
+    @Test
+    void closedMemberFailsALockButNotAnUnlock() {
+        application.run(context -> {
+            LockProvider provider = context.getBean(LockProvider.class);
+            SimpleLock lock = provider.lock(task("task", Duration.ZERO)).orElseThrow();
+            member.close();
+            lock.unlock();
+            assertThatThrownBy(() -> provider.lock(task("task", Duration.ZERO)))
+                    .isInstanceOf(LockException.class)
+                    .hasRootCauseInstanceOf(ClosedException.class);
+        });
+    }
+
+    @Test
+    void adaptersBackOffForTheApplicationsBeansAndMissingClasses() {
+        for (ApplicationContextRunner runner : List.of(
+                application
+                        .withBean(DefaultLockRegistry.class, () -> new DefaultLockRegistry())
+                        .withBean(LockProvider.class, () -> task -> Optional.empty()),
+                application.withClassLoader(
+                        new FilteredClassLoader("org.springframework.integration", "net.javacrumbs")))) {
+            runner.run(context -> assertThat(context)
+                    .hasSingleBean(FencedLocks.class)
+                    .doesNotHaveBean("pandoLockRegistry")
+                    .doesNotHaveBean("pandoLockProvider"));
+        }
+    }
+
+    @Test
+    void adaptersNeedAnOnlyOrPrimaryLockTable() {
+        for (String property : List.of("pando.locks=", "pando.locks=locks,more", "pando.enabled=false")) {
+            ApplicationContextRunner runner = application.withPropertyValues(property);
+            runner.run(context -> assertThat(context)
+                    .doesNotHaveBean(FencedLocks.class)
+                    .doesNotHaveBean(LockRegistry.class)
+                    .doesNotHaveBean(LockProvider.class));
+            runner.withBean("own", ReplicatedLock.class, () -> table, bean -> bean.setPrimary(true))
+                    .run(context -> assertThat(context)
+                            .hasSingleBean(LockRegistry.class)
+                            .hasSingleBean(LockProvider.class));
+        }
+    }
+}
