@@ -21,6 +21,9 @@
     <module>../../../pando-storage</module>
     <module>../../../pando-transport</module>
     <module>../../../pando-raft</module>
+    <module>../../../pando-testkit</module>
+    <module>../../../pando-recipes</module>
+    <module>../../../pando-rocksdb</module>
     <module>harness</module>
     <module>pando</module>
     <module>ratis</module>
@@ -28,6 +31,8 @@
     <module>aeron</module>
     <module>microraft</module>
     <module>jgroups</module>
+    <module>store</module>
+    <module>etcd</module>
   </modules>
 
   <properties>
@@ -36,6 +41,7 @@
     <aeron.version>1.51.0</aeron.version>
     <microraft.version>0.7</microraft.version>
     <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
+    <jetcd.version>0.8.6</jetcd.version>
     <!-- What JRaft and MicroRaft are built against. -->
     <slf4j1.version>1.7.36</slf4j1.version>
   </properties>

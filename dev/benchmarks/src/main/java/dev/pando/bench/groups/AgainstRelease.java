@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.Host;
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.file.Files;
@@ -35,14 +34,7 @@ public final class AgainstRelease {
     }
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        Path jars = Path.of(arguments[1]);
-        try (Stream<Path> files = Files.list(jars)) {
-            if (files.noneMatch(file -> file.getFileName().toString().startsWith("pando-core-"))) {
-                throw new IOException(jars + " does not contain the jars of a release.");
-            }
-        }
-        // The release's classes hide the current ones. The other libraries are the same for both.
-        String classPath = jars + File.separator + "*" + File.pathSeparator + Children.CLASS_PATH;
+        String classPath = Children.classPathOf(Path.of(arguments[1]));
         Process release = Children.launch(classPath, Side.class, arguments[0] + "/release");
         Process current = Children.launch(Children.CLASS_PATH, Side.class, arguments[0] + "/current");
         try {

@@ -24,10 +24,12 @@ import java.util.stream.IntStream;
  * Kills a host that has its own JVM, and measures the time until the groups that it led have applied a command, and the
  * time that its restart takes. It restarts in a new JVM, and after a second kill in the JVM of the other hosts, whose
  * code is compiled already. The groups are idle before each event, and each has a command that the restarted host
- * lacks. Arguments: an empty directory, the number of groups, and how many of them that host leads.
+ * lacks. Arguments: an empty directory, the number of groups, how many of them that host leads, and optionally the
+ * directory of a release's jars. The new JVMs then alternate between this build and the release.
  */
 public final class HostFailure {
     private static final int IDLE_MS = 5_000;
+    private static final int ROUNDS_AGAINST_RELEASE = 3;
     /** One before the first kill and one after it. A restarted replica applies all of its group's commands. */
     private static final int COMMANDS_PER_GROUP = 2;
 
@@ -40,26 +42,37 @@ public final class HostFailure {
         List<Host> survivors = List.of(
                 Hosts.start(directory.resolve("host-1"), Hosts.LOOPBACK),
                 Hosts.start(directory.resolve("host-2"), Hosts.LOOPBACK));
-        Process victim = launch(directory, Hosts.LOOPBACK);
+        Process victim = launch(Children.CLASS_PATH, directory, Hosts.LOOPBACK);
         try {
             String address = readLine(victim);
             createGroups(survivors, victim, address, groups, led);
             Thread.sleep(IDLE_MS);
             failOver(survivors, victim, address, groups);
-            Thread.sleep(IDLE_MS);
+            int commands = COMMANDS_PER_GROUP * groups;
+            for (int round = 0; round < (arguments.length > 3 ? 2 * ROUNDS_AGAINST_RELEASE : 1); round++) {
+                boolean isRelease = round % 2 == 1;
+                ActiveGroups.awaitQuiescence(survivors);
+                Thread.sleep(IDLE_MS);
+                long startNanos = System.nanoTime();
+                victim = launch(
+                        isRelease ? Children.classPathOf(Path.of(arguments[3])) : Children.CLASS_PATH,
+                        directory,
+                        address);
+                readLine(victim);
+                System.out.printf(
+                        "Restarted %s, including the JVM: resumed after %.2f s%n",
+                        isRelease ? "the release" : "this build", Hosts.secondsSince(startNanos));
+                ask(victim, "await-applied " + commands);
+                System.out.printf(
+                        "All %d replicas had caught up after %.2f s%n", groups, Hosts.secondsSince(startNanos));
 
-            long startNanos = System.nanoTime();
-            victim = launch(directory, address);
-            readLine(victim);
-            System.out.printf("Restarted, including the JVM: resumed after %.2f s%n", Hosts.secondsSince(startNanos));
-            ask(victim, "await-applied " + COMMANDS_PER_GROUP * groups);
-            System.out.printf("All %d replicas had caught up after %.2f s%n", groups, Hosts.secondsSince(startNanos));
+                Thread.sleep(IDLE_MS);
+                victim.destroyForcibly().waitFor();
+                Hosts.forEach(groups, group -> Hosts.submit(Hosts.seedOf(survivors, group), group));
+                commands += groups;
+            }
             Thread.sleep(IDLE_MS);
-
-            victim.destroyForcibly().waitFor();
-            submitToAll(survivors, IntStream.range(0, groups).boxed().toList());
-            Thread.sleep(IDLE_MS);
-            restartHere(directory, address, groups);
+            restartHere(directory, address, groups, commands);
         } finally {
             victim.destroyForcibly().waitFor();
         }
@@ -99,12 +112,13 @@ public final class HostFailure {
                 led.size(), ledSeconds, others.size(), Hosts.secondsSince(startNanos));
     }
 
-    private static void restartHere(Path directory, String address, int groups) throws InterruptedException {
+    private static void restartHere(Path directory, String address, int groups, int commands)
+            throws InterruptedException {
         Semaphore applied = new Semaphore(0);
         long startNanos = System.nanoTime();
         Host host = Hosts.start(directory.resolve("host-0"), address, counting(applied));
         System.out.printf("Restarted in this JVM: resumed after %.2f s%n", Hosts.secondsSince(startNanos));
-        applied.acquire((COMMANDS_PER_GROUP + 1) * groups); // one more command followed the second kill
+        applied.acquire(commands);
         System.out.printf("All %d replicas had caught up after %.2f s%n", groups, Hosts.secondsSince(startNanos));
         host.close();
     }
@@ -127,9 +141,9 @@ public final class HostFailure {
                 .join();
     }
 
-    private static Process launch(Path directory, String listen) throws IOException {
+    private static Process launch(String classPath, Path directory, String listen) throws IOException {
         return Children.launch(
-                Children.CLASS_PATH, Victim.class, directory.resolve("host-0").toString(), listen);
+                classPath, Victim.class, directory.resolve("host-0").toString(), listen);
     }
 
     /** The host that is killed. Prints its address, then a line after each request. Ends with its parent. */

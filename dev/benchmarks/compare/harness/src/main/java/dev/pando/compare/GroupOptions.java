@@ -80,6 +80,13 @@ final class GroupOptions {
         return Group.start(create(), config(Scratch.create()));
     }
 
+    /** Starts a group of another build, on the ports between those of this build's members. */
+    Group startRelease(ClassLoader loader) throws Exception {
+        GroupOptions shifted = with(payload, members);
+        shifted.basePort = basePort() + 1;
+        return Group.start(Peers.create(peer, loader), shifted.config(Scratch.create()));
+    }
+
     /** Returns the library's adapter for many groups. */
     Hosts hosts() throws ReflectiveOperationException {
         if (roundTripMs > 0 || basePort != null) {
@@ -102,6 +109,10 @@ final class GroupOptions {
         return basePort != null
                 ? basePort
                 : LOWEST_PORT + (int) (ProcessHandle.current().pid() % PORT_RANGES) * 100;
+    }
+
+    long roundTripMs() {
+        return roundTripMs;
     }
 
     int members() {

@@ -16,6 +16,7 @@ import picocli.CommandLine.IExecutionExceptionHandler;
             AllCommand.class,
             RunCommand.class,
             PathsCommand.class,
+            AgainstCommand.class,
             GroupsCommand.class,
             FailoverCommand.class,
             MemberCommand.class,

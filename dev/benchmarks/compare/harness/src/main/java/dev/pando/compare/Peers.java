@@ -61,7 +61,11 @@ final class Peers {
 
     /** @param name one of {@link #names}, or a class on the class path */
     static Peer create(String name) throws ReflectiveOperationException {
-        return Class.forName(CLASSES.getOrDefault(name, name))
+        return create(name, Peers.class.getClassLoader());
+    }
+
+    static Peer create(String name, ClassLoader loader) throws ReflectiveOperationException {
+        return Class.forName(CLASSES.getOrDefault(name, name), true, loader)
                 .asSubclass(Peer.class)
                 .getDeclaredConstructor()
                 .newInstance();

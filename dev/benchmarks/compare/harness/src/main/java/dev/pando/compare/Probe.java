@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Counters of this process and its disk, read from the JVM and from /proc. */
-final class Probe {
+public final class Probe {
     private static final com.sun.management.ThreadMXBean THREADS =
             (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final com.sun.management.OperatingSystemMXBean SYSTEM =
@@ -24,11 +24,11 @@ final class Probe {
 
     private final Map<Long, Long> allocated = new HashMap<>();
 
-    static long cpuNanos() {
+    public static long cpuNanos() {
         return SYSTEM.getProcessCpuTime();
     }
 
-    static long compileMillis() {
+    public static long compileMillis() {
         return ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
     }
 

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * @param dir in the temporary directory, whose disk is the one measured
  * @param ram in memory if available
  */
-record Scratch(Path dir, Path ram) {
+public record Scratch(Path dir, Path ram) {
     private static final Path MEMORY = Path.of("/dev/shm");
 
     static Scratch create() throws IOException {
@@ -32,7 +32,7 @@ record Scratch(Path dir, Path ram) {
         delete(ram);
     }
 
-    static void delete(Path dir) {
+    public static void delete(Path dir) {
         if (!Files.exists(dir)) {
             return;
         }

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Locale;
 
 /** A Markdown table under a heading, and the number formats for its cells. NaN becomes an empty cell. */
-final class Table {
+public final class Table {
     private final String heading;
     private final List<String> columns;
     private final List<List<String>> rows = new ArrayList<>();
 
-    Table(String heading, List<String> columns) {
+    public Table(String heading, List<String> columns) {
         this.heading = heading;
         this.columns = List.copyOf(columns);
     }
@@ -21,7 +21,7 @@ final class Table {
     }
 
     /** Adds a row, unless all cells after the label are empty. */
-    Table row(String label, List<String> cells) {
+    public Table row(String label, List<String> cells) {
         if (!cells.stream().allMatch(String::isEmpty)) {
             List<String> row = new ArrayList<>(List.of(label));
             row.addAll(cells);
@@ -35,7 +35,7 @@ final class Table {
     }
 
     /** Returns the Markdown, which is empty if there are no rows. */
-    String text() {
+    public String text() {
         if (rows.isEmpty()) {
             return "";
         }
@@ -54,11 +54,11 @@ final class Table {
         return Double.isNaN(value) ? "" : String.format(Locale.ROOT, pattern, value);
     }
 
-    static String whole(double value) {
+    public static String whole(double value) {
         return format("%,.0f", value);
     }
 
-    static String ratio(double value) {
+    public static String ratio(double value) {
         return format("%.2f", value);
     }
 

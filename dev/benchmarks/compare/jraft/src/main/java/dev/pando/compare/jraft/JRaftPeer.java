@@ -86,7 +86,7 @@ public final class JRaftPeer implements Peer {
     }
 
     /** Creates the server that SOFAJRaft would create, but bound to loopback instead of all interfaces. */
-    static RpcServer server(int port, NodeOptions o) {
+    public static RpcServer server(int port, NodeOptions o) {
         RpcServer server = new BoltRpcServer(new com.alipay.remoting.rpc.RpcServer("127.0.0.1", port, true));
         RaftRpcServerFactory.addRaftRequestProcessors(
                 server,
@@ -122,7 +122,7 @@ public final class JRaftPeer implements Peer {
         return apply(nodes[l], payload);
     }
 
-    static CompletableFuture<?> apply(Node node, byte[] payload) {
+    public static CompletableFuture<?> apply(Node node, byte[] payload) {
         Done done = new Done();
         node.apply(new Task(ByteBuffer.wrap(payload), done));
         return done;

@@ -1,0 +1,124 @@
+package dev.pando.compare.etcd;
+
+import dev.pando.compare.Probe;
+import dev.pando.compare.Scratch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Measures the systems in turn. Arguments: {@code http|clients DATA_DIR INSTALL_DIR [RELEASE_DIR]}. */
+public final class EtcdComparison {
+    private static final int ROUNDS = Integer.getInteger("rounds", 3);
+    private static final int SECONDS = Integer.getInteger("seconds", 5);
+    private static final int CONCURRENCY = Integer.getInteger("concurrency", 64);
+    private static final int CLIENT_PASSES = Integer.getInteger("clientPasses", 2);
+
+    private final List<Subject> subjects = new ArrayList<>(List.of(new EtcdSubject("etcd")));
+    private final Report report = new Report();
+    private final Path dir;
+    private int failures;
+
+    private interface Measurement {
+        void run(Cluster cluster, Map<String, Double> results) throws Exception;
+    }
+
+    private EtcdComparison(Path dir) {
+        this.dir = dir;
+    }
+
+    public static void main(String[] args) throws IOException {
+        Runnable killChildren = () -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly);
+        Runtime.getRuntime().addShutdownHook(new Thread(killChildren));
+        boolean isHttp = args[0].equals("http");
+        List<String> recipes = isHttp ? List.of("--map=map") : List.of("--map=map", "--locks=locks");
+        EtcdComparison comparison = new EtcdComparison(Path.of(args[1]));
+        for (int i = 2; i < args.length; i++) {
+            comparison.subjects.add(new PandoSubject(i == 2 ? Report.CHECKOUT : "release", args[i], recipes));
+        }
+        for (int pass = 1; !isHttp && pass <= CLIENT_PASSES; pass++) {
+            comparison.measure("Client warm-up " + pass, (cluster, unused) -> warmClient(cluster));
+        }
+        for (int round = 1; round <= ROUNDS; round++) {
+            if (isHttp) {
+                comparison.measure("Round " + round, EtcdComparison::http);
+            } else {
+                for (ClientLoad.Kind kind : ClientLoad.Kind.values()) {
+                    comparison.measure("Round " + round, (cluster, results) -> clients(cluster, kind, results));
+                }
+            }
+        }
+        System.out.println("\n" + comparison.report.medians() + "Failed measurements: " + comparison.failures);
+        System.exit(comparison.failures == 0 ? 0 : 1);
+    }
+
+    /** Runs a measurement on a new cluster of each system. One that fails contributes no results. */
+    private void measure(String title, Measurement measurement) throws IOException {
+        System.out.println(title);
+        for (Subject subject : subjects) {
+            Path data = Files.createTempDirectory(dir, subject.name());
+            Map<String, Double> results = new LinkedHashMap<>();
+            try (Cluster cluster = new Cluster(subject, data)) {
+                measurement.run(cluster, results);
+                cluster.checkLeader();
+            } catch (Exception e) {
+                failures++;
+                System.out.println("  " + subject.name() + " FAILED after " + results + "; see " + data);
+                e.printStackTrace(System.out);
+                continue;
+            }
+            report.add(subject.name(), results);
+            Scratch.delete(data);
+        }
+    }
+
+    private static void http(Cluster cluster, Map<String, Double> results) throws Exception {
+        results.put("launch to first write, ms", cluster.start());
+        TimeUnit.SECONDS.sleep(SECONDS);
+        results.put("idle RSS per member, MiB", cluster.meanRssMib());
+        int leader = cluster.awaitLeader();
+        int between = secondsBetween(60);
+        Wrk.Result cold = Wrk.run(cluster, leader, CONCURRENCY, SECONDS);
+        Wrk.Result warming = Wrk.run(cluster, leader, CONCURRENCY, between);
+        Wrk.Result warm = Wrk.run(cluster, leader, CONCURRENCY, SECONDS);
+        results.put("puts/s, first " + SECONDS + " s", cold.rate());
+        results.put("puts/s, next " + between + " s", warming.rate());
+        results.put("puts/s, after " + (SECONDS + between) + " s", warm.rate());
+        results.put("RSS per member afterwards, MiB", cluster.meanRssMib());
+        results.put("non-2xx responses and socket errors", cold.errors() + warming.errors() + warm.errors());
+    }
+
+    private static void warmClient(Cluster cluster) throws Exception {
+        cluster.start();
+        var connection = cluster.subject.connect(cluster, cluster.awaitLeader());
+        for (ClientLoad.Kind kind : ClientLoad.Kind.values()) {
+            new ClientLoad(connection, kind, CONCURRENCY).run(2 * SECONDS);
+        }
+    }
+
+    private static void clients(Cluster cluster, ClientLoad.Kind kind, Map<String, Double> results) throws Exception {
+        String name = kind.name().toLowerCase(Locale.ROOT);
+        int between = secondsBetween(20);
+        cluster.start();
+        var connection = cluster.subject.connect(cluster, cluster.awaitLeader());
+        ClientLoad load = new ClientLoad(connection, kind, CONCURRENCY);
+        long compileMs = Probe.compileMillis();
+        results.put(name + "/s, first " + SECONDS + " s", load.run(SECONDS));
+        results.put(name + ", cold: client's JIT time, ms", (double) (Probe.compileMillis() - compileMs));
+        load.run(between);
+        long cpuNanos = Probe.cpuNanos();
+        results.put(name + "/s, after " + (SECONDS + between) + " s", load.run(SECONDS));
+        results.put(name + ", warm: client's CPU, % of a core", (Probe.cpuNanos() - cpuNanos) / 1e7 / SECONDS);
+        load.readBack();
+    }
+
+    /** Returns how long the load runs between the cold and the warm window. */
+    private static int secondsBetween(int defaultWarmAfter) {
+        return Math.max(1, Integer.getInteger("warmAfter", defaultWarmAfter) - SECONDS);
+    }
+}

@@ -1,0 +1,54 @@
+package dev.pando.compare.etcd;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.Consistency;
+import dev.pando.PandoClient;
+import dev.pando.recipes.ReplicatedLock;
+import dev.pando.recipes.ReplicatedMap;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** An installation of Pando, which its own launcher starts. */
+record PandoSubject(String name, String home, List<String> recipeFlags) implements Subject {
+    @Override
+    public List<String> command(Cluster cluster, int member, Path data) {
+        List<String> command = new ArrayList<>(List.of(home + "/bin/pando", "run", "--data=" + data));
+        command.addAll(List.of("--listen=" + cluster.peer(member), "--http=" + cluster.http(member)));
+        command.add("--peers=" + String.join(",", cluster.peer(0), cluster.peer(1), cluster.peer(2)));
+        command.addAll(recipeFlags);
+        return command;
+    }
+
+    @Override
+    public Request put() {
+        return new Request("PUT", "/map/0000", "v".repeat(VALUE_BYTES));
+    }
+
+    @Override
+    public int leader(Cluster cluster) throws IOException {
+        JsonNode status = cluster.send(0, new Request("GET", "/status", ""));
+        for (JsonNode member : status.path("members")) {
+            if (member.path("role").asText().equals("leader")
+                    && status.path("spareVoters").asInt() == 1) {
+                return cluster.addresses.indexOf(member.path("address").asText());
+            }
+        }
+        return -1;
+    }
+
+    @Override
+    public Connection connect(Cluster cluster, int member) {
+        PandoClient client = PandoClient.connect(cluster.peer(member));
+        cluster.onClose.add(client::close);
+        ReplicatedMap map = ReplicatedMap.of(client, "map");
+        ReplicatedLock locks = ReplicatedLock.of(client, "locks");
+        return new Connection(
+                map::putAsync,
+                key -> map.getAsync(key, Consistency.LINEARIZABLE)
+                        .thenApply(value -> value.orElseThrow().bytes()),
+                number -> () -> locks.acquireAsync("lock", "contender" + number, LEASE, LEASE)
+                        .thenApply(held -> new Hold(held.orElseThrow().token(), held.orElseThrow()::closeAsync)));
+    }
+}

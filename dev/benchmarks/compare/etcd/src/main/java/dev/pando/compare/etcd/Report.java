@@ -1,0 +1,47 @@
+package dev.pando.compare.etcd;
+
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.math.Quantiles;
+import dev.pando.compare.Table;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Prints each round's results, then their medians and the ratios of this checkout's medians to the others. */
+final class Report {
+    static final String CHECKOUT = "pando";
+
+    /** The rounds' values by subject and metric. */
+    private final ListMultimap<List<String>, Double> samples = LinkedListMultimap.create();
+
+    void add(String subject, Map<String, Double> results) {
+        results.forEach((metric, value) -> {
+            samples.put(List.of(subject, metric), value);
+            System.out.printf("  %-8s %-46s %9s%n", subject, metric, Table.whole(value));
+        });
+    }
+
+    String medians() {
+        var subjects =
+                samples.keySet().stream().map(key -> key.get(0)).distinct().toList();
+        var others = subjects.stream().filter(name -> !name.equals(CHECKOUT)).toList();
+        List<String> columns = new ArrayList<>(subjects);
+        columns.add(0, "Metric");
+        others.forEach(other -> columns.add(CHECKOUT + " / " + other));
+        Table table = new Table("Medians", columns);
+        for (String metric :
+                samples.keySet().stream().map(key -> key.get(1)).distinct().toList()) {
+            List<String> cells = new ArrayList<>();
+            subjects.forEach(subject -> cells.add(Table.whole(median(subject, metric))));
+            others.forEach(other -> cells.add(Table.ratio(median(CHECKOUT, metric) / median(other, metric))));
+            table.row(metric, cells);
+        }
+        return table.text();
+    }
+
+    private double median(String subject, String metric) {
+        var values = samples.get(List.of(subject, metric));
+        return values.isEmpty() ? Double.NaN : Quantiles.median().compute(values);
+    }
+}

@@ -1,0 +1,200 @@
+package dev.pando.compare.store;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Measures three members with a RocksDB store, each in its own JVM. See {@code dev/benchmarks/on-disk}. */
+final class StoreBenchmark implements AutoCloseable {
+    private static final int SECONDS = Integer.getInteger("seconds", 15);
+    private static final int WARM_UP_SECONDS = 2 * SECONDS;
+    private static final int ROUNDS = Integer.getInteger("rounds", 2);
+    private static final int VOTERS = 3;
+
+    /** What each snapshot of the latency measurement flushes: 30 MB. */
+    private static final int UNFLUSHED_PUTS = 30_000_000 / KeyValues.ENTRY_BYTES;
+
+    private final Path root;
+    private final Class<?> library;
+    private final long keys;
+    private final List<String> addresses = Child.freeAddresses(VOTERS + 1);
+    private final List<Child> members = new ArrayList<>();
+
+    private StoreBenchmark(Path root, Class<?> library, long keys) throws IOException {
+        this.root = root;
+        this.library = library;
+        this.keys = keys;
+        for (int i = 0; i < VOTERS; i++) {
+            members.add(start(i));
+        }
+    }
+
+    public static void main(String[] args) throws Exception {
+        Child.exitOnFailure();
+        Path root = Path.of(args[0]);
+        long keys = Long.parseLong(args[1]) * 1_000_000 / KeyValues.ENTRY_BYTES;
+        String only = System.getProperty("only", "pando,jraft");
+        KeyValues.createSeed(root.resolve("seed"), root.resolve("scratch"), keys);
+        if (only.contains("pando")) {
+            try (StoreBenchmark pando = new StoreBenchmark(root, PandoMember.class, keys)) {
+                pando.leader().call("put 1");
+                pando.callAll("scan 0");
+                pando.callAll("snapshot");
+                pando.snapshotSize();
+                pando.throughputAndDiskUse();
+                pando.latency();
+                pando.restartAndJoin();
+            }
+        }
+        if (only.contains("jraft")) {
+            try (StoreBenchmark jraft = new StoreBenchmark(root, JRaftMember.class, keys)) {
+                jraft.leader().call("put-for " + WARM_UP_SECONDS);
+                System.out.println("SOFAJRaft, puts/s: " + jraft.leader().call("put-for " + SECONDS));
+            }
+        }
+    }
+
+    private void snapshotSize() throws Exception {
+        Child leader = leader();
+        leader.call("put " + keys / 100);
+        awaitIdle();
+        Predicate<String> rocks = name -> name.startsWith("rocksdb");
+        long byPando = leader.writtenBytes(rocks.negate());
+        long byRocks = leader.writtenBytes(rocks);
+        callAll("snapshot");
+        System.out.printf(
+                "Snapshot after changing 1%%: Pando wrote %,d bytes, RocksDB %,d; disk use %.3f times%n",
+                leader.writtenBytes(rocks.negate()) - byPando,
+                leader.writtenBytes(rocks) - byRocks,
+                Directories.diskRatio(directory(0)));
+    }
+
+    private void throughputAndDiskUse() throws Exception {
+        leader().call("put-for " + WARM_UP_SECONDS);
+        Child leader = leader();
+        leader.send("put-for " + SECONDS);
+        DoubleSummaryStatistics ratios = new DoubleSummaryStatistics();
+        while (!leader.hasResponded()) {
+            ratios.accept(Directories.diskRatio(directory(0)));
+            Thread.sleep(200);
+        }
+        System.out.println("Pando, puts/s: " + leader.receive());
+        awaitIdle();
+        System.out.printf(
+                "Disk use under load: mean %.2f times, peak %.2f; afterwards %.2f%n",
+                ratios.getAverage(), ratios.getMax(), Directories.diskRatio(directory(0)));
+    }
+
+    private void latency() throws Exception {
+        Child leader = leader();
+        leader.call("pace warm-up");
+        leader.call("scan " + SECONDS * 200);
+        leader.call("stop");
+        for (int round = 0; round < 2 * ROUNDS; round++) {
+            callAll("snapshot");
+            leader.call("put " + UNFLUSHED_PUTS);
+            awaitIdle();
+            pace(leader, "warm-up", 300);
+            pace(leader, "undisturbed", 1500);
+            leader.call("pace scan");
+            leader.call("scan 1000");
+            pace(leader, "warm-up", 200);
+            if (round % 2 == 0) {
+                leader.call("pace snapshot on the leader");
+                leader.call("snapshot");
+            } else {
+                leader.call("pace snapshot on all");
+                callAll("snapshot");
+            }
+            leader.call("stop");
+        }
+        awaitIdle();
+        for (String phase : List.of("undisturbed", "scan", "snapshot on the leader", "snapshot on all")) {
+            System.out.println("p99 in ms, " + phase + ": " + leader.call("p99 " + phase));
+        }
+    }
+
+    private static void pace(Child leader, String phase, long durationMs) throws Exception {
+        leader.call("pace " + phase);
+        Thread.sleep(durationMs);
+    }
+
+    private void restartAndJoin() throws Exception {
+        for (int round = 0; round < ROUNDS; round++) {
+            int follower = (members.indexOf(leader()) + 1) % VOTERS;
+            leader().call("put " + UNFLUSHED_PUTS / 4);
+            awaitIdle();
+            members.get(follower).close();
+            members.set(follower, startAndRead("Restart", follower));
+        }
+        members.add(startAndRead("Join", VOTERS));
+    }
+
+    private Child startAndRead(String label, int number) throws IOException {
+        long startNanos = System.nanoTime();
+        Child member = start(number);
+        member.call("scan 0");
+        System.out.printf("%s until a linearizable read: %.2f s%n", label, (System.nanoTime() - startNanos) / 1e9);
+        return member;
+    }
+
+    private Child start(int number) throws IOException {
+        return new Child(
+                library,
+                directory(number),
+                addresses.get(number),
+                String.join(",", addresses.subList(0, VOTERS)),
+                root.resolve("seed").toString(),
+                Long.toString(keys));
+    }
+
+    private Path directory(int number) {
+        return root.resolve(library.getSimpleName() + number);
+    }
+
+    private Child leader() throws Exception {
+        for (int attempt = 0; attempt < 600; attempt++) {
+            int leader = callAll("leads").indexOf("true");
+            if (leader >= 0) {
+                return members.get(leader);
+            }
+            Thread.sleep(100);
+        }
+        throw new IllegalStateException("No leader was elected within a minute.");
+    }
+
+    private List<String> callAll(String request) throws IOException {
+        for (Child member : members) {
+            member.send(request);
+        }
+        List<String> responses = new ArrayList<>();
+        for (Child member : members) {
+            responses.add(member.receive());
+        }
+        return responses;
+    }
+
+    /** Waits until RocksDB's compactions have ended, judging by CPU use. */
+    private void awaitIdle() throws InterruptedException {
+        long beforeMs;
+        do {
+            beforeMs = cpuMs();
+            Thread.sleep(400);
+        } while (cpuMs() - beforeMs > 60);
+    }
+
+    private long cpuMs() {
+        return members.stream().mapToLong(Child::cpuMs).sum();
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (int i = 0; i < members.size(); i++) {
+            members.get(i).kill();
+            Directories.delete(directory(i));
+        }
+    }
+}
