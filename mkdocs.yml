@@ -14,7 +14,9 @@ nav:
       - guide/concepts.md
       - guide/log.md
       - guide/state-machines.md
+      - guide/on-disk.md
       - guide/recipes.md
+      - guide/coming-from.md
       - guide/cluster.md
       - guide/groups.md
       - guide/errors.md

@@ -16,6 +16,7 @@
   <description>Tests the documentation and generates its reference pages. Not published.</description>
 
   <properties>
+    <pando.testJvm>${pando.quickJvm}</pando.testJvm>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <pando.testForks>1</pando.testForks>
@@ -30,6 +31,11 @@
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-micrometer</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
+      <artifactId>pando-rocksdb</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

@@ -16,6 +16,7 @@
   <description>Checks what is published, as a program gets it that depends on it. Not published itself.</description>
 
   <properties>
+    <pando.testJvm>${pando.quickJvm}</pando.testJvm>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
 
@@ -48,6 +49,11 @@
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-micrometer</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
+      <artifactId>pando-rocksdb</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

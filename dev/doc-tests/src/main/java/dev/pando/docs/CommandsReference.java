@@ -27,6 +27,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /** Generates the CLI reference from the help text of each command and option. */
 final class CommandsReference {
     static final String PAGE = "docs/reference/cli.md";
+    static final String SETTING_KEYS = "pando-cli/src/main/resources/dev/pando/cli/settings/keys.txt";
 
     private static final String HEAD = """
         # CLI
@@ -42,7 +43,7 @@ final class CommandsReference {
         | Duration | `100ms`, `1.5s`, `1h30m`, `2d` |
         | Count | `10000`, `10,000`, `10k` |
 
-        `-` never names a file or directory. It means standard input for `append`, the value of `put` and `demo --input`.
+        `-` never names a file or directory. It means standard input for `append`, the value of `put` and `queue offer`, and `demo --input`.
         As any other path, also in a variable or a configuration file, it is a usage error. Write `./-` for a file of that name.
 
         Results go to standard output and everything else to standard error. Only a terminal gets colours (unless
@@ -83,6 +84,10 @@ final class CommandsReference {
 
     static String write() {
         return new CommandsReference().page();
+    }
+
+    static String settingKeys() {
+        return new CommandsReference().keys.index();
     }
 
     private String page() {

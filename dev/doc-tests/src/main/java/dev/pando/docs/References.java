@@ -18,11 +18,12 @@ public final class References {
         }
     }
 
-    /** Returns the Markdown of each generated page, keyed by its path relative to {@code root}. */
+    /** Returns the text of each generated file, keyed by its path relative to {@code root}. */
     static Map<String, String> generate(Path root) throws IOException {
         Map<String, String> pages = new LinkedHashMap<>();
         pages.put(OptionsReference.PAGE, OptionsReference.write(root) + LimitsReference.write(root));
         pages.put(CommandsReference.PAGE, CommandsReference.write());
+        pages.put(CommandsReference.SETTING_KEYS, CommandsReference.settingKeys());
         return pages;
     }
 }

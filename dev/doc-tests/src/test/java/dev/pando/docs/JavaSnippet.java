@@ -107,7 +107,8 @@ record JavaSnippet(Snippet snippet, String packageName, String className, boolea
     private String machines() {
         Set<String> registered = new LinkedHashSet<>();
         Matcher machine = MACHINE.matcher(snippet.text());
-        while (machine.find()) {
+        // A snippet with a state machine in a directory starts its own member.
+        while (!snippet.text().contains("machineInDirectory") && machine.find()) {
             registered.add("options = options.machine(" + machine.group() + ", " + machine.group(1) + "::new);");
         }
         Matcher recipe = RECIPE.matcher(snippet.text());

@@ -30,8 +30,15 @@ final class NamesTest {
     private static final Pattern DECLARED_OPTION = Pattern.compile("\"(--[a-z][a-z-]+)\"");
 
     /** Types from other projects that the documentation mentions. */
-    private static final Set<String> ELSEWHERE =
-            Set.of("EventSource", "StatefulSet", "ConfigMap", "PodDisruptionBudget", "ServiceMonitor", "NetworkPolicy");
+    private static final Set<String> ELSEWHERE = Set.of(
+            "EventSource",
+            "StatefulSet",
+            "ConfigMap",
+            "PodDisruptionBudget",
+            "ServiceMonitor",
+            "NetworkPolicy",
+            "LockRegistry",
+            "LockProvider");
 
     private static final List<String> LIBRARIES = List.of(
             "java.lang.",
@@ -86,7 +93,7 @@ final class NamesTest {
 
     /** Excludes pages that describe other projects or earlier versions. */
     private static boolean speaksOfThisCode(Page page) {
-        return !page.name().matches("CHANGELOG.md|dev/benchmarks/.*");
+        return !page.name().matches("CHANGELOG.md|docs/guide/coming-from.md|dev/benchmarks/.*");
     }
 
     private static boolean exists(String type, @Nullable String member, Map<String, String> sources) {

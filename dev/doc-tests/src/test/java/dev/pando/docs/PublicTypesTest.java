@@ -18,6 +18,7 @@ final class PublicTypesTest {
             "pando-raft/src/main/java/dev/pando",
             "pando-raft/src/main/java/dev/pando/json",
             "pando-recipes/src/main/java/dev/pando/recipes",
+            "pando-rocksdb/src/main/java/dev/pando/rocksdb",
             "pando-http/src/main/java/dev/pando/http",
             "pando-micrometer/src/main/java/dev/pando/micrometer",
             "pando-testkit/src/main/java/dev/pando/testkit");

@@ -50,6 +50,7 @@ final class ArchiveTest {
                             "grafana/pando.json",
                             "lib/pando.jar",
                             "prometheus/alerts.yaml",
+                            "prometheus/prometheus.yaml",
                             "systemd/pando.conf",
                             "systemd/pando.service",
                             "systemd/pando.sysusers");
@@ -81,5 +82,31 @@ final class ArchiveTest {
 
         assertThat(installed.output(List.of("bash", "-c", script, file), Map.of()))
                 .isEqualTo("transfer");
+    }
+
+    /** The JVM's flags are in a file, because the launcher would otherwise leave class data sharing to them. */
+    @Test
+    @Tag("slow")
+    @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void installedCacheHoldsTheClassesOfAMember() throws Exception {
+        // Java 17 archives no class from a path with a space.
+        Files.copy(installed.home().resolve("lib/pando.jar"), dir.resolve("pando.jar"));
+        installed.output(List.of("pando", "version"), Map.of("PANDO_CDS", "install", "PANDO_JAR", "pando.jar"));
+        Files.writeString(dir.resolve("flags"), "-Xlog:class+load:file=loaded");
+
+        installed.output(
+                List.of("sh", "-c", "pando start --listen :0 --http :0 --data d --map m --exit-with-stdin </dev/null"),
+                Map.of("PANDO_CDS", "", "PANDO_JAR", "pando.jar", "PANDO_JVM", "@flags"));
+
+        assertThat(dir.resolve("loaded"))
+                .content()
+                .contains(
+                        " picocli.CommandLine source: shared",
+                        ".RaftNode source: shared",
+                        ".jetty.server.Server source: shared")
+                .doesNotContain(
+                        "io.micrometer.prometheusmetrics.PrometheusConfig ",
+                        "jdk.jfr.internal.MetadataRepository ",
+                        "JmxMBeanServer ");
     }
 }

@@ -151,8 +151,10 @@ final class HostPodsTest {
     }
 
     private String get(int number, String path) throws IOException, InterruptedException {
-        String curl = "curl --fail --silent --show-error --insecure --noproxy '*'"
-                + " --header \"Authorization: Bearer $(cat \"$PANDO_HTTP_TOKEN_FILE\")\" https://0.0.0.0:8080";
+        String curl =
+                "curl --fail --silent --show-error --cacert pando-tls/ca.crt --noproxy '*' --connect-to ::0.0.0.0:8080"
+                        + " --header \"Authorization: Bearer $(cat \"$PANDO_HTTP_TOKEN_FILE\")\" https://pando-host-"
+                        + number + ".pando-host.default.svc";
         return pods.output(number, List.of("sh", "-c", curl + path), environment(number));
     }
 

@@ -48,6 +48,7 @@ final class Installation {
         environment.keySet().removeIf(name -> name.startsWith("PANDO_") || name.matches(".*JAVA.*_OPTIONS"));
         environment.put("PATH", dir.resolve("bin") + ":" + environment.get("PATH"));
         environment.put("JAVA_HOME", System.getProperty("java.home"));
+        environment.put("PANDO_CDS", "off"); // or a background process outlives the test
         environment.putAll(variables);
         Process process = builder.redirectErrorStream(true).start();
         started.add(process);

@@ -37,13 +37,13 @@ final class ManifestsTest {
     private static Manifest kind(List<Manifest> manifests, String kind) {
         return manifests.stream()
                 .filter(manifest -> manifest.kind().equals(kind))
-                .findAny()
+                .findFirst()
                 .orElseThrow();
     }
 
     @Test
     void kubernetesKnowsEachField() {
-        assertThat(Stream.concat(running.stream(), hosts.stream())).hasSize(7).allSatisfy(manifest -> {
+        assertThat(Stream.concat(running.stream(), hosts.stream())).hasSize(9).allSatisfy(manifest -> {
             Schema schema = Objects.requireNonNull(SCHEMAS.get(manifest.kind()), manifest.kind());
             assertThatCode(() -> schema.check(manifest.json())).doesNotThrowAnyException();
         });
@@ -88,9 +88,9 @@ final class ManifestsTest {
                 .containsOnly(labels)
                 .doesNotContain(kind(running, "StatefulSet").at("spec/template/metadata/labels"));
         assertThat(hosts)
-                .map(manifest -> manifest.at("metadata/name"))
-                .containsOnly(set.at("spec/serviceName"))
-                .doesNotContain(kind(running, "StatefulSet").at("metadata/name"));
+                .map(manifest -> manifest.at("metadata/name").getAsString())
+                .containsOnly(set.at("spec/serviceName").getAsString(), "pando-host-client")
+                .doesNotContain("pando", "pando-client");
         assertThat(kind(hosts, "Service").at("spec/publishNotReadyAddresses").getAsBoolean())
                 .isTrue();
     }
@@ -133,11 +133,34 @@ final class ManifestsTest {
 
     /** Without a grace period of its own, a failed probe would wait for the pod's. */
     @Test
-    void theHookCanHoldAPodForDaysButAHungMemberIsKilledSoon() {
+    void hookHoldsAPodAsLongAsAutoscalersWaitButAHungMemberIsKilledSoon() {
         for (Manifest set : List.of(kind(running, "StatefulSet"), kind(hosts, "StatefulSet"))) {
             assertThat(Stream.of("spec/template/spec/", CONTAINER + "startupProbe/", CONTAINER + "livenessProbe/"))
                     .map(path -> set.at(path + "terminationGracePeriodSeconds").getAsInt())
-                    .containsExactly(604_800, 90, 90);
+                    .containsExactly(600, 90, 90);
+        }
+    }
+
+    @Test
+    void clientServiceHasAnAddressAndOnlyReadyPods() {
+        for (List<Manifest> file : List.of(running, hosts)) {
+            assertThat(file.get(1).at("spec").getAsJsonObject().keySet()).containsOnly("selector", "ports");
+            assertThat(file.get(1).at("spec/selector"))
+                    .isEqualTo(kind(file, "StatefulSet").at("spec/template/metadata/labels"));
+        }
+    }
+
+    @Test
+    void heapFitsTheDefaultQuotaAndTwoThousandReplicasByTheSizingFormula() {
+        for (Manifest set : List.of(kind(running, "StatefulSet"), kind(hosts, "StatefulSet"))) {
+            long limitMiB = 1024
+                    * Long.parseLong(set.at(CONTAINER + "resources/limits/memory")
+                            .getAsString()
+                            .replace("Gi", ""));
+            long heapMiB = limitMiB
+                    * Long.parseLong(set.environment().get("PANDO_JVM").replace("-XX:MaxRAMPercentage=", ""))
+                    / 100;
+            assertThat(heapMiB).isGreaterThanOrEqualTo(2 * (16 + heapMiB / 4 + 80 * 2_000 / 1024));
         }
     }
 }

@@ -4,13 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.util.jar.JarFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The executable jar leaves out most of Bouncy Castle, but keeps its licence and what {@code pando certs} needs. */
+/** The executable jar leaves out most of Bouncy Castle, but keeps what {@code pando certs} needs. */
 @Timeout(120)
 @Tag("slow")
 final class ShadedCertsTest {
@@ -23,9 +22,6 @@ final class ShadedCertsTest {
     void theJarCreatesAndRenewsCertificates() throws Exception {
         assertThat(certs("a,192.0.2.1,2001:db8::1")).contains("pando-tls-ca.key", "member-a.crt", "created");
         assertThat(certs("--renew")).contains("member-a.crt", "renewed");
-        try (JarFile jar = new JarFile(JAR.toFile())) {
-            assertThat(jar.getEntry("META-INF/BouncyCastle-LICENSE")).isNotNull();
-        }
     }
 
     private String certs(String argument) throws Exception {

@@ -24,8 +24,9 @@ import java.util.stream.Stream;
 
 /** Runs japicmp on the published jars and reports source and binary incompatibilities in the release's exported API. */
 public final class ApiCheck implements Check {
-    /** The Spring Boot starter's dependencies and Jackson 3, which the CLI's jar does not contain. */
-    private static final Pattern UNAVAILABLE_CLASSES = Pattern.compile("(org\\.springframework|tools\\.jackson)\\..*");
+    /** The Spring Boot starter's dependencies, RocksDB and Jackson 3, which the CLI's jar does not contain. */
+    private static final Pattern UNAVAILABLE_CLASSES =
+            Pattern.compile("(org\\.springframework|org\\.rocksdb|net\\.javacrumbs|tools\\.jackson)\\..*");
 
     @Override
     public Result run(Build release, Build current, Sandbox sandbox) throws IOException {

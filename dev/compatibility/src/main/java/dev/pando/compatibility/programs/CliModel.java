@@ -28,8 +28,8 @@ public final class CliModel {
 
     public static void main(String[] args) throws ReflectiveOperationException {
         System.setIn(new ByteArrayInputStream("exit\n".getBytes(StandardCharsets.UTF_8)));
-        // If the first argument names a command, the CLI models only that one.
-        String[] arguments = {"--verbose", "shell", "--via", args[1]};
+        // The CLI models only the named command, unless it does not recognize a word before that name.
+        String[] arguments = {"--verbose=true", "shell", "--via", args[1]};
         Class.forName(args[0]).getMethod("main", String[].class).invoke(null, (Object) arguments);
     }
 

@@ -1,0 +1,71 @@
+package dev.pando.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The jar and the archive carry the licence text of every library that the jar contains. */
+final class LicencesTest {
+
+    private static final String APACHE = "TERMS AND CONDITIONS FOR USE, REPRODUCTION, AND DISTRIBUTION";
+    private static final String BSD = "Redistributions in binary form must reproduce";
+    private static final String MIT = "Permission is hereby granted";
+
+    /** For each library that is not under the Apache License, the phrases that one file must contain. */
+    private static final Map<String, List<String>> TEXTS = Map.of(
+            "ch.qos.logback", List.of("Eclipse Public License - v 2.0", "Grant of Rights"),
+            "me.tongfei", List.of("Tongfei Chen", MIT),
+            "org.bouncycastle", List.of("Legion of the Bouncy Castle", MIT),
+            "org.hdrhistogram", List.of("Gil Tene", BSD),
+            "org.jline", List.of("JLine", BSD),
+            "org.latencyutils", List.of(), // public domain
+            "org.slf4j", List.of("QOS.ch", MIT),
+            "Protocol Buffers", List.of("Google Inc.", BSD),
+            "uPlot", List.of("Leon Sorokin", MIT));
+
+    @Test
+    void eachBundledLibraryHasItsText(@TempDir Path dir) throws Exception {
+        Path home = Installation.in(dir).home();
+        List<String> libraries = Stream.of(
+                        Files.readString(home.resolve("THIRD-PARTY.txt")).split("\\R\\R", -1))
+                .skip(1)
+                .toList();
+        try (FileSystem jar = FileSystems.newFileSystem(home.resolve("lib/pando.jar"))) {
+            for (List<String> texts : List.of(licencesIn(jar.getPath("/")), licencesIn(home.resolve("licenses")))) {
+                assertThat(libraries)
+                        .hasSizeGreaterThan(20)
+                        .as("libraries without their text; add it to the CLI's META-INF/licenses, and to TEXTS")
+                        .allMatch(library -> hasText(library, texts));
+            }
+        }
+    }
+
+    private static boolean hasText(String library, List<String> texts) {
+        List<String> phrases =
+                library.contains("Apache") ? List.of(APACHE) : TEXTS.get(library.split("[:,\\r\\n]", 2)[0]);
+        return phrases != null
+                && texts.stream().anyMatch(text -> phrases.stream().allMatch(text::contains));
+    }
+
+    private static List<String> licencesIn(Path root) throws IOException {
+        List<String> texts = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(root)) {
+            for (Path file : files.filter(
+                            path -> path.toString().matches("(?i).*license.*(?<!class)") && Files.isRegularFile(path))
+                    .toList()) {
+                texts.add(Files.readString(file).replaceAll("\\s+", " "));
+            }
+        }
+        return texts;
+    }
+}
