@@ -19,61 +19,61 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class AdminRequestsTest {
-    private static final List<Code> PASSING = List.of(Code.NOT_LEADER, Code.NO_LEADER, Code.BUSY);
+    private static final List<Code> RETRYABLE = List.of(Code.NOT_LEADER, Code.NO_LEADER, Code.BUSY);
 
     private final ClientWorld world = new ClientWorld();
     private final ClientEngine client = world.connected(world.b);
 
     AdminRequestsTest() {
-        world.pass(seconds(1)); // it knows of the others
+        world.pass(seconds(1)); // the client discovers the other members
     }
 
-    private void done(CompletableFuture<?> order) {
-        world.await(order.thenApply(nothing -> "done"));
+    private void awaitSuccess(CompletableFuture<?> operation) {
+        world.await(operation.thenApply(nothing -> "done"));
     }
 
-    private static boolean refuse(Connection connection, Packet packet, Code code) {
+    private static boolean reject(Connection connection, Packet packet, Code code) {
         long id = packet instanceof Packet.Reconfigure reconfigure
                 ? reconfigure.requestId()
                 : packet instanceof Packet.Transfer transfer ? transfer.requestId() : -1;
         return id >= 0 && connection.send(0, new Packet.Refused(id, FakeMember.refusal(code)));
     }
 
-    private static boolean isOrder(Packet packet) {
+    private static boolean isAdminRequest(Packet packet) {
         return packet instanceof Packet.Reconfigure || packet instanceof Packet.Transfer;
     }
 
     @Test
-    void theMemberThatIsConnectedToIsAsked() {
-        done(client.runAdmin(AdminOperation.removal(world.c.id())));
-        done(client.runAdmin(AdminOperation.transfer(world.a.id())));
-        done(client.runAdmin(AdminOperation.transfer(null)));
+    void operationsGoToTheConnectedMember() {
+        awaitSuccess(client.runAdmin(AdminOperation.removal(world.c.id())));
+        awaitSuccess(client.runAdmin(AdminOperation.transfer(world.a.id())));
+        awaitSuccess(client.runAdmin(AdminOperation.transfer(null)));
 
         assertThat(world.cluster.members()).containsExactly(world.a, world.b);
-        assertThat(world.b.heard(Packet.Reconfigure.class))
+        assertThat(world.b.receivedPackets(Packet.Reconfigure.class))
                 .extracting(Packet.Reconfigure::reconfiguration)
                 .containsExactly(Reconfiguration.of(new Change.Remove(world.c.id())));
-        assertThat(world.b.heard(Packet.Transfer.class))
+        assertThat(world.b.receivedPackets(Packet.Transfer.class))
                 .extracting(Packet.Transfer::target)
                 .containsExactly(world.a.id(), null);
     }
 
     @Test
-    void whatIsRefusedForNowIsAskedAgain() {
-        AtomicInteger refusals = new AtomicInteger();
-        world.b.script((connection, packet) -> isOrder(packet)
-                && refusals.incrementAndGet() % 4 != 0
-                && refuse(connection, packet, PASSING.get(refusals.get() % PASSING.size())));
+    void temporaryRejectionIsRetried() {
+        AtomicInteger rejections = new AtomicInteger();
+        world.b.script((connection, packet) -> isAdminRequest(packet)
+                && rejections.incrementAndGet() % 4 != 0
+                && reject(connection, packet, RETRYABLE.get(rejections.get() % RETRYABLE.size())));
 
-        done(client.runAdmin(AdminOperation.removal(world.c.id())));
-        done(client.runAdmin(AdminOperation.transfer(null)));
+        awaitSuccess(client.runAdmin(AdminOperation.removal(world.c.id())));
+        awaitSuccess(client.runAdmin(AdminOperation.transfer(null)));
 
-        assertThat(refusals).hasValue(8);
+        assertThat(rejections).hasValue(8);
     }
 
     @Test
-    void whatIsRefusedForGoodSaysWhy() {
-        world.b.script((connection, packet) -> refuse(connection, packet, Code.INVALID));
+    void permanentRejectionFailsWithItsReason() {
+        world.b.script((connection, packet) -> reject(connection, packet, Code.INVALID));
 
         assertThat(world.failure(client.runAdmin(AdminOperation.removal(world.c.id()))))
                 .isInstanceOf(NotDoneException.class)
@@ -84,61 +84,61 @@ class AdminRequestsTest {
     }
 
     @Test
-    void whatDoesNoHarmTwiceIsAskedOfAnotherMemberWhereTheAnswerIsLost() {
+    void removalIsRetriedOnAnotherMemberIfTheResponseIsLost() {
         world.b.script((connection, packet) -> {
-            if (isOrder(packet)) {
+            if (isAdminRequest(packet)) {
                 world.crash(world.b);
             }
-            return isOrder(packet);
+            return isAdminRequest(packet);
         });
 
-        done(client.runAdmin(AdminOperation.removal(world.c.id())));
+        awaitSuccess(client.runAdmin(AdminOperation.removal(world.c.id())));
 
         assertThat(world.cluster.members()).doesNotContain(world.c);
-        assertThat(world.b.heard(Packet.Reconfigure.class)).hasSize(1);
+        assertThat(world.b.receivedPackets(Packet.Reconfigure.class)).hasSize(1);
     }
 
     @Test
-    void aTransferToANamedVoterIsAskedAgainWhereTheAnswerIsLost() {
+    void transferWithATargetIsRetriedIfTheResponseIsLost() {
         world.b.script((connection, packet) -> {
-            if (isOrder(packet)) {
+            if (isAdminRequest(packet)) {
                 world.crash(world.b);
             }
-            return isOrder(packet);
+            return isAdminRequest(packet);
         });
 
-        done(client.runAdmin(AdminOperation.transfer(world.a.id())));
+        awaitSuccess(client.runAdmin(AdminOperation.transfer(world.a.id())));
     }
 
     @Test
-    void aTransferToAnybodyIsNotAskedForAgainWhereTheAnswerIsLost() {
+    void transferWithoutATargetIsNotRetriedIfTheResponseIsLost() {
         world.b.script((connection, packet) -> {
-            if (isOrder(packet)) {
+            if (isAdminRequest(packet)) {
                 world.crash(world.b);
             }
-            return isOrder(packet);
+            return isAdminRequest(packet);
         });
 
         assertThat(world.failure(client.runAdmin(AdminOperation.transfer(null))))
                 .isInstanceOf(OutcomeUnknownException.class);
-        assertThat(world.a.heard(Packet.Transfer.class)).isEmpty();
-        assertThat(world.c.heard(Packet.Transfer.class)).isEmpty();
+        assertThat(world.a.receivedPackets(Packet.Transfer.class)).isEmpty();
+        assertThat(world.c.receivedPackets(Packet.Transfer.class)).isEmpty();
     }
 
     @Test
-    void aMemberThatCannotSayHowATransferEndedLeavesItUnknownUnlessItCanBeRepeated() {
+    void inconclusiveTransferIsRetriedOnlyIfItHasATarget() {
         world.b.script((connection, packet) -> packet instanceof Packet.Transfer transfer
-                && world.b.heard(Packet.Transfer.class).size() < 3
+                && world.b.receivedPackets(Packet.Transfer.class).size() < 3
                 && connection.send(0, new Packet.Transferred(transfer.requestId(), 5, null)));
 
         assertThat(world.failure(client.runAdmin(AdminOperation.transfer(null))))
                 .isInstanceOf(OutcomeUnknownException.class);
-        done(client.runAdmin(AdminOperation.transfer(world.a.id())));
+        awaitSuccess(client.runAdmin(AdminOperation.transfer(world.a.id())));
     }
 
     @Test
-    void aTransferThatNobodyHasBegunWithinTheTimeWillNotComeAboutAndARemovalMay() {
-        world.b.script((connection, packet) -> refuse(connection, packet, Code.NO_LEADER));
+    void leaderlessTimeoutFailsATransferButLeavesARemovalInDoubt() {
+        world.b.script((connection, packet) -> reject(connection, packet, Code.NO_LEADER));
         long before = world.scheduler.nowNanos();
 
         assertThat(world.failure(client.runAdmin(AdminOperation.transfer(null))))
@@ -150,15 +150,15 @@ class AdminRequestsTest {
     }
 
     @Test
-    void whatIsNotAnsweredWithinTheTimeIsUnknown() {
-        world.b.script((connection, packet) -> isOrder(packet));
+    void operationWithoutAResponseTimesOutWithOutcomeUnknown() {
+        world.b.script((connection, packet) -> isAdminRequest(packet));
 
         assertThat(world.failure(client.runAdmin(AdminOperation.transfer(world.a.id()))))
                 .isInstanceOf(OutcomeUnknownException.class);
     }
 
     @Test
-    void withoutAnyMemberItWillNotComeAbout() {
+    void operationsFailWithNoLeaderIfAllMembersAreDown() {
         world.crash(world.a);
         world.crash(world.b);
         world.crash(world.c);
@@ -171,8 +171,8 @@ class AdminRequestsTest {
     }
 
     @Test
-    void closingTheClientEndsTheWaiting() {
-        world.b.script((connection, packet) -> isOrder(packet));
+    void closingTheClientFailsPendingAndLaterOperations() {
+        world.b.script((connection, packet) -> isAdminRequest(packet));
         CompletableFuture<?> removal = client.runAdmin(AdminOperation.removal(world.c.id()));
         world.pass(seconds(1));
 

@@ -24,12 +24,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ClientAppenderTest {
-    private static final long LIFE_NANOS = TimeUnit.MILLISECONDS.toNanos(ClientEngine.SESSION_TTL_MS);
+    private static final long TTL_NANOS = TimeUnit.MILLISECONDS.toNanos(ClientEngine.SESSION_TTL_MS);
 
     private final ClientWorld world = new ClientWorld();
 
     @Test
-    void payloadsStandInTheLogInTheOrderOfTheCalls() {
+    void payloadsAreAppendedInCallOrder() {
         ClientEngine client = world.connected(world.a);
 
         List<CompletableFuture<Appended>> results = world.appendAll(client, numbered(0, 5000));
@@ -45,33 +45,33 @@ class ClientAppenderTest {
     void noSessionIsOpenedBeforeTheFirstAppend() {
         ClientEngine client = world.connected(world.a);
         world.pass(seconds(5));
-        assertThat(world.a.heard()).isEmpty();
+        assertThat(world.a.receivedPackets()).isEmpty();
 
         world.await(world.append(client, "first"));
 
-        assertThat(world.a.heard(Packet.OpenSession.class)).hasSize(1);
+        assertThat(world.a.receivedPackets(Packet.OpenSession.class)).hasSize(1);
     }
 
     @Test
-    void whatIsPendingTogetherGoesInFewPackets() {
+    void pendingAppendsAreBatchedIntoFewPackets() {
         ClientEngine client = world.connected(world.a);
 
         world.await(world.appendAll(client, numbered(0, 1000)).get(999));
 
-        assertThat(world.a.heard(Packet.Append.class)).hasSizeLessThan(5);
+        assertThat(world.a.receivedPackets(Packet.Append.class)).hasSizeLessThan(5);
     }
 
     @Test
-    void noPacketIsLargerThanItsBoundAndNoMoreAreNumberedThanMembersRemember() {
+    void packetSizeAndAppendsInFlightAreBounded() {
         ClientEngine client = world.connected(world.a);
         AtomicInteger largest = new AtomicInteger();
-        AtomicInteger mostAhead = new AtomicInteger();
+        AtomicInteger maxInFlight = new AtomicInteger();
         world.a.script((connection, packet) -> {
             if (packet instanceof Packet.Append append) {
                 largest.accumulateAndGet(
                         append.payloads().stream().mapToInt(p -> p.length).sum(), Math::max);
                 long last = append.firstSequence() + append.payloads().size() - 1;
-                mostAhead.accumulateAndGet((int) (last - world.cluster.expected(append.session()) + 1), Math::max);
+                maxInFlight.accumulateAndGet((int) (last - world.cluster.expected(append.session()) + 1), Math::max);
             }
             return false;
         });
@@ -82,23 +82,23 @@ class ClientAppenderTest {
         world.await(world.append(client, new byte[FakeMember.MAX_ENTRY_BYTES]));
 
         assertThat(largest).hasValue(FakeMember.MAX_ENTRY_BYTES);
-        assertThat(world.a.heard(Packet.Append.class))
+        assertThat(world.a.receivedPackets(Packet.Append.class))
                 .filteredOn(append -> append.payloads().size() > 1)
                 .isNotEmpty()
                 .allMatch(append ->
                         append.payloads().stream().mapToInt(p -> p.length).sum() <= 256 << 10);
-        assertThat(mostAhead).hasValueLessThanOrEqualTo(1024);
+        assertThat(maxInFlight).hasValueLessThanOrEqualTo(1024);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"NOT_LEADER", "NO_LEADER", "BUSY", "OUT_OF_SEQUENCE"})
-    void whatIsRefusedForNowIsSentAgainInOrder(Code code) {
+    void temporarilyRejectedAppendsAreRetriedInOrder(Code code) {
         ClientEngine client = world.connected(world.a);
         world.await(world.append(client, "opens the session"));
-        AtomicInteger refusals = new AtomicInteger();
+        AtomicInteger rejections = new AtomicInteger();
         world.a.script((connection, packet) -> packet instanceof Packet.Append append
-                && refusals.incrementAndGet() <= 5
-                && refuse(connection, append, code));
+                && rejections.incrementAndGet() <= 5
+                && reject(connection, append, code));
 
         List<CompletableFuture<Appended>> results = world.appendAll(client, numbered(0, 100));
 
@@ -107,12 +107,12 @@ class ClientAppenderTest {
     }
 
     @Test
-    void whatMayBeLostWithTheFormerLeaderIsSentAgainAtOnce() {
+    void appendIsRetriedImmediatelyAfterALeaderChange() {
         ClientEngine client = world.connected(world.a);
         world.await(world.append(client, "0"));
         world.a.script((connection, packet) -> {
             if (packet instanceof Packet.Append append) {
-                world.a.behave();
+                world.a.clearScript();
                 return connection.send(
                         0, new Packet.AppendRefused(append.session(), 0, FakeMember.refusal(Code.BUSY), 0));
             }
@@ -127,27 +127,27 @@ class ClientAppenderTest {
     }
 
     @Test
-    void aMemberThatClosesIsLeftForAnother() {
+    void clientFailsOverFromAClosingMember() {
         ClientEngine client = world.connected(world.a);
         world.await(world.append(client, "0"));
         world.a.script((connection, packet) ->
-                packet instanceof Packet.Append append && refuse(connection, append, Code.CLOSED));
+                packet instanceof Packet.Append append && reject(connection, append, Code.CLOSED));
 
         world.await(world.append(client, "1"));
 
         assertThat(world.cluster.texts()).containsExactly("0", "1");
-        assertThat(world.b.heard(Packet.Append.class)).hasSize(1);
+        assertThat(world.b.receivedPackets(Packet.Append.class)).hasSize(1);
     }
 
     @Test
-    void aPacketThatGotLostBehindTheMemberIsSentAgain() {
+    void lostPacketIsRetriedInOrder() {
         ClientEngine client = world.connected(world.a);
         world.await(world.append(client, "0"));
         AtomicInteger packets = new AtomicInteger();
         world.a.script((connection, packet) -> packet instanceof Packet.Append && packets.incrementAndGet() == 1);
 
         CompletableFuture<Appended> lost = world.append(client, "1");
-        world.until("it is sent", () -> packets.get() == 1);
+        world.until("the append is sent", () -> packets.get() == 1);
         CompletableFuture<Appended> after = world.append(client, "2");
 
         assertThat(world.index(lost)).isEqualTo(3);
@@ -162,7 +162,7 @@ class ClientAppenderTest {
         world.a.script((connection, packet) -> {
             if (packet instanceof Packet.Append append) {
                 world.cluster.append(append.session(), append.firstSequence(), append.payloads());
-                world.a.behave();
+                world.a.clearScript();
                 return true;
             }
             return false;
@@ -170,12 +170,12 @@ class ClientAppenderTest {
 
         assertThat(world.index(world.append(client, "1"))).isEqualTo(3);
 
-        assertThat(world.a.heard(Packet.Append.class)).hasSize(3);
+        assertThat(world.a.receivedPackets(Packet.Append.class)).hasSize(3);
         assertThat(world.cluster.texts()).containsExactly("0", "1");
     }
 
     @Test
-    void anAppendWhoseMemberDiedBeforeItAnsweredTakesEffectOnceThroughAnother() {
+    void appendTakesEffectOnceIfItsMemberCrashesBeforeResponding() {
         ClientEngine client = world.connected(world.a);
         world.await(world.append(client, "0"));
         world.a.script((connection, packet) -> {
@@ -196,7 +196,7 @@ class ClientAppenderTest {
     }
 
     @Test
-    void aMemberThatTakesAppendsAndNeverAnswersIsLeftForAnother() {
+    void clientFailsOverFromAMemberThatIgnoresAppends() {
         ClientEngine client = world.connected(world.a);
         world.await(world.append(client, "0"));
         world.a.script((connection, packet) -> packet instanceof Packet.Append);
@@ -204,29 +204,29 @@ class ClientAppenderTest {
         CompletableFuture<Appended> result = world.append(client, "1");
         world.await(result);
 
-        assertThat(world.b.heard(Packet.Append.class)).isNotEmpty();
+        assertThat(world.b.receivedPackets(Packet.Append.class)).isNotEmpty();
         assertThat(world.cluster.texts()).containsExactly("0", "1");
     }
 
     @Test
-    void aLeaderlessMemberIsLeftForAnotherAfterAWhile() {
+    void clientFailsOverFromALeaderlessMember() {
         ClientEngine client = world.connected(world.a);
         world.await(world.append(client, "0"));
         world.a.script((connection, packet) ->
-                packet instanceof Packet.Append append && refuse(connection, append, Code.NO_LEADER));
+                packet instanceof Packet.Append append && reject(connection, append, Code.NO_LEADER));
 
         world.await(world.append(client, "1"));
 
-        assertThat(world.b.heard(Packet.Append.class)).isNotEmpty();
+        assertThat(world.b.receivedPackets(Packet.Append.class)).isNotEmpty();
         assertThat(world.cluster.texts()).containsExactly("0", "1");
     }
 
     @Test
-    void aSessionThatIsRefusedForNowIsOpenedLaterUnderTheSameId() {
+    void temporarilyRejectedOpenSessionIsRetriedWithTheSameId() {
         ClientEngine client = world.connected(world.a);
-        AtomicInteger refusals = new AtomicInteger();
+        AtomicInteger rejections = new AtomicInteger();
         world.a.script((connection, packet) -> {
-            if (packet instanceof Packet.OpenSession open && refusals.incrementAndGet() <= 3) {
+            if (packet instanceof Packet.OpenSession open && rejections.incrementAndGet() <= 3) {
                 return connection.send(0, new Packet.Refused(open.requestId(), FakeMember.refusal(Code.NO_LEADER)));
             }
             return false;
@@ -234,13 +234,13 @@ class ClientAppenderTest {
 
         world.await(world.append(client, "0"));
 
-        assertThat(world.a.heard(Packet.OpenSession.class)).hasSize(4);
-        assertThat(world.a.heard(Packet.OpenSession.class).stream().map(Packet.OpenSession::session))
+        assertThat(world.a.receivedPackets(Packet.OpenSession.class)).hasSize(4);
+        assertThat(world.a.receivedPackets(Packet.OpenSession.class).stream().map(Packet.OpenSession::session))
                 .containsOnly(world.cluster.sessions().get(0));
     }
 
     @Test
-    void aSessionWhoseOpeningWentUnansweredIsAskedForAgain() {
+    void openSessionWithoutAResponseIsRetried() {
         ClientEngine client = world.connected(world.a);
         AtomicInteger requests = new AtomicInteger();
         world.a.script((connection, packet) -> packet instanceof Packet.OpenSession && requests.incrementAndGet() == 1);
@@ -251,7 +251,7 @@ class ClientAppenderTest {
     }
 
     @Test
-    void aSessionThatIsRefusedForGoodFailsWhatWaits() {
+    void permanentlyRejectedOpenSessionFailsTheWaitingAppend() {
         ClientEngine client = world.connected(world.a);
         world.a.script((connection, packet) -> packet instanceof Packet.OpenSession open
                 && connection.send(0, new Packet.Refused(open.requestId(), FakeMember.refusal(Code.INVALID))));
@@ -260,7 +260,7 @@ class ClientAppenderTest {
     }
 
     @Test
-    void anAppendThatFindsItsSessionGoneContinuesInAnother() {
+    void appendMovesToANewSessionIfItsSessionHasExpired() {
         ClientEngine client = world.connected(world.a);
         world.await(world.append(client, "before"));
         long first = world.cluster.sessions().get(0);
@@ -273,16 +273,16 @@ class ClientAppenderTest {
     }
 
     @Test
-    void aSessionWithNothingToAppendIsRenewedThreeTimesInItsLife() {
+    void idleSessionIsRenewedThreeTimesPerTtl() {
         ClientEngine client = world.connected(world.a);
         world.await(world.append(client, "0"));
         long session = world.cluster.sessions().get(0);
 
-        world.pass(LIFE_NANOS / 3 - seconds(1));
+        world.pass(TTL_NANOS / 3 - seconds(1));
         assertThat(renewals(world.a)).isEmpty();
         world.pass(seconds(2));
         assertThat(renewals(world.a)).hasSize(1);
-        world.pass(9 * LIFE_NANOS / 3);
+        world.pass(9 * TTL_NANOS / 3);
 
         assertThat(renewals(world.a)).hasSizeBetween(9, 10).allMatch(renewal -> renewal.session() == session);
         assertThat(world.index(world.append(client, "1")))
@@ -295,23 +295,23 @@ class ClientAppenderTest {
         ClientEngine client = world.connected(world.a);
         for (int i = 0; i < 10; i++) {
             world.await(world.append(client, "line"));
-            world.pass(LIFE_NANOS / 4);
+            world.pass(TTL_NANOS / 4);
         }
 
         assertThat(renewals(world.a)).isEmpty();
     }
 
     @Test
-    void aRenewalThatIsRefusedOrLostIsAskedForAgainAndElsewhereInTheEnd() {
+    void rejectedOrLostRenewalIsRetriedOnAnotherMember() {
         ClientEngine client = world.connected(world.a);
         world.await(world.append(client, "0"));
-        AtomicInteger asked = new AtomicInteger();
+        AtomicInteger attempts = new AtomicInteger();
         world.a.script((connection, packet) -> packet instanceof Packet.Append append
-                && (asked.incrementAndGet() > 1 || refuse(connection, append, Code.NO_LEADER)));
+                && (attempts.incrementAndGet() > 1 || reject(connection, append, Code.NO_LEADER)));
 
-        world.pass(2 * LIFE_NANOS / 3);
+        world.pass(2 * TTL_NANOS / 3);
 
-        assertThat(asked).hasPositiveValue();
+        assertThat(attempts).hasPositiveValue();
         assertThat(renewals(world.b)).isNotEmpty();
         assertThat(world.cluster.log())
                 .filteredOn(entry -> entry.kind() == EntryKind.NOOP)
@@ -319,23 +319,23 @@ class ClientAppenderTest {
     }
 
     @Test
-    void aConnectionThatWasLostMeanwhileIsMadeAgainToRenewTheSession() {
+    void idleClientReconnectsToRenewItsSession() {
         ClientEngine client = world.connected(world.a);
         world.await(world.append(client, "0"));
         world.crash(world.a);
 
-        world.pass(LIFE_NANOS / 2);
+        world.pass(TTL_NANOS / 2);
 
         assertThat(renewals(world.b)).hasSize(1);
     }
 
     @Test
-    void anIdleSessionThatHasExpiredIsLeftForAnotherAndNobodyHearsOfIt() {
+    void expiredIdleSessionIsReplacedWithoutAnError() {
         ClientEngine client = world.connected(world.a);
         world.await(world.append(client, "before"));
         long first = world.cluster.sessions().get(0);
         world.cluster.forgetSession(first);
-        world.pass(LIFE_NANOS / 2);
+        world.pass(TTL_NANOS / 2);
 
         world.await(world.append(client, "after"));
 
@@ -344,12 +344,12 @@ class ClientAppenderTest {
     }
 
     @Test
-    void anIdleSessionIsGivenUpWhenNobodyIsThereForAllItsLife() {
+    void idleSessionIsReplacedAfterAnOutageLongerThanItsTtl() {
         ClientEngine client = world.connected(world.a);
         world.await(world.append(client, "before"));
         long first = world.cluster.sessions().get(0);
         List.of(world.a, world.b, world.c).forEach(world::crash);
-        world.pass(2 * LIFE_NANOS);
+        world.pass(2 * TTL_NANOS);
         List.of(world.a, world.b, world.c).forEach(world::start);
 
         world.await(world.append(client, "after"));
@@ -359,7 +359,7 @@ class ClientAppenderTest {
     }
 
     @Test
-    void aSessionWhoseIdWasOpenedOnceMoreIsAnotherOne() {
+    void sessionReopenedByALateRequestIsNotReused() {
         ClientEngine client = world.connected(world.a);
         world.await(world.append(client, "before"));
         long first = world.cluster.sessions().get(0);
@@ -373,32 +373,32 @@ class ClientAppenderTest {
     }
 
     private static List<Packet.Append> renewals(FakeMember member) {
-        return member.heard(Packet.Append.class).stream()
+        return member.receivedPackets(Packet.Append.class).stream()
                 .filter(append -> append.payloads().isEmpty())
                 .toList();
     }
 
     @Test
-    void whatWaitedWhileASessionWasForgottenGoesOnInAnother() {
+    void queuedAppendsMoveToANewSessionInOrder() {
         ClientEngine client = world.connected(world.a);
         world.await(world.append(client, "before"));
         world.cluster.forgetSession(world.cluster.sessions().get(0));
 
         List<CompletableFuture<Appended>> results = world.appendAll(client, numbered(0, 1500));
-        world.until("all have ended", () -> results.stream().allMatch(CompletableFuture::isDone));
+        world.until("all appends complete", () -> results.stream().allMatch(CompletableFuture::isDone));
 
         assertThat(results).noneMatch(CompletableFuture::isCompletedExceptionally);
         assertThat(world.cluster.texts().subList(1, 1501)).isEqualTo(numbered(0, 1500));
     }
 
     @Test
-    void whatIsRefusedForGoodFailsAndTheClientGoesOn() {
+    void permanentRejectionFailsOnlyThatAppend() {
         ClientEngine client = world.connected(world.a);
         world.await(world.append(client, "0"));
         world.a.script((connection, packet) -> {
             if (packet instanceof Packet.Append append) {
-                world.a.behave();
-                return refuse(connection, append, Code.INVALID);
+                world.a.clearScript();
+                return reject(connection, append, Code.INVALID);
             }
             return false;
         });
@@ -412,18 +412,18 @@ class ClientAppenderTest {
     }
 
     @Test
-    void aPayloadThatAMemberFindsTooLargeFailsAsSuch() {
+    void oversizedPayloadRejectedByAMemberFailsWithEntryTooLarge() {
         ClientEngine client = world.connected(world.a);
         world.a.script((connection, packet) ->
-                packet instanceof Packet.Append append && refuse(connection, append, Code.INVALID));
+                packet instanceof Packet.Append append && reject(connection, append, Code.INVALID));
 
-        // The transport lets a little more through than the members agree on.
+        // The transport accepts slightly more than the members' entry size limit.
         assertThat(world.failure(world.append(client, new byte[FakeMember.MAX_ENTRY_BYTES + 1])))
                 .isInstanceOf(EntryTooLargeException.class);
     }
 
     @Test
-    void repliesThatComeTwiceOrForOtherSessionsAreIgnored() {
+    void duplicateResponsesAndResponsesForOtherSessionsAreIgnored() {
         ClientEngine client = world.connected(world.a);
         world.a.script((connection, packet) -> {
             if (packet instanceof Packet.Append append) {
@@ -444,7 +444,7 @@ class ClientAppenderTest {
     }
 
     @Test
-    void aReplyForLaterOnesIsNoReplyForEarlierOnes() {
+    void responseForALaterAppendDoesNotCompleteEarlierAppends() {
         ClientEngine client = world.connected(world.a);
         AtomicInteger packets = new AtomicInteger();
         world.a.script((connection, packet) -> {
@@ -466,7 +466,7 @@ class ClientAppenderTest {
     }
 
     @Test
-    void whatWasWithdrawnBeforeItWasSentLeavesNoGap() {
+    void appendWithdrawnBeforeSendingLeavesNoGap() {
         ClientEngine client = world.connected(world.a);
         world.await(world.append(client, "0"));
         CompletableFuture<Appended> kept = world.append(client, "1");
@@ -481,7 +481,7 @@ class ClientAppenderTest {
     }
 
     @Test
-    void whatWasSentCannotBeWithdrawn() {
+    void sentAppendCannotBeWithdrawn() {
         ClientEngine client = world.connected(world.a);
         ClientPayload append = world.submit(client, bytes("0"));
         world.await(append.result());
@@ -490,12 +490,12 @@ class ClientAppenderTest {
     }
 
     @Test
-    void closingSaysOfEachPendingAppendWhetherItMayHaveTakenEffect() {
+    void closeFailsEachAppendAccordingToWhetherItWasSent() {
         ClientEngine client = world.connected(world.a);
         world.await(world.append(client, "opens the session"));
         world.a.script((connection, packet) -> packet instanceof Packet.Append);
         CompletableFuture<Appended> sent = world.append(client, "sent");
-        world.until("it is sent", () -> world.a.heard(Packet.Append.class).size() == 2);
+        world.until("the append is sent", () -> world.a.receivedPackets(Packet.Append.class).size() == 2);
         world.crash(world.a);
         world.crash(world.b);
         world.crash(world.c);
@@ -511,7 +511,7 @@ class ClientAppenderTest {
         assertThat(world.failure(late)).isInstanceOf(ClosedException.class);
     }
 
-    private static boolean refuse(Connection connection, Packet.Append append, Code code) {
+    private static boolean reject(Connection connection, Packet.Append append, Code code) {
         return connection.send(
                 0, new Packet.AppendRefused(append.session(), append.firstSequence(), FakeMember.refusal(code), 0));
     }

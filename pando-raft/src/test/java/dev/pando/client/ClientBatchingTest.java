@@ -32,7 +32,7 @@ final class ClientBatchingTest {
     /** Appends like a blocking caller that appends again the moment its future completes. */
     private void appendInTurn(int count, List<Long> completionNanos) {
         ClientPayload append = ClientPayload.blocking(new byte[1]);
-        world.room.forceAcquire(1);
+        world.limiter.forceAcquire(1);
         CompletableFuture<?> unused = append.result().thenRun(() -> {
             completionNanos.add(world.scheduler.nowNanos());
             if (count > 1) {
@@ -43,7 +43,7 @@ final class ClientBatchingTest {
     }
 
     private List<Integer> packetSizes() {
-        return world.a.heard(Packet.Append.class).stream()
+        return world.a.receivedPackets(Packet.Append.class).stream()
                 .skip(1)
                 .map(packet -> packet.payloads().size())
                 .toList();

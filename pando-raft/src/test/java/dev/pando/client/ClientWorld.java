@@ -31,7 +31,7 @@ import java.util.function.BooleanSupplier;
 
 /** A client, fake members and a network on virtual time, in one thread and under one seed. */
 final class ClientWorld {
-    private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     final ManualScheduler scheduler = new ManualScheduler();
     final SplittableRandom random;
@@ -40,7 +40,7 @@ final class ClientWorld {
     final FakeMember a;
     final FakeMember b;
     final FakeMember c;
-    final ClientAppendLimiter room = new ClientAppendLimiter(1 << 20, 1L << 40);
+    final ClientAppendLimiter limiter = new ClientAppendLimiter(1 << 20, 1L << 40);
 
     private final Map<FakeMember, MemoryTransport> transports = new LinkedHashMap<>();
     private int members;
@@ -61,7 +61,7 @@ final class ClientWorld {
         c = member(cluster, "c");
     }
 
-    /** A member of a cluster on a host of its own. */
+    /** Adds a member to the cluster and starts it on its own host. */
     FakeMember member(FakeCluster of, String host) {
         FakeMember member = new FakeMember(of, ++members, host + ":1");
         of.admit(member);
@@ -98,11 +98,11 @@ final class ClientWorld {
                 random,
                 Runnable::run,
                 new KnownAddresses(List.of(via)),
-                room,
+                limiter,
                 ClientEngine.SESSION_TTL_MS);
     }
 
-    /** A client that is connected to a member, knowing no other at first. */
+    /** Returns a client that is connected to the member and initially knows no other address. */
     ClientEngine connected(FakeMember member) {
         ClientEngine engine = engine(member.address());
         assertThat(await(engine.connect(seconds(10))).address()).isEqualTo(member.address());
@@ -119,7 +119,7 @@ final class ClientWorld {
 
     ClientPayload submit(ClientEngine engine, byte[] payload) {
         ClientPayload append = ClientPayload.shared(payload, BlockingGuard.NONE);
-        room.forceAcquire(payload.length);
+        limiter.forceAcquire(payload.length);
         engine.submit(append);
         return append;
     }
@@ -138,9 +138,9 @@ final class ClientWorld {
         return texts;
     }
 
-    /** Lets time pass until something is so. */
+    /** Advances virtual time until the condition holds. */
     void until(String what, BooleanSupplier condition) {
-        long limit = scheduler.nowNanos() + LIMIT_NANOS;
+        long limit = scheduler.nowNanos() + TIMEOUT_NANOS;
         while (!condition.getAsBoolean()) {
             if (scheduler.nowNanos() > limit || !scheduler.runNext()) {
                 fail("Not within 10 virtual minutes: " + what);
@@ -153,7 +153,7 @@ final class ClientWorld {
         return future.join();
     }
 
-    /** Where it was appended. */
+    /** Waits for the append and returns its index. */
     long index(CompletableFuture<Appended> future) {
         return await(future).index();
     }
@@ -164,7 +164,7 @@ final class ClientWorld {
         return Objects.requireNonNull(thrown.getCause());
     }
 
-    /** Bytes of records that members have sent to readers of the log. */
+    /** Returns the bytes of entries that all members have sent to tails. */
     long bytesOfEntriesSent() {
         return a.bytesOfEntriesSent() + b.bytesOfEntriesSent() + c.bytesOfEntriesSent();
     }

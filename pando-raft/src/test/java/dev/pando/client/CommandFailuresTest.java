@@ -42,7 +42,7 @@ final class CommandFailuresTest {
 
     private CompletableFuture<String> submit(ClientEngine client, MachineType<String, String> type, String command) {
         ClientCommand<String> pending = new ClientCommand.Target<>(type).shared(command, BlockingGuard.NONE);
-        world.room.forceAcquire(pending.payload().length);
+        world.limiter.forceAcquire(pending.payload().length);
         client.submit(pending);
         return pending.result();
     }
@@ -75,7 +75,7 @@ final class CommandFailuresTest {
         List.of(submit(client, ECHO, "1"), submit(client, type("echo", "map"), "2"))
                 .forEach(world::await);
 
-        assertThat(world.a.heard(Packet.Append.class))
+        assertThat(world.a.receivedPackets(Packet.Append.class))
                 .extracting(Packet.Append::target)
                 .containsExactly(new Packet.MachineRef("echo", ""), new Packet.MachineRef("echo", "map"));
     }
@@ -88,8 +88,8 @@ final class CommandFailuresTest {
         world.await(client.close(null));
         world.pass(seconds(1));
 
-        assertThat(world.a.heard(Packet.Append.class)).singleElement().matches(append -> append.target() == null);
-        assertThat(world.a.heard(Packet.CloseSession.class)).isEmpty();
+        assertThat(world.a.receivedPackets(Packet.Append.class)).singleElement().matches(append -> append.target() == null);
+        assertThat(world.a.receivedPackets(Packet.CloseSession.class)).isEmpty();
     }
 
     @Test
@@ -105,7 +105,7 @@ final class CommandFailuresTest {
 
         assertThat(world.failure(bad)).isInstanceOf(NotDoneException.class).hasMessage("No.");
         assertThat(world.failure(raw)).isInstanceOf(NotDoneException.class).hasMessage("No.");
-        assertThat(world.a.heard(Packet.OpenSession.class)).hasSize(1);
+        assertThat(world.a.receivedPackets(Packet.OpenSession.class)).hasSize(1);
     }
 
     @Test
@@ -139,7 +139,7 @@ final class CommandFailuresTest {
             if (packet instanceof Packet.Append append) {
                 commit(append);
                 world.cluster.forgetSession(append.session());
-                world.a.behave();
+                world.a.clearScript();
                 return true;
             }
             return false;
@@ -182,7 +182,7 @@ final class CommandFailuresTest {
             } else if (attempts.incrementAndGet() == 1) {
                 return reject(connection, append, Code.BUSY, 0);
             }
-            world.a.behave();
+            world.a.clearScript();
             world.cluster.append(
                     append.session(), 1, append.machine(), append.payloads().subList(0, 1));
             return reject(connection, append, Code.INVALID, 2);
@@ -293,9 +293,9 @@ final class CommandFailuresTest {
                         MachineHaltedException.class, e -> assertThat(e.index()).isEqualTo(7))
                 .hasMessage("It has halted.");
         assertThat(world.failure(submit(client, BAD, "later"))).isInstanceOf(MachineHaltedException.class);
-        assertThat(world.b.heard(Packet.Append.class)).hasSize(1);
+        assertThat(world.b.receivedPackets(Packet.Append.class)).hasSize(1);
 
-        members.forEach(FakeMember::behave);
+        members.forEach(FakeMember::clearScript);
         assertThat(world.await(submit(client, BAD, "resumed"))).isEqualTo("resumed");
     }
 
@@ -304,14 +304,14 @@ final class CommandFailuresTest {
         ClientEngine client = world.connected(world.a);
         ClientWorld.numbered(0, 100).forEach(line -> world.await(submit(client, ECHO, line)));
         world.pass(seconds(2));
-        world.a.heard().clear();
+        world.a.receivedPackets().clear();
 
         ClientWorld.numbered(0, 100).stream()
                 .map(line -> submit(client, ECHO, line))
                 .toList()
                 .forEach(world::await);
 
-        assertThat(world.a.heard(Packet.Append.class))
+        assertThat(world.a.receivedPackets(Packet.Append.class))
                 .extracting(append -> append.payloads().size())
                 .containsExactly(16, 48, 36);
     }
@@ -338,7 +338,7 @@ final class CommandFailuresTest {
         }
 
         assertThat(world.await(result).equals(large)).isTrue();
-        assertThat(world.a.heard(Packet.Append.class)).hasSize(1);
+        assertThat(world.a.receivedPackets(Packet.Append.class)).hasSize(1);
     }
 
     @Test
@@ -379,7 +379,7 @@ final class CommandFailuresTest {
         members.forEach(member -> respond(member, BAD.id(), HALTED));
         assertThat(world.failure(submit(client, BAD, "halted"))).isInstanceOf(MachineHaltedException.class);
 
-        world.b.behave();
+        world.b.clearScript();
         world.pass(seconds(4));
 
         assertThat(world.await(submit(client, BAD, "fixed"))).isEqualTo("fixed");

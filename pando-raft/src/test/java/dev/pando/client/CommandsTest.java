@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What clients ask of machines. */
+/** How a client sends commands and queries to state machines, on virtual time. */
 final class CommandsTest {
     private static final MachineType<String, String> ECHO = new MachineType<>("echo", Codec.strings(), Codec.strings());
 
@@ -36,7 +36,7 @@ final class CommandsTest {
 
     private CompletableFuture<String> submit(ClientEngine client, MachineType<String, String> type, String command) {
         ClientCommand<String> pending = new ClientCommand.Target<>(type).shared(command, BlockingGuard.NONE);
-        world.room.forceAcquire(pending.payload().length);
+        world.limiter.forceAcquire(pending.payload().length);
         client.submit(pending);
         return pending.result();
     }
@@ -53,12 +53,12 @@ final class CommandsTest {
                 Runnable::run);
     }
 
-    private static boolean refuse(Connection connection, Packet.Append append, Code code) {
+    private static boolean reject(Connection connection, Packet.Append append, Code code) {
         return connection.send(
                 0, new Packet.AppendRefused(append.session(), append.firstSequence(), FakeMember.refusal(code), 0));
     }
 
-    private static boolean refuse(Connection connection, Packet.Query query, Code code) {
+    private static boolean reject(Connection connection, Packet.Query query, Code code) {
         return connection.send(0, new Packet.Refused(query.requestId(), FakeMember.refusal(code)));
     }
 
@@ -71,7 +71,7 @@ final class CommandsTest {
             assertThat(world.await(results.get(i))).isEqualTo("line " + i);
         }
         assertThat(world.cluster.texts()).isEqualTo(numbered(0, 3000));
-        assertThat(world.a.heard(Packet.Append.class)).hasSizeLessThan(20).allMatch(a -> a.machine() == ECHO.id());
+        assertThat(world.a.receivedPackets(Packet.Append.class)).hasSizeLessThan(20).allMatch(a -> a.machine() == ECHO.id());
     }
 
     @Test
@@ -85,13 +85,13 @@ final class CommandsTest {
             world.scheduler.runFor(2_000_000);
         }
 
-        assertThat(world.a.heard(Packet.Append.class).stream().skip(100 + 16))
+        assertThat(world.a.receivedPackets(Packet.Append.class).stream().skip(100 + 16))
                 .extracting(packet -> packet.payloads().size())
                 .containsExactly(24);
     }
 
     @Test
-    void aRefusalOfTheMachineIsAResult() {
+    void stateMachineRejectionFailsOnlyThatCommand() {
         ClientEngine client = world.connected(world.a);
         assertThat(world.failure(submit(client, "!")))
                 .isInstanceOf(CommandRejectedException.class)
@@ -100,7 +100,7 @@ final class CommandsTest {
     }
 
     @Test
-    void aPacketHasCommandsOfOneMachine() {
+    void packetHoldsCommandsOfOnlyOneStateMachine() {
         MachineType<String, String> other = new MachineType<>("other", Codec.strings(), Codec.strings());
         ClientEngine client = world.connected(world.a);
         List<CompletableFuture<String>> results = new ArrayList<>();
@@ -112,11 +112,11 @@ final class CommandsTest {
         results.forEach(world::await);
         world.await(raw);
         assertThat(world.cluster.texts().subList(0, 100)).isEqualTo(lines);
-        assertThat(world.a.heard(Packet.Append.class)).hasSizeBetween(11, 30);
+        assertThat(world.a.receivedPackets(Packet.Append.class)).hasSizeBetween(11, 30);
     }
 
     @Test
-    void aResultThatIsLostOnItsWayIsAskedForElsewhere() {
+    void lostResultIsFetchedFromAnotherMember() {
         ClientEngine client = world.connected(world.a);
         world.a.script((connection, packet) -> {
             if (packet instanceof Packet.Append append) {
@@ -131,7 +131,7 @@ final class CommandsTest {
     }
 
     @Test
-    void aResultThatIsNotKnownAnyMoreIsSaidToBe() {
+    void commandWithAnEvictedResultFailsButReportsThatItTookEffect() {
         ClientEngine client = world.connected(world.a);
         world.a.script((connection, packet) -> packet instanceof Packet.Append append
                 && connection.send(
@@ -142,55 +142,55 @@ final class CommandsTest {
     }
 
     @Test
-    void commandsGoToAnotherMemberWhereTheMachinesHaveStopped() {
+    void commandFailsOverFromAHaltedMember() {
         ClientEngine client = world.connected(world.a);
         world.a.script((connection, packet) ->
-                packet instanceof Packet.Append append && refuse(connection, append, Code.HALTED));
+                packet instanceof Packet.Append append && reject(connection, append, Code.HALTED));
         long before = world.scheduler.nowNanos();
         assertThat(world.await(submit(client, "once"))).isEqualTo("once");
         assertThat(world.scheduler.nowNanos() - before).isLessThan(seconds(1));
     }
 
     @Test
-    void whileAllMachinesHaveStoppedMembersAreNotAskedTooOften() {
+    void retriesBackOffWhileAllMembersAreHalted() {
         ClientEngine client = world.connected(world.a);
-        AtomicInteger asked = new AtomicInteger();
+        AtomicInteger attempts = new AtomicInteger();
         for (FakeMember member : List.of(world.a, world.b, world.c)) {
             member.script((connection, packet) -> packet instanceof Packet.Append append
-                    && asked.incrementAndGet() > 0
-                    && refuse(connection, append, Code.HALTED));
+                    && attempts.incrementAndGet() > 0
+                    && reject(connection, append, Code.HALTED));
         }
         CompletableFuture<String> result = submit(client, "once");
         world.pass(seconds(10));
-        assertThat(asked.get()).isBetween(5, 50);
+        assertThat(attempts.get()).isBetween(5, 50);
         assertThat(client.whyHalted()).contains("HALTED");
-        List.of(world.a, world.b, world.c).forEach(FakeMember::behave);
+        List.of(world.a, world.b, world.c).forEach(FakeMember::clearScript);
         assertThat(world.await(result)).isEqualTo("once");
         assertThat(client.whyHalted()).isEmpty();
     }
 
     @Test
-    void whatMakesNoSenseIsNotSentAgain() {
+    void invalidCommandIsNotRetried() {
         ClientEngine client = world.connected(world.a);
         world.a.script((connection, packet) ->
-                packet instanceof Packet.Append append && refuse(connection, append, Code.INVALID));
+                packet instanceof Packet.Append append && reject(connection, append, Code.INVALID));
         assertThat(world.failure(submit(client, "never")))
                 .isInstanceOf(NotDoneException.class)
                 .hasMessageContaining("It is said to be INVALID.");
         world.pass(seconds(10));
-        assertThat(world.a.heard(Packet.Append.class)).hasSize(1);
+        assertThat(world.a.receivedPackets(Packet.Append.class)).hasSize(1);
     }
 
-    /** As many as members keep the results of. */
+    /** The client keeps only as many commands in flight as members can cache results for. */
     @Test
-    void fewerCommandsAreUnderWayWhereResultsAreLarge() {
+    void largeResultsReduceTheCommandsInFlight() {
         ClientEngine client = world.connected(world.a);
         world.await(submit(client, "x".repeat(100 << 10)));
-        AtomicInteger most = new AtomicInteger();
+        AtomicInteger maxInFlight = new AtomicInteger();
         world.a.script((connection, packet) -> {
             if (packet instanceof Packet.Append append) {
                 long last = append.firstSequence() + append.payloads().size() - 1;
-                most.accumulateAndGet((int) (last - world.cluster.expected(append.session()) + 1), Math::max);
+                maxInFlight.accumulateAndGet((int) (last - world.cluster.expected(append.session()) + 1), Math::max);
             }
             return false;
         });
@@ -199,29 +199,29 @@ final class CommandsTest {
             results.add(submit(client, "x".repeat(100 << 10)));
         }
         results.forEach(world::await);
-        assertThat(most.get()).isBetween(1, 11);
+        assertThat(maxInFlight.get()).isBetween(1, 11);
     }
 
     @Test
-    void questionsAreAnswered() {
+    void queryReturnsItsResult() {
         ClientEngine client = world.connected(world.a);
         assertThat(world.await(read(client, "key"))).isEqualTo("key");
-        assertThat(world.a.heard(Packet.Query.class)).singleElement().satisfies(query -> assertThat(query.machine())
+        assertThat(world.a.receivedPackets(Packet.Query.class)).singleElement().satisfies(query -> assertThat(query.machine())
                 .isEqualTo(ECHO.id()));
     }
 
     @ParameterizedTest
     @EnumSource(names = {"NO_LEADER", "BUSY", "NOT_LEADER", "CLOSED", "HALTED"})
-    void questionsAreAskedAgainElsewhere(Code code) {
+    void temporarilyRejectedQueryIsRetriedOnAnotherMember(Code code) {
         ClientEngine client = world.connected(world.a);
-        world.a.script((connection, packet) -> packet instanceof Packet.Query query && refuse(connection, query, code));
+        world.a.script((connection, packet) -> packet instanceof Packet.Query query && reject(connection, query, code));
         assertThat(world.await(read(client, "key"))).isEqualTo("key");
     }
 
     @Test
-    void aQuestionThatIsLostWithItsMemberIsAskedAgain() {
+    void queryIsRetriedIfItsMemberCrashes() {
         ClientEngine client = world.connected(world.a);
-        world.pass(seconds(1)); // it is told of the others
+        world.pass(seconds(1)); // the client discovers the other members
         world.a.script((connection, packet) -> {
             if (packet instanceof Packet.Query) {
                 world.crash(world.a);
@@ -233,17 +233,17 @@ final class CommandsTest {
     }
 
     @Test
-    void aMemberThatDoesNotAnswerIsLeft() {
+    void queryFailsOverFromAnUnresponsiveMember() {
         ClientEngine client = world.connected(world.a);
         world.a.script((connection, packet) -> packet instanceof Packet.Query);
         assertThat(world.await(read(client, "key"))).isEqualTo("key");
     }
 
     @Test
-    void aQuestionThatMakesNoSenseFailsAtOnce() {
+    void invalidQueryFailsWithTheMembersReason() {
         ClientEngine client = world.connected(world.a);
         world.a.script((connection, packet) ->
-                packet instanceof Packet.Query query && refuse(connection, query, Code.INVALID));
+                packet instanceof Packet.Query query && reject(connection, query, Code.INVALID));
         assertThat(world.failure(read(client, "key")))
                 .isInstanceOf(NotDoneException.class)
                 .hasMessageContaining("machine echo")
@@ -251,11 +251,11 @@ final class CommandsTest {
     }
 
     @Test
-    void timeIsUpSometime() {
+    void queryTimesOutIfNoMemberHasALeader() {
         ClientEngine client = world.connected(world.a);
         for (FakeMember member : List.of(world.a, world.b, world.c)) {
             member.script((connection, packet) ->
-                    packet instanceof Packet.Query query && refuse(connection, query, Code.NO_LEADER));
+                    packet instanceof Packet.Query query && reject(connection, query, Code.NO_LEADER));
         }
         assertThat(world.failure(read(client, "key")))
                 .isInstanceOf(NoLeaderException.class)
@@ -264,14 +264,14 @@ final class CommandsTest {
     }
 
     @Test
-    void whatIsOpenEndsWithTheClient() {
+    void closeFailsPendingCommandsAndQueries() {
         ClientEngine client = world.connected(world.a);
         world.a.script((connection, packet) -> packet instanceof Packet.Query || packet instanceof Packet.Append);
         CompletableFuture<String> result = submit(client, "once");
-        CompletableFuture<String> answer = read(client, "key");
+        CompletableFuture<String> queryResult = read(client, "key");
         world.pass(seconds(1));
         CompletableFuture<?> unused = client.close(null);
         assertThat(world.failure(result)).isInstanceOf(OutcomeUnknownException.class);
-        assertThat(world.failure(answer)).isInstanceOf(ClosedException.class);
+        assertThat(world.failure(queryResult)).isInstanceOf(ClosedException.class);
     }
 }

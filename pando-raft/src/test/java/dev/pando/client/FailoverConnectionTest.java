@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Which members a client talks to, and when it goes on to another. */
+/** Which member a client connects to, and when it fails over. */
 class FailoverConnectionTest {
     private final ClientWorld world = new ClientWorld();
 
     @Test
-    void theFirstMemberThatAnswersIsTakenThoughOthersDoNot() {
+    void clientConnectsToTheFirstReachableMember() {
         world.crash(world.a);
         ClientEngine client = world.engine("nowhere:1", "a:1", "c:1", "b:1");
 
@@ -32,7 +32,7 @@ class FailoverConnectionTest {
     }
 
     @Test
-    void aMemberThatIsStartedLaterIsFoundWithinTheTimeLimit() {
+    void connectSucceedsIfTheMemberStartsWithinTheTimeout() {
         world.crash(world.a);
         ClientEngine client = world.engine("a:1");
         CompletableFuture<FailoverConnection.Peer> connected = client.connect(seconds(10));
@@ -44,9 +44,9 @@ class FailoverConnectionTest {
     }
 
     @Test
-    void connectingFailsWithWhatEachAddressSaid() {
+    void connectTimeoutReportsTheErrorOfEachAddress() {
         world.crash(world.a);
-        world.b.greetAs(ClusterId.UNKNOWN);
+        world.b.reportCluster(ClusterId.UNKNOWN);
         ClientEngine client = world.engine("a:1", "b:1", "nowhere:1");
 
         assertThat(world.failure(client.connect(seconds(10))))
@@ -59,21 +59,21 @@ class FailoverConnectionTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CLOSED", "BUSY"})
-    void aMemberThatRefusesForNowIsFoundWithinTheTimeLimit(Verdict.Code code) {
-        world.a.refuseForNow(code);
+    void connectRetriesATemporarilyRejectedHandshake(Verdict.Code code) {
+        world.a.rejectTemporarily(code);
         ClientEngine client = world.engine("a:1");
         CompletableFuture<FailoverConnection.Peer> connected = client.connect(seconds(10));
         world.pass(seconds(5));
         assertThat(connected).isNotDone();
 
-        world.a.letIn();
+        world.a.acceptHandshakes();
 
         assertThat(world.await(connected).id()).isEqualTo(world.a.id());
     }
 
     @Test
-    void connectingFailsAtOnceWhereAllRefuseForGood() {
-        world.a.refuseAll("It speaks another language.");
+    void connectFailsImmediatelyIfAllMembersRejectPermanently() {
+        world.a.rejectPermanently("It speaks another language.");
         ClientEngine client = world.engine("a:1");
         long before = world.scheduler.nowNanos();
 
@@ -85,7 +85,7 @@ class FailoverConnectionTest {
     }
 
     @Test
-    void aHostThatSwallowsEverythingCostsTwoSecondsAndNotTheWholeTime() {
+    void partitionedHostDoesNotUseUpTheConnectTimeout() {
         world.network.cutBoth("client", "a");
         ClientEngine client = world.engine("a:1", "b:1");
 
@@ -93,9 +93,9 @@ class FailoverConnectionTest {
     }
 
     @Test
-    void aMemberOfAnotherClusterIsNotTalkedTo() {
+    void memberOfAnotherClusterReceivesNoRequests() {
         FakeCluster other = new FakeCluster(new ClusterId(8, 8));
-        FakeMember stranger = world.member(other, "x");
+        FakeMember foreign = world.member(other, "x");
         world.cluster.remove(world.b);
         world.cluster.remove(world.c);
         ClientEngine client = world.engine("a:1", "x:1");
@@ -107,22 +107,22 @@ class FailoverConnectionTest {
         assertThat(world.failure(status))
                 .isInstanceOf(NoLeaderException.class)
                 .hasMessageContaining("This is cluster 00000000");
-        assertThat(stranger.heard()).isEmpty();
-        assertThat(stranger.connections()).isZero();
+        assertThat(foreign.receivedPackets()).isEmpty();
+        assertThat(foreign.connections()).isZero();
     }
 
     @Test
-    void aStrangerThatLetsTheClientInAllTheSameIsNotTalkedTo() {
+    void memberOfAnotherClusterIsNotUsedEvenIfItAcceptsTheHandshake() {
         ClientEngine client = world.connected(world.a);
         world.pass(seconds(1));
         world.crash(world.a);
         world.crash(world.c);
-        world.b.letAllIn();
-        world.b.greetAs(new ClusterId(8, 8));
+        world.b.skipClusterCheck();
+        world.b.reportCluster(new ClusterId(8, 8));
 
         CompletableFuture<Appended> result = world.append(client, "0");
         world.pass(seconds(20));
-        assertThat(world.b.heard()).isEmpty();
+        assertThat(world.b.receivedPackets()).isEmpty();
 
         world.start(world.c);
         world.await(result);
@@ -130,7 +130,7 @@ class FailoverConnectionTest {
     }
 
     @Test
-    void theOtherMembersAreLearnedFromTheOneThatIsKnown() {
+    void clientDiscoversTheOtherMembersFromOneAddress() {
         ClientEngine client = world.connected(world.a);
         world.pass(seconds(1));
         world.crash(world.a);
@@ -138,11 +138,11 @@ class FailoverConnectionTest {
 
         world.await(world.append(client, "0"));
 
-        assertThat(world.c.heard(Packet.Append.class)).hasSize(1);
+        assertThat(world.c.receivedPackets(Packet.Append.class)).hasSize(1);
     }
 
     @Test
-    void theLeadersAddressIsLearnedFromARefusal() {
+    void clientLearnsTheLeadersAddressFromARejection() {
         FakeMember leader = world.member(world.cluster, "l");
         world.cluster.remove(leader);
         ClientEngine client = world.connected(world.a);
@@ -158,11 +158,11 @@ class FailoverConnectionTest {
 
         world.await(world.append(client, "0"));
 
-        assertThat(leader.heard(Packet.Append.class)).hasSize(1);
+        assertThat(leader.receivedPackets(Packet.Append.class)).hasSize(1);
     }
 
     @Test
-    void aMemberThatFallsSilentIsLeftForAnother() {
+    void clientFailsOverFromAnUnresponsiveMember() {
         ClientEngine client = world.connected(world.a);
         world.pass(seconds(1));
         world.a.script((connection, packet) -> true);
@@ -185,18 +185,18 @@ class FailoverConnectionTest {
     }
 
     @Test
-    void aQuestionIsAskedAgainWhereItIsRefusedForNow() {
+    void temporarilyRejectedStatusRequestIsRetried() {
         ClientEngine client = world.connected(world.a);
-        AtomicInteger refusals = new AtomicInteger();
+        AtomicInteger rejections = new AtomicInteger();
         world.a.script((connection, packet) -> packet instanceof Packet.Status status
-                && refusals.incrementAndGet() <= 3
+                && rejections.incrementAndGet() <= 3
                 && connection.send(0, new Packet.Refused(status.requestId(), FakeMember.refusal(Code.BUSY))));
 
         assertThat(world.await(client.status(seconds(10))).self()).isEqualTo(world.a.id());
     }
 
     @Test
-    void aQuestionThatNobodyAnswersFailsInTime() {
+    void statusRequestTimesOutIfAllMembersAreDown() {
         ClientEngine client = world.connected(world.a);
         for (FakeMember member : world.cluster.members()) {
             world.crash(member);
@@ -209,15 +209,15 @@ class FailoverConnectionTest {
     }
 
     @Test
-    void closingEndsQuestionsAndLaterOnesToo() {
+    void closeFailsPendingAndLaterRequests() {
         ClientEngine client = world.connected(world.a);
         world.a.script((connection, packet) -> true);
-        CompletableFuture<Packet.StatusReply> asked = client.status(seconds(10));
+        CompletableFuture<Packet.StatusReply> pending = client.status(seconds(10));
         world.pass(seconds(1));
 
         world.await(client.close(null));
 
-        assertThat(world.failure(asked)).isInstanceOf(ClosedException.class);
+        assertThat(world.failure(pending)).isInstanceOf(ClosedException.class);
         assertThat(world.failure(client.status(seconds(10)))).isInstanceOf(ClosedException.class);
         world.pass(seconds(1));
         assertThat(world.a.connections()).isZero();

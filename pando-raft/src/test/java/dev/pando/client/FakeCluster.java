@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What fake members have in common: a log in which everything is committed at once, and the rule that an entry of a
- * session gets in only if its number is the session's next. Any thread.
+ * The state that fake members share: a log that commits immediately, and sessions that accept only their next sequence
+ * number. Thread-safe.
  */
 final class FakeCluster {
     static final long TERM = 3;
@@ -24,7 +24,7 @@ final class FakeCluster {
     /** For each session, the index of each of its sequence numbers. */
     private final Map<Long, List<Long>> sessions = new HashMap<>();
 
-    /** Where each session was opened last. */
+    /** The index at which each session was last opened. */
     private final Map<Long, Long> opened = new HashMap<>();
 
     private final List<FakeMember> members = new ArrayList<>();
@@ -56,7 +56,7 @@ final class FakeCluster {
         return rosterIndex;
     }
 
-    /** Where it was opened, now or before. */
+    /** Opens the session unless it is open, and returns the index of its opening entry. */
     synchronized long openSession(long session) {
         if (!sessions.containsKey(session)) {
             sessions.put(session, new ArrayList<>());
@@ -77,13 +77,13 @@ final class FakeCluster {
         return List.copyOf(sessions.keySet());
     }
 
-    /** The sequence number that is the session's next; 0 if there is no such session. */
+    /** Returns the session's next sequence number, or 0 if there is no such session. */
     synchronized long expected(long session) {
         List<Long> indexes = sessions.get(session);
         return indexes == null ? 0 : indexes.size() + 1;
     }
 
-    /** The same; 0 as well if that session was opened elsewhere. */
+    /** Like {@link #expected(long)}, but also returns 0 if the session was opened at another index. */
     synchronized long expected(long session, long openedIndex) {
         return opened.getOrDefault(session, 0L) == openedIndex ? expected(session) : 0;
     }
@@ -92,7 +92,7 @@ final class FakeCluster {
         return append(session, firstSequence, 0, payloads);
     }
 
-    /** Where these stand, appended now or before; null if the first of them is beyond the next. */
+    /** Appends the payloads that are not duplicates. Returns the indexes of all, or null if the sequence has a gap. */
     synchronized @Nullable List<Long> append(long session, long firstSequence, int machine, List<byte[]> payloads) {
         List<Long> indexes = sessions.getOrDefault(session, List.of());
         if (firstSequence > indexes.size() + 1) {
@@ -106,11 +106,11 @@ final class FakeCluster {
         return List.copyOf(indexes.subList((int) firstSequence - 1, (int) firstSequence - 1 + payloads.size()));
     }
 
-    /** Appends something that belongs to no session. */
+    /** Appends the proposal without session checks, and returns its index. */
     synchronized long add(Proposal proposal) {
         long index = log.size() + 1L;
         log.add(LogEntry.encode(0, index, TERM, 0, proposal));
-        members.forEach(FakeMember::logHasGrown);
+        members.forEach(FakeMember::onLogAppended);
         return index;
     }
 

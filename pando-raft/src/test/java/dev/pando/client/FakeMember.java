@@ -21,30 +21,28 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What clients see of a member: answers as a good one does, except where a test has it do something else. Any thread.
- */
+/** A member as clients see it. It responds correctly unless a test installs a {@link Script}. Thread-safe. */
 final class FakeMember implements Transport.Acceptor {
     static final int MAX_ENTRY_BYTES = 1 << 20;
 
     private final FakeCluster cluster;
     private final MemberId id;
     private volatile String address;
-    private final List<Packet> heard = new CopyOnWriteArrayList<>();
+    private final List<Packet> receivedPackets = new CopyOnWriteArrayList<>();
     private final List<Session> sessions = new CopyOnWriteArrayList<>();
     private final AtomicLong bytesOfEntriesSent = new AtomicLong();
     private volatile Script script = (connection, packet) -> false;
     private volatile int level = Hello.LEVEL;
-    private volatile ClusterId greetsAs;
-    private volatile boolean asksForCluster = true;
+    private volatile ClusterId reportedCluster;
+    private volatile boolean checksCluster = true;
     private volatile int electionTimeoutMs;
     private volatile @Nullable MemberId leader;
     private final AtomicLong handshakes = new AtomicLong();
     private volatile Verdict.@Nullable Refusal refusal;
 
-    /** What it does instead of answering as it should. */
+    /** Overrides the member's normal responses. */
     interface Script {
-        /** True if it has dealt with the packet. */
+        /** Returns whether the script has handled the packet. */
         boolean handles(Connection connection, Packet packet);
     }
 
@@ -53,14 +51,14 @@ final class FakeMember implements Transport.Acceptor {
         this.id = new MemberId(number, number);
         this.leader = id;
         this.address = address;
-        this.greetsAs = cluster.id();
+        this.reportedCluster = cluster.id();
     }
 
     MemberId id() {
         return id;
     }
 
-    void listensAt(String other) {
+    void setAddress(String other) {
         address = other;
     }
 
@@ -68,13 +66,13 @@ final class FakeMember implements Transport.Acceptor {
         return address;
     }
 
-    /** All that it received, except for questions of how it is. */
-    List<Packet> heard() {
-        return heard;
+    /** Returns all received packets except status requests. */
+    List<Packet> receivedPackets() {
+        return receivedPackets;
     }
 
-    <T> List<T> heard(Class<T> kind) {
-        return heard.stream().filter(kind::isInstance).map(kind::cast).toList();
+    <T> List<T> receivedPackets(Class<T> kind) {
+        return receivedPackets.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
     long bytesOfEntriesSent() {
@@ -89,8 +87,8 @@ final class FakeMember implements Transport.Acceptor {
         script = other;
     }
 
-    /** Does what it should. */
-    void behave() {
+    /** Restores the normal responses. */
+    void clearScript() {
         script = (connection, packet) -> false;
     }
 
@@ -111,25 +109,27 @@ final class FakeMember implements Transport.Acceptor {
         level = 1;
     }
 
-    void greetAs(ClusterId other) {
-        greetsAs = other;
+    void reportCluster(ClusterId other) {
+        reportedCluster = other;
     }
 
-    /** Doesn't ask which cluster a client looks for. */
-    void letAllIn() {
-        asksForCluster = false;
+    /** Accepts handshakes that name another cluster. */
+    void skipClusterCheck() {
+        checksCluster = false;
     }
 
-    void refuseAll(String reason) {
+    void rejectPermanently(String reason) {
         refusal = new Verdict.Refusal(Verdict.Code.LEVEL, reason);
     }
 
-    /** Until {@link #letIn}: somebody who starts, or has too many connections. */
-    void refuseForNow(Verdict.Code code) {
+    /**
+     * Rejects handshakes until {@link #acceptHandshakes}, like a member that is starting or at its connection limit.
+     */
+    void rejectTemporarily(Verdict.Code code) {
         refusal = new Verdict.Refusal(code, "Try again.");
     }
 
-    void letIn() {
+    void acceptHandshakes() {
         refusal = null;
     }
 
@@ -145,22 +145,22 @@ final class FakeMember implements Transport.Acceptor {
     @Override
     public Verdict greet(Hello hello) {
         handshakes.incrementAndGet();
-        Verdict.Refusal no = refusal;
-        if (no != null) {
-            return no;
+        Verdict.Refusal rejection = refusal;
+        if (rejection != null) {
+            return rejection;
         }
-        if (asksForCluster
+        if (checksCluster
                 && !hello.cluster().equals(ClusterId.UNKNOWN)
-                && !hello.cluster().equals(greetsAs)) {
+                && !hello.cluster().equals(reportedCluster)) {
             return new Verdict.Refusal(
                     Verdict.Code.OTHER_CLUSTER,
-                    "This is cluster " + greetsAs.toString().substring(0, 8) + ", not "
+                    "This is cluster " + reportedCluster.toString().substring(0, 8) + ", not "
                             + hello.cluster().toString().substring(0, 8) + ".");
         }
         if (hello.expected() != null && !hello.expected().equals(id)) {
             return new Verdict.Refusal(Verdict.Code.OTHER_MEMBER, "This is another member.");
         }
-        return new Verdict.Welcome(Hello.LEVEL, greetsAs, id, MAX_ENTRY_BYTES, 1, 0, electionTimeoutMs);
+        return new Verdict.Welcome(Hello.LEVEL, reportedCluster, id, MAX_ENTRY_BYTES, 1, 0, electionTimeoutMs);
     }
 
     @Override
@@ -170,7 +170,7 @@ final class FakeMember implements Transport.Acceptor {
         return session;
     }
 
-    void logHasGrown() {
+    void onLogAppended() {
         sessions.forEach(Session::sendTails);
     }
 
@@ -178,7 +178,7 @@ final class FakeMember implements Transport.Acceptor {
         return status(requestId, cluster.rosterIndex(), cluster.members());
     }
 
-    /** What it would have said before the other joined. */
+    /** Returns the status from before the other member joined. */
     Packet.StatusReply statusWithout(Packet.Status request, FakeMember other) {
         List<FakeMember> members =
                 cluster.members().stream().filter(m -> m != other).toList();
@@ -238,10 +238,10 @@ final class FakeMember implements Transport.Acceptor {
         @Override
         public void received(Connection from, long group, Packet packet) {
             if (!(packet instanceof Packet.Status)) {
-                heard.add(packet);
+                receivedPackets.add(packet);
             }
             if (!script.handles(connection, packet)) {
-                answer(packet);
+                respond(packet);
             }
         }
 
@@ -250,7 +250,7 @@ final class FakeMember implements Transport.Acceptor {
             sessions.remove(this);
         }
 
-        private void answer(Packet packet) {
+        private void respond(Packet packet) {
             if (packet instanceof Packet.Status status) {
                 connection.send(0, status(status.requestId()));
             } else if (packet instanceof Packet.OpenSession open) {
@@ -275,11 +275,11 @@ final class FakeMember implements Transport.Acceptor {
             } else if (packet instanceof Packet.Transfer transfer) {
                 connection.send(0, new Packet.Transferred(transfer.requestId(), FakeCluster.TERM + 1, id));
             } else {
-                answerTail(packet);
+                respondToTail(packet);
             }
         }
 
-        private void answerTail(Packet packet) {
+        private void respondToTail(Packet packet) {
             synchronized (tails) {
                 if (packet instanceof Packet.Tail tail) {
                     tails.put(tail.requestId(), new Tail(tail.fromIndex(), tail.follow(), tail.creditBytes()));
@@ -299,7 +299,7 @@ final class FakeMember implements Transport.Acceptor {
         }
     }
 
-    /** Appends as a member should, and answers. */
+    /** Appends and responds as a correct member does. */
     void append(Connection connection, Packet.Append append) {
         long expected = cluster.expected(append.session(), append.opened());
         if (append.payloads().isEmpty() && expected != 0) {
@@ -338,7 +338,7 @@ final class FakeMember implements Transport.Acceptor {
         }
     }
 
-    /** Its machine gives every command back, but for those that begin with an exclamation mark. */
+    /** The fake state machine echoes each command, and rejects those that begin with an exclamation mark. */
     private static byte[] outcome(byte[] command) {
         byte[] outcome = new byte[command.length + 1];
         outcome[0] = (byte) (command.length > 0 && command[0] == '!' ? 1 : 0);
@@ -360,7 +360,7 @@ final class FakeMember implements Transport.Acceptor {
             this.credit = credit;
         }
 
-        /** Sends what may be sent; true when it has ended. */
+        /** Sends entries as far as the credit allows, and returns whether the tail has ended. */
         boolean send(long requestId, Connection connection) {
             while (next <= cluster.lastIndex() && credit > 0) {
                 List<LogEntry> entries = new ArrayList<>();

@@ -21,11 +21,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members that refuse, lose and die at random: whatever they do, each append takes effect once, and in order. */
+/** Members reject requests, lose responses and crash at random. Each append still takes effect once and in order. */
 class FaultsTest {
     private static final int APPENDS = 3000;
     private static final int SEEDS_PER_RUN = Boolean.getBoolean("pando.quick") ? 2 : 15;
-    private static final Code[] PASSING = {Code.NO_LEADER, Code.BUSY, Code.OUT_OF_SEQUENCE, Code.NOT_LEADER, Code.CLOSED
+    private static final Code[] RETRYABLE = {Code.NO_LEADER, Code.BUSY, Code.OUT_OF_SEQUENCE, Code.NOT_LEADER, Code.CLOSED
     };
 
     @ParameterizedTest
@@ -40,35 +40,35 @@ class FaultsTest {
     private static final class Run {
         private final int seed;
         private final ClientWorld world;
-        private final SplittableRandom chance;
+        private final SplittableRandom random;
         private int faults;
-        private boolean isQuiet;
+        private boolean faultsStopped;
 
         Run(int seed) {
             this.seed = seed;
             this.world = new ClientWorld(seed);
-            this.chance = new SplittableRandom(~seed);
+            this.random = new SplittableRandom(~seed);
         }
 
         void play() {
             ClientEngine client = world.connected(world.a);
             world.pass(TimeUnit.SECONDS.toNanos(1));
-            world.cluster.members().forEach(member -> member.script((c, packet) -> isTroubled(member, c, packet)));
+            world.cluster.members().forEach(member -> member.script((c, packet) -> injectPacketFault(member, c, packet)));
             List<CompletableFuture<Appended>> results = new ArrayList<>();
             BufferedListener tail = client.tail(1, true);
             List<LogEntry> read = new ArrayList<>();
             for (int i = 0; i < APPENDS; i++) {
                 results.add(world.append(client, "line " + i));
-                if (chance.nextInt(50) == 0) {
-                    world.pass(chance.nextLong(TimeUnit.MILLISECONDS.toNanos(200)));
-                    disturb();
+                if (random.nextInt(50) == 0) {
+                    world.pass(random.nextLong(TimeUnit.MILLISECONDS.toNanos(200)));
+                    injectNetworkFault();
                     drain(tail, read);
                 }
             }
             world.network.healAll();
             CompletableFuture<Appended> middle = results.get(APPENDS / 2);
             world.until("half have ended; seed " + seed, middle::isDone);
-            isQuiet = true;
+            faultsStopped = true;
             for (int i = 0; i < APPENDS; i++) {
                 long index = world.index(results.get(i));
                 assertThat(new String(world.cluster.entry(index).payload(), StandardCharsets.UTF_8))
@@ -92,11 +92,11 @@ class FaultsTest {
             }
         }
 
-        /** Something happens to the network. */
-        private void disturb() {
-            FakeMember member = world.cluster.members().get(chance.nextInt(3));
+        /** Injects a network fault, restarts a member or heals the network. */
+        private void injectNetworkFault() {
+            FakeMember member = world.cluster.members().get(random.nextInt(3));
             String host = ClientWorld.host(member);
-            switch (chance.nextInt(6)) {
+            switch (random.nextInt(6)) {
                 case 0 -> world.network.breakConnections("client", host);
                 case 1 -> world.network.cutBoth("client", host);
                 case 2 -> world.network.cut(host, "client");
@@ -109,14 +109,14 @@ class FaultsTest {
             faults++;
         }
 
-        /** The member does something else than it should. */
-        private boolean isTroubled(FakeMember member, Connection connection, Packet packet) {
-            if (isQuiet || chance.nextInt(8) != 0) {
+        /** Randomly mishandles the packet, and returns whether it did so. */
+        private boolean injectPacketFault(FakeMember member, Connection connection, Packet packet) {
+            if (faultsStopped || random.nextInt(8) != 0) {
                 return false;
             }
             faults++;
             if (packet instanceof Packet.Append append) {
-                return troubleAppend(member, connection, append);
+                return injectAppendFault(member, connection, append);
             }
             if (packet instanceof Packet.OpenSession open) {
                 return connection.send(0, new Packet.Refused(open.requestId(), FakeMember.refusal(anyCode())));
@@ -127,8 +127,8 @@ class FaultsTest {
             return false;
         }
 
-        private boolean troubleAppend(FakeMember member, Connection connection, Packet.Append append) {
-            switch (chance.nextInt(4)) {
+        private boolean injectAppendFault(FakeMember member, Connection connection, Packet.Append append) {
+            switch (random.nextInt(4)) {
                 case 0 ->
                     connection.send(
                             0,
@@ -145,7 +145,7 @@ class FaultsTest {
         }
 
         private Code anyCode() {
-            return PASSING[chance.nextInt(PASSING.length)];
+            return RETRYABLE[random.nextInt(RETRYABLE.length)];
         }
     }
 }

@@ -37,7 +37,7 @@ final class GroupEngineTest {
             world.random,
             Runnable::run,
             new KnownAddresses("g", new ScriptedLocator()),
-            world.room,
+            world.limiter,
             ClientEngine.SESSION_TTL_MS);
 
     private final class ScriptedLocator implements GroupLocator {
@@ -67,7 +67,7 @@ final class GroupEngineTest {
 
     private void dropReplicas() {
         for (FakeMember member : List.of(world.a, world.b, world.c)) {
-            member.refuseForNow(Verdict.Code.UNKNOWN_GROUP);
+            member.rejectTemporarily(Verdict.Code.UNKNOWN_GROUP);
             member.dropConnections();
         }
     }
@@ -131,7 +131,7 @@ final class GroupEngineTest {
 
         world.await(world.append(client, "second"));
 
-        assertThat(d.heard()).hasExactlyElementsOfTypes(Packet.Append.class);
+        assertThat(d.receivedPackets()).hasExactlyElementsOfTypes(Packet.Append.class);
         assertThat(world.cluster.texts()).containsExactly("first", "second");
     }
 
@@ -159,7 +159,7 @@ final class GroupEngineTest {
         world.await(world.append(client, "first"));
         world.a.script((connection, packet) -> packet instanceof Packet.Append);
         CompletableFuture<Appended> sent = world.append(client, "sent");
-        world.until("it is sent", () -> world.a.heard(Packet.Append.class).size() == 2);
+        world.until("it is sent", () -> world.a.receivedPackets(Packet.Append.class).size() == 2);
         UnknownGroupException gone = new UnknownGroupException("It is gone.");
         placement = new Placement(ClusterId.UNKNOWN, List.of(), "", gone);
         dropReplicas();
@@ -170,7 +170,7 @@ final class GroupEngineTest {
         assertThat(world.failure(world.append(client, "unsent"))).isSameAs(gone);
         assertThat(world.failure(client.status(seconds(10)))).isSameAs(gone);
 
-        world.b.letIn();
+        world.b.acceptHandshakes();
         placement = at(world.b);
         world.await(world.append(client, "after all"));
         assertThat(world.cluster.texts()).containsExactly("first", "after all");
@@ -196,7 +196,7 @@ final class GroupEngineTest {
     }
 
     @Test
-    void aTimeoutSaysWhyTheGroupWasNotFound() {
+    void aTimeoutReportsWhyTheGroupWasNotFound() {
         placement = new Placement(ClusterId.UNKNOWN, List.of(), " Host x:1 did not respond.", null);
 
         assertThat(world.failure(client.connect(seconds(10))))
@@ -224,7 +224,7 @@ final class GroupEngineTest {
         world.pass(seconds(2));
         assertThat(world.cluster.texts()).isEqualTo(numbered(0, count));
         return world.cluster.members().stream()
-                .flatMap(member -> member.heard(Packet.Append.class).stream())
+                .flatMap(member -> member.receivedPackets(Packet.Append.class).stream())
                 .map(Packet.Append::firstSequence)
                 .toList();
     }
@@ -241,7 +241,7 @@ final class GroupEngineTest {
         assertThat(writeSteadily(2_000)).doesNotHaveDuplicates();
 
         assertThat(client.member()).isEqualTo(world.c.id());
-        assertThat(world.c.heard(Packet.Append.class)).hasSizeGreaterThan(1_000);
+        assertThat(world.c.receivedPackets(Packet.Append.class)).hasSizeGreaterThan(1_000);
     }
 
     @Test
@@ -253,7 +253,7 @@ final class GroupEngineTest {
 
     @Test
     void aLeaderThatTheClientCannotReachIsTriedOncePerTerm() {
-        world.c.refuseForNow(Verdict.Code.BUSY);
+        world.c.rejectTemporarily(Verdict.Code.BUSY);
 
         writeSteadily(3_000);
 

@@ -26,7 +26,7 @@ class LeaveRequestTest {
     }
 
     @Test
-    void anotherMemberIsNeverAskedInItsPlace() {
+    void leaveNeverFailsOverToAnotherMember() {
         world.pass(seconds(1));
         world.crash(world.b);
 
@@ -35,12 +35,12 @@ class LeaveRequestTest {
                 .hasMessageContaining("b:1");
 
         assertThat(world.cluster.members()).hasSize(3);
-        assertThat(world.a.heard(Packet.Leave.class)).isEmpty();
-        assertThat(world.c.heard(Packet.Leave.class)).isEmpty();
+        assertThat(world.a.receivedPackets(Packet.Leave.class)).isEmpty();
+        assertThat(world.c.receivedPackets(Packet.Leave.class)).isEmpty();
     }
 
     @Test
-    void aMemberThatHasTakenItsAddressIsNotAsked() {
+    void leaveIsNotSentToANewMemberAtTheSameAddress() {
         world.crash(world.b);
         FakeMember successor = world.member(world.cluster, "b");
 
@@ -48,14 +48,14 @@ class LeaveRequestTest {
                 .isInstanceOf(NotDoneException.class)
                 .hasMessageContaining("This is another member.");
 
-        assertThat(successor.heard()).isEmpty();
+        assertThat(successor.receivedPackets()).isEmpty();
     }
 
     @Test
-    void itIsAskedAgainWhereItRefusesForNow() {
-        AtomicInteger refusals = new AtomicInteger();
+    void temporarilyRejectedLeaveIsRetried() {
+        AtomicInteger rejections = new AtomicInteger();
         world.b.script((connection, packet) -> packet instanceof Packet.Leave leave
-                && refusals.incrementAndGet() <= 3
+                && rejections.incrementAndGet() <= 3
                 && connection.send(0, new Packet.Refused(leave.requestId(), FakeMember.refusal(Code.NO_LEADER))));
 
         world.await(client.leave().thenApply(nothing -> "left"));
@@ -65,20 +65,20 @@ class LeaveRequestTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CLOSED", "BUSY"})
-    void oneThatLetsNobodyInForNowIsAskedWhenItDoes(Verdict.Code code) {
-        world.b.refuseForNow(code);
+    void leaveWaitsUntilTheMemberAcceptsHandshakes(Verdict.Code code) {
+        world.b.rejectTemporarily(code);
         CompletableFuture<String> left = client.leave().thenApply(nothing -> "left");
         world.pass(seconds(5));
         assertThat(left).isNotDone();
 
-        world.b.letIn();
+        world.b.acceptHandshakes();
 
         world.await(left);
         assertThat(world.cluster.members()).containsExactly(world.a, world.c);
     }
 
     @Test
-    void aMemberThatRefusesForGoodSaysWhy() {
+    void permanentlyRejectedLeaveFailsWithTheReason() {
         world.b.script((connection, packet) -> packet instanceof Packet.Leave leave
                 && connection.send(0, new Packet.Refused(leave.requestId(), FakeMember.refusal(Code.INVALID))));
 
@@ -88,7 +88,7 @@ class LeaveRequestTest {
     }
 
     @Test
-    void aRosterWithoutItIsAnswerEnoughWhereTheReplyGotLost() {
+    void rosterWithoutTheMemberConfirmsALeaveWhoseResponseWasLost() {
         world.pass(seconds(1));
         world.b.script((connection, packet) -> {
             if (packet instanceof Packet.Leave) {
@@ -105,7 +105,7 @@ class LeaveRequestTest {
     }
 
     @Test
-    void aMemberThatIsLostWhileItStillBelongsToTheClusterIsAskedAgainWhenItIsBack() {
+    void leaveIsRetriedWhenTheCrashedMemberRestarts() {
         world.pass(seconds(1));
         world.b.script((connection, packet) -> {
             if (packet instanceof Packet.Leave) {
@@ -118,7 +118,7 @@ class LeaveRequestTest {
         world.pass(seconds(20));
         assertThat(left).isNotDone();
 
-        world.b.behave();
+        world.b.clearScript();
         world.start(world.b);
 
         world.await(left);
@@ -126,7 +126,7 @@ class LeaveRequestTest {
     }
 
     @Test
-    void aRosterFromBeforeItJoinedIsNoAnswer() {
+    void rosterFromBeforeTheJoinDoesNotConfirmALeave() {
         world.pass(seconds(1));
         world.b.script((connection, packet) -> {
             if (packet instanceof Packet.Leave) {
@@ -148,7 +148,7 @@ class LeaveRequestTest {
     }
 
     @Test
-    void itIsNotWaitedForLongerThanNinetySeconds() {
+    void leaveTimesOutAfterNinetySeconds() {
         world.b.script((connection, packet) -> packet instanceof Packet.Leave);
         long before = world.scheduler.nowNanos();
 
@@ -158,7 +158,7 @@ class LeaveRequestTest {
     }
 
     @Test
-    void closingTheClientEndsTheWaiting() {
+    void closingTheClientFailsAPendingLeaveWithOutcomeUnknown() {
         world.b.script((connection, packet) -> packet instanceof Packet.Leave);
         CompletableFuture<?> left = client.leave();
         world.pass(seconds(1));

@@ -44,7 +44,7 @@ final class PendingQueriesTest {
     }
 
     private List<Integer> queriesReceived() {
-        return members.stream().map(m -> m.heard(Packet.Query.class).size()).toList();
+        return members.stream().map(m -> m.receivedPackets(Packet.Query.class).size()).toList();
     }
 
     private void assertHalted(CompletableFuture<String> result) {
@@ -61,7 +61,7 @@ final class PendingQueriesTest {
         assertThat(queriesReceived()).containsExactly(1, 1, 1);
         assertHalted(read("key"));
         assertThat(queriesReceived()).as("a known halt causes no failover").containsExactlyInAnyOrder(1, 1, 2);
-        world.b.behave();
+        world.b.clearScript();
         world.pass(seconds(2));
         assertThat(world.await(read("key"))).isEqualTo("key");
     }

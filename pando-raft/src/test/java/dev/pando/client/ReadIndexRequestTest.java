@@ -16,7 +16,7 @@ final class ReadIndexRequestTest {
         long index = world.await(world.connected(world.a).readIndex(ClientWorld.seconds(10)));
 
         assertThat(index).isEqualTo(42);
-        assertThat(world.a.heard(Packet.ReadIndex.class))
+        assertThat(world.a.receivedPackets(Packet.ReadIndex.class))
                 .extracting(Packet.ReadIndex::leaseSuffices)
                 .containsExactly(false);
     }

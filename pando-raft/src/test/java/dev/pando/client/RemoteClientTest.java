@@ -62,7 +62,7 @@ class RemoteClientTest {
         TcpTransport transport = new TcpTransport(TcpOptions.defaults());
         transports.add(transport);
         int port = transport.listen("127.0.0.1:0", member).port();
-        member.listensAt("127.0.0.1:" + port);
+        member.setAddress("127.0.0.1:" + port);
         cluster.admit(member);
         return member;
     }
@@ -118,7 +118,7 @@ class RemoteClientTest {
     }
 
     @Test
-    void oneMemberDiesAndTheOtherTakesOver() {
+    void appendsFailOverInOrderWhenAMemberCrashes() {
         try (PandoClient client = connect()) {
             List<CompletableFuture<Appended>> results = new ArrayList<>();
             for (int i = 0; i < 10_000; i++) {
@@ -130,12 +130,12 @@ class RemoteClientTest {
             for (int i = 0; i < 10_000; i++) {
                 assertThat(results.get(i).join().index()).isEqualTo(i + 2L);
             }
-            assertThat(b.heard(Packet.Append.class)).isNotEmpty();
+            assertThat(b.receivedPackets(Packet.Append.class)).isNotEmpty();
         }
     }
 
     @Test
-    void statusIsWhatTheMemberSays() {
+    void statusMatchesTheMembersResponse() {
         try (PandoClient client = connect()) {
             client.append(new byte[10]);
 
@@ -154,7 +154,7 @@ class RemoteClientTest {
     }
 
     @Test
-    void theMemberLeaves() {
+    void leaveRemovesTheConnectedMember() {
         try (PandoClient client = connect()) {
             client.leave();
 
@@ -163,17 +163,17 @@ class RemoteClientTest {
     }
 
     @Test
-    void connectingToNobodySaysSo() throws IOException {
-        String nobody = "127.0.0.1:" + freePort();
+    void connectToAnUnreachableAddressTimesOutAndNamesIt() throws IOException {
+        String unreachable = "127.0.0.1:" + freePort();
 
-        assertThatThrownBy(() -> PandoClient.connect(List.of(nobody), Duration.ofMillis(300)))
+        assertThatThrownBy(() -> PandoClient.connect(List.of(unreachable), Duration.ofMillis(300)))
                 .isInstanceOf(NoLeaderException.class)
                 .hasMessageContaining("within 300 ms")
-                .hasMessageContaining(nobody);
+                .hasMessageContaining(unreachable);
     }
 
     @Test
-    void addressesThatAreNoneAreRefused() {
+    void malformedOrMissingAddressesAreRejected() {
         assertThatThrownBy(() -> PandoClient.connect(List.of("here"))).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> PandoClient.connect(List.of())).isInstanceOf(IllegalArgumentException.class);
     }
@@ -192,12 +192,12 @@ class RemoteClientTest {
     }
 
     @Test
-    void aCancelledAppendThatWasNotSentNeverIs() throws Exception {
+    void appendCancelledBeforeSendingIsNeverSent() throws Exception {
         try (PandoClient client = connect()) {
-            CountDownLatch asked = new CountDownLatch(1);
+            CountDownLatch sessionRequested = new CountDownLatch(1);
             a.script((connection, packet) -> {
                 if (packet instanceof Packet.OpenSession) {
-                    asked.countDown();
+                    sessionRequested.countDown();
                     return true;
                 }
                 return false;
@@ -205,11 +205,11 @@ class RemoteClientTest {
             CompletableFuture<Appended> cancelled = client.appendAsync("never".getBytes(UTF_8));
             CompletableFuture<Appended> timedOut =
                     client.appendAsync("never".getBytes(UTF_8)).orTimeout(1, TimeUnit.MILLISECONDS);
-            asked.await();
+            sessionRequested.await();
 
             assertThat(cancelled.cancel(true)).isTrue();
             assertThatThrownBy(timedOut::join).hasCauseInstanceOf(TimeoutException.class);
-            a.behave();
+            a.clearScript();
 
             assertThat(client.append("0".getBytes(UTF_8)).index()).isEqualTo(2);
             assertThat(cluster.texts()).containsExactly("0");
@@ -217,7 +217,7 @@ class RemoteClientTest {
     }
 
     @Test
-    void appendingWaitsWhileTooMuchIsPendingAndGoesOnAfterwards() throws Exception {
+    void stalledAppendsCompleteOnceMembersRespondAgain() throws Exception {
         try (PandoClient client = connect()) {
             CountDownLatch full = new CountDownLatch(1024);
             a.script((connection, packet) -> packet instanceof Packet.Append);
@@ -234,8 +234,8 @@ class RemoteClientTest {
             full.await();
             assertThat(sender.isDone()).isFalse();
 
-            a.behave();
-            b.behave();
+            a.clearScript();
+            b.clearScript();
 
             assertThat(sender.get()).isEqualTo(2000);
             assertThat(cluster.texts()).hasSize(2000).doesNotHaveDuplicates();
@@ -243,7 +243,7 @@ class RemoteClientTest {
     }
 
     @Test
-    void whatFollowsOnAFutureMayAppendAgain() {
+    void continuationMayAppendAgain() {
         try (PandoClient client = connect()) {
             List<CompletableFuture<Appended>> chained = new ArrayList<>();
             for (int i = 0; i < 3000; i++) {
@@ -259,7 +259,7 @@ class RemoteClientTest {
     }
 
     @Test
-    void anInterruptedAppendSaysThatItMayHaveTakenEffectIfItWasSent() throws Exception {
+    void appendInterruptedAfterSendingFailsWithOutcomeUnknown() throws Exception {
         try (PandoClient client = connect()) {
             CountDownLatch sent = new CountDownLatch(1);
             a.script((connection, packet) -> {
@@ -315,7 +315,7 @@ class RemoteClientTest {
     }
 
     @Test
-    void anInterruptedQuestionIsGivenUp() {
+    void interruptedStatusCallFailsAndKeepsTheInterruptStatus() {
         a.script((connection, packet) -> packet instanceof Packet.Status);
         try (PandoClient client = connect()) {
             Thread.currentThread().interrupt();
@@ -325,7 +325,7 @@ class RemoteClientTest {
     }
 
     @Test
-    void closingEndsEverythingThatWaits() throws Exception {
+    void closeFailsAllPendingAndLaterCalls() throws Exception {
         PandoClient client = connect();
         CountDownLatch sent = new CountDownLatch(1);
         a.script((connection, packet) -> {
@@ -335,7 +335,7 @@ class RemoteClientTest {
         Listener tail = client.tail(1_000_000, true); // beyond what opening a session appends
         FutureTask<RaftException> reader = inThread(() -> failureOf(tail::next));
         FutureTask<RaftException> appender = inThread(() -> failureOf(() -> client.append(new byte[1])));
-        FutureTask<RaftException> asker = inThread(() -> failureOf(client::status));
+        FutureTask<RaftException> statusCaller = inThread(() -> failureOf(client::status));
         FutureTask<RaftException> filler = inThread(() -> {
             while (true) {
                 CompletableFuture<Appended> result = client.appendAsync(new byte[1]);
@@ -352,7 +352,7 @@ class RemoteClientTest {
         assertThat(reader.get()).isInstanceOf(ClosedException.class);
         assertThat(appender.get())
                 .isInstanceOfAny(OutcomeUnknownException.class, NotDoneException.class, ClosedException.class);
-        assertThat(asker.get()).isInstanceOf(ClosedException.class);
+        assertThat(statusCaller.get()).isInstanceOf(ClosedException.class);
         assertThat(filler.get())
                 .isInstanceOfAny(OutcomeUnknownException.class, NotDoneException.class, ClosedException.class);
         assertThat(failureOf(() -> client.append(new byte[1]))).isInstanceOf(ClosedException.class);
@@ -361,7 +361,7 @@ class RemoteClientTest {
     }
 
     @Test
-    void closingMayBeDoneByWhatFollowsOnAFuture() {
+    void continuationMayCloseTheClient() {
         PandoClient client = connect();
 
         CompletableFuture<Appended> result =
@@ -371,7 +371,7 @@ class RemoteClientTest {
         assertThat(failureOf(client::status)).isInstanceOf(ClosedException.class);
     }
 
-    /** What it throws. */
+    /** Runs the task and returns the exception that it throws. */
     private static RaftException failureOf(Runnable task) {
         try {
             task.run();
@@ -383,7 +383,7 @@ class RemoteClientTest {
             }
             throw e;
         }
-        throw new AssertionError("It did not fail.");
+        throw new AssertionError("The task did not fail.");
     }
 
     private static <T> FutureTask<T> inThread(Callable<T> work) {

@@ -37,7 +37,7 @@ final class ReplacedClusterTest {
     }
 
     private static void replace(FakeMember member) {
-        member.greetAs(new ClusterId(8, 8));
+        member.reportCluster(new ClusterId(8, 8));
         member.dropConnections();
     }
 
@@ -88,7 +88,7 @@ final class ReplacedClusterTest {
         assertThat(world.failure(world.append(client, "unsent"))).isInstanceOf(ClusterReplacedException.class);
         assertThat(world.failure(client.status(seconds(10)))).isInstanceOf(ClusterReplacedException.class);
 
-        world.cluster.members().forEach(member -> member.greetAs(world.cluster.id()));
+        world.cluster.members().forEach(member -> member.reportCluster(world.cluster.id()));
         world.await(world.append(client, "second"));
         assertThat(world.cluster.texts()).containsExactly("first", "second");
     }
@@ -100,7 +100,7 @@ final class ReplacedClusterTest {
         world.a.stateElectionTimeout(electionTimeoutMs);
         ClientEngine client = client("a:1");
         world.crash(world.a);
-        world.b.refuseForNow(code);
+        world.b.rejectTemporarily(code);
         world.crash(world.c);
         CompletableFuture<?> read = query(client, false);
 

@@ -238,7 +238,7 @@ class SelfHealingTest {
         world.a.script((connection, packet) -> true);
         assertThat(world.failure(client.leave())).isInstanceOf(OutcomeUnknownException.class);
         assertThat(world.await(client.status(seconds(1))).self()).isEqualTo(world.b.id());
-        world.a.behave();
+        world.a.clearScript();
 
         world.await(client.leave());
 

@@ -41,12 +41,12 @@ final class SlowClusterTest {
 
     @Test
     void connectWaitsForAMemberThatIsStillJoining() {
-        world.a.greetAs(ClusterId.UNKNOWN);
+        world.a.reportCluster(ClusterId.UNKNOWN);
         CompletableFuture<FailoverConnection.Peer> connected =
                 world.engine("a:1").connect(seconds(10));
         world.pass(seconds(5));
 
-        world.a.greetAs(world.cluster.id());
+        world.a.reportCluster(world.cluster.id());
 
         assertThat(world.await(connected).id()).isEqualTo(world.a.id());
     }

@@ -32,7 +32,7 @@ class SlowLinkTest {
     void startMemberBehindRelay() throws IOException {
         relay = new SlowRelay();
         relay.forwardTo(transport.listen("127.0.0.1:0", member).port());
-        member.listensAt(relay.address());
+        member.setAddress(relay.address());
         member.stateElectionTimeout(ELECTION_TIMEOUT_MS);
         cluster.admit(member);
     }

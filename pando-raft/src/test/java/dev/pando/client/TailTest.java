@@ -27,7 +27,7 @@ class TailTest {
     private final ClientEngine client = world.connected(world.a);
 
     @Test
-    void allEntriesAreReadInOrderAndThenItEnds() {
+    void tailReadsAllEntriesInOrderAndEnds() {
         world.cluster.addData(3000, 100);
         BufferedListener tail = client.tail(1, false);
 
@@ -40,7 +40,7 @@ class TailTest {
     }
 
     @Test
-    void readingBeginsWhereItIsAskedTo() {
+    void tailStartsAtTheRequestedIndex() {
         world.cluster.addData(10, 1);
 
         assertThat(readToEnd(client.tail(8, false)))
@@ -55,7 +55,7 @@ class TailTest {
     }
 
     @Test
-    void followingWaitsForMore() {
+    void followingTailWaitsForNewEntries() {
         world.cluster.addData(2, 1);
         BufferedListener tail = client.tail(1, true);
         assertThat(take(tail, 2)).isEqualTo(world.cluster.log());
@@ -68,7 +68,7 @@ class TailTest {
     }
 
     @Test
-    void noMoreIsSentThanTheConsumerHasRoomFor() {
+    void memberSendsNoMoreThanTheConsumersBufferHolds() {
         world.cluster.addData(20_000, 1000);
         BufferedListener tail = client.tail(1, false);
         world.pass(seconds(60));
@@ -84,7 +84,7 @@ class TailTest {
     }
 
     @Test
-    void entriesLargerThanTheBufferComeOneByOne() {
+    void entriesOfTheMaximumSizeAreAllDelivered() {
         int large = FakeMember.MAX_ENTRY_BYTES;
         world.cluster.addData(20, large);
 
@@ -92,7 +92,7 @@ class TailTest {
     }
 
     @Test
-    void itGoesOnWithAnotherMemberWithoutGapOrRepeat() {
+    void tailFailsOverWithoutGapsOrDuplicates() {
         world.cluster.addData(20_000, 1000);
         BufferedListener tail = client.tail(1, false);
         List<LogEntry> read = take(tail, 5000);
@@ -105,11 +105,11 @@ class TailTest {
         read.addAll(readToEnd(tail));
 
         assertThat(read).isEqualTo(world.cluster.log());
-        assertThat(world.b.heard(Packet.Tail.class)).isNotEmpty();
+        assertThat(world.b.receivedPackets(Packet.Tail.class)).isNotEmpty();
     }
 
     @Test
-    void aSlowConsumerWhoseMemberIsLostGetsNoMoreThanItHasRoomFor() {
+    void failoverDoesNotOverfillASlowConsumersBuffer() {
         world.cluster.addData(20_000, 1000);
         BufferedListener tail = client.tail(1, false);
         world.pass(seconds(5));
@@ -122,7 +122,7 @@ class TailTest {
     }
 
     @Test
-    void aMemberThatFallsSilentIsLeftForAnother() {
+    void tailFailsOverFromAnUnresponsiveMember() {
         world.cluster.addData(100, 10);
         world.pass(seconds(1));
         world.a.script((connection, packet) -> packet instanceof Packet.Tail || packet instanceof Packet.Status);
@@ -131,7 +131,7 @@ class TailTest {
     }
 
     @Test
-    void aMemberThatIsBusyIsAskedAgainAndOneThatClosesIsLeft() {
+    void tailRetriesABusyMemberAndFailsOverFromAClosingOne() {
         world.cluster.addData(100, 10);
         AtomicInteger requests = new AtomicInteger();
         world.a.script((connection, packet) -> packet instanceof Packet.Tail tail
@@ -146,7 +146,7 @@ class TailTest {
     }
 
     @Test
-    void aRefusalForGoodEndsItWithTheMembersWords() {
+    void permanentRejectionFailsTheTailWithTheReason() {
         world.a.script((connection, packet) -> packet instanceof Packet.Tail tail
                 && connection.send(0, new Packet.Refused(tail.requestId(), FakeMember.refusal(Code.INVALID))));
 
@@ -157,21 +157,21 @@ class TailTest {
     }
 
     @Test
-    void aGapInWhatTheMemberSendsEndsItLoudly() {
+    void gapInTheEntriesFailsTheTail() {
         assertThatThrownBy(() -> readToEnd(tailOfMemberThatSends(1, 2, 4)))
                 .isInstanceOf(ClosedException.class)
                 .hasMessageContaining("entry 4 when entry 3 was expected");
     }
 
     @Test
-    void aRepeatInWhatTheMemberSendsEndsItLoudly() {
+    void duplicateEntryFailsTheTail() {
         assertThatThrownBy(() -> readToEnd(tailOfMemberThatSends(1, 2, 2)))
                 .isInstanceOf(ClosedException.class)
                 .hasMessageContaining("entry 2 when entry 3 was expected");
     }
 
     @Test
-    void moreThanThereIsCreditForEndsItLoudly() {
+    void entriesBeyondTheCreditFailTheTail() {
         List<LogEntry> large = new ArrayList<>();
         for (int index = 1; index <= 6; index++) {
             large.add(LogEntry.encode(0, index, 1, 0, Proposal.data(new byte[1 << 20])));
@@ -185,7 +185,7 @@ class TailTest {
     }
 
     @Test
-    void anEndBeforeAllThatItClaimsToHaveSentEndsItLoudly() {
+    void prematureEndOfLogFailsTheTail() {
         world.a.script((connection, packet) ->
                 packet instanceof Packet.Tail tail && connection.send(0, new Packet.TailEnd(tail.requestId(), 5)));
 
@@ -195,7 +195,7 @@ class TailTest {
     }
 
     @Test
-    void closingItCancelsItAtTheMember() {
+    void closingATailCancelsItOnTheMember() {
         world.cluster.addData(100, 10);
         BufferedListener tail = client.tail(1, true);
         Iterator<Entry> iterator = tail.iterator();
@@ -205,7 +205,7 @@ class TailTest {
         tail.close();
         world.pass(seconds(1));
 
-        assertThat(world.a.heard(Packet.TailCancel.class)).hasSize(1);
+        assertThat(world.a.receivedPackets(Packet.TailCancel.class)).hasSize(1);
         assertThat(world.a.connections()).isEqualTo(1);
         assertThat(iterator.hasNext()).isFalse();
         assertThatThrownBy(iterator::next).isInstanceOf(NoSuchElementException.class);
@@ -230,7 +230,7 @@ class TailTest {
     }
 
     @Test
-    void closingTheClientCutsItShortAndSaysSo() {
+    void closingTheClientFailsItsTails() {
         BufferedListener tail = client.tail(1, true);
         world.pass(seconds(1));
 
@@ -270,7 +270,7 @@ class TailTest {
         return taken;
     }
 
-    /** Reads until it has ended; an end that is a failure is thrown. */
+    /** Reads until the tail ends, and throws if it ends with a failure. */
     private List<LogEntry> readToEnd(BufferedListener tail) {
         List<LogEntry> read = new ArrayList<>();
         world.until("the entries end", () -> {

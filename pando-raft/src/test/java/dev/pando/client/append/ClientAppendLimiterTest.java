@@ -10,99 +10,99 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
 class ClientAppendLimiterTest {
-    private final ClientAppendLimiter room = new ClientAppendLimiter(3, 100);
+    private final ClientAppendLimiter limiter = new ClientAppendLimiter(3, 100);
 
     @Test
-    void whatFitsGetsInAtOnce() throws Exception {
-        assertThat(room.acquire(50, 0)).isTrue();
-        assertThat(room.acquire(50, 0)).isTrue();
-        assertThat(room.acquire(0, 0)).isTrue();
+    void acquireWithinTheLimitsSucceedsImmediately() throws Exception {
+        assertThat(limiter.acquire(50, 0)).isTrue();
+        assertThat(limiter.acquire(50, 0)).isTrue();
+        assertThat(limiter.acquire(0, 0)).isTrue();
     }
 
     @Test
-    void nothingGetsInBeyondTheBytesOrTheCount() throws Exception {
-        assertThat(room.acquire(60, 0)).isTrue();
-        assertThatThrownBy(() -> room.acquire(41, 1)).isInstanceOf(TimeoutException.class);
-        assertThat(room.acquire(1, 0)).isTrue();
-        assertThat(room.acquire(1, 0)).isTrue();
-        assertThatThrownBy(() -> room.acquire(1, 1)).isInstanceOf(TimeoutException.class);
+    void acquireBeyondTheByteOrCountLimitTimesOut() throws Exception {
+        assertThat(limiter.acquire(60, 0)).isTrue();
+        assertThatThrownBy(() -> limiter.acquire(41, 1)).isInstanceOf(TimeoutException.class);
+        assertThat(limiter.acquire(1, 0)).isTrue();
+        assertThat(limiter.acquire(1, 0)).isTrue();
+        assertThatThrownBy(() -> limiter.acquire(1, 1)).isInstanceOf(TimeoutException.class);
     }
 
     @Test
-    void whatIsLargerThanTheRoomGetsInAlone() throws Exception {
-        assertThat(room.acquire(1000, 0)).isTrue();
-        assertThatThrownBy(() -> room.acquire(1, 1)).isInstanceOf(TimeoutException.class);
+    void appendAboveTheByteLimitIsAdmittedAlone() throws Exception {
+        assertThat(limiter.acquire(1000, 0)).isTrue();
+        assertThatThrownBy(() -> limiter.acquire(1, 1)).isInstanceOf(TimeoutException.class);
 
-        room.release(1000);
+        limiter.release(1000);
 
-        assertThat(room.acquire(1, 0)).isTrue();
+        assertThat(limiter.acquire(1, 0)).isTrue();
     }
 
     @Test
-    void aLargeOneThatWaitsIsNotOvertakenBySmallOnes() throws Exception {
-        assertThat(room.acquire(10, 0)).isTrue();
-        Waiting large = new Waiting(100);
+    void smallAppendDoesNotOvertakeAWaitingLargeOne() throws Exception {
+        assertThat(limiter.acquire(10, 0)).isTrue();
+        Waiter large = new Waiter(100);
         large.awaitBlocked();
-        Waiting small = new Waiting(1);
+        Waiter small = new Waiter(1);
         small.awaitBlocked();
 
-        room.release(10);
+        limiter.release(10);
 
         assertThat(large.task.get()).isTrue();
         small.awaitBlocked();
-        room.release(100);
+        limiter.release(100);
         assertThat(small.task.get()).isTrue();
     }
 
     @Test
     void asynchronousCallerDoesNotOvertakeABlockedOne() throws Exception {
-        assertThat(room.tryAcquire(10)).isTrue();
-        Waiting large = new Waiting(95);
+        assertThat(limiter.tryAcquire(10)).isTrue();
+        Waiter large = new Waiter(95);
         large.awaitBlocked();
 
-        assertThat(room.tryAcquire(1)).isFalse();
+        assertThat(limiter.tryAcquire(1)).isFalse();
 
-        room.release(10);
+        limiter.release(10);
         assertThat(large.task.get()).isTrue();
-        assertThat(room.tryAcquire(1)).isTrue();
+        assertThat(limiter.tryAcquire(1)).isTrue();
     }
 
     @Test
-    void closingLetsEverybodyGo() throws Exception {
-        assertThat(room.acquire(100, 0)).isTrue();
-        Waiting first = new Waiting(1);
-        Waiting second = new Waiting(1);
+    void closeReleasesAllWaiters() throws Exception {
+        assertThat(limiter.acquire(100, 0)).isTrue();
+        Waiter first = new Waiter(1);
+        Waiter second = new Waiter(1);
         first.awaitBlocked();
         second.awaitBlocked();
 
-        room.close();
+        limiter.close();
 
         assertThat(first.task.get()).isFalse();
         assertThat(second.task.get()).isFalse();
-        assertThat(room.acquire(1, 0)).isFalse();
+        assertThat(limiter.acquire(1, 0)).isFalse();
     }
 
     @Test
-    void aThreadThatIsInterruptedTakesNothing() throws Exception {
-        assertThat(room.acquire(100, 0)).isTrue();
-        Waiting waiting = new Waiting(1);
-        waiting.awaitBlocked();
+    void interruptedWaiterAcquiresNothing() throws Exception {
+        assertThat(limiter.acquire(100, 0)).isTrue();
+        Waiter waiter = new Waiter(1);
+        waiter.awaitBlocked();
 
-        waiting.thread.interrupt();
-        assertThatThrownBy(waiting.task::get).hasCauseInstanceOf(InterruptedException.class);
+        waiter.thread.interrupt();
+        assertThatThrownBy(waiter.task::get).hasCauseInstanceOf(InterruptedException.class);
 
-        room.release(100);
-        assertThat(room.acquire(100, 0)).isTrue();
+        limiter.release(100);
+        assertThat(limiter.acquire(100, 0)).isTrue();
     }
 
-    /** A thread that takes room, and waits for as long as there is none. */
-    private final class Waiting {
+    /** A thread that blocks until it acquires capacity. */
+    private final class Waiter {
         private final FutureTask<Boolean> task;
         private final Thread thread;
 
-        Waiting(long size) {
-            task = new FutureTask<>(() -> room.acquire(size, Long.MAX_VALUE));
-            thread = new Thread(task, "waits for room");
+        Waiter(long size) {
+            task = new FutureTask<>(() -> limiter.acquire(size, Long.MAX_VALUE));
+            thread = new Thread(task, "waits for capacity");
             thread.setDaemon(true);
             thread.start();
         }

@@ -248,7 +248,7 @@ final class HostsLocatorTest {
     }
 
     @Test
-    void oneNameFoundedTwiceIsReportedAndNotMixed() {
+    void nameBootstrappedTwiceIsReportedAndNotMixed() {
         host("a:1", running(TWO));
         host("b:1", running(ONE));
 
