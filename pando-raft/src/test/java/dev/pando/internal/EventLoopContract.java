@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What every event loop on real threads does. */
+/** The contract of every event loop that runs on real threads. */
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 abstract class EventLoopContract {
     final List<Throwable> failures = new CopyOnWriteArrayList<>();
@@ -41,7 +41,7 @@ abstract class EventLoopContract {
     @BeforeEach
     void begin() {
         loop = newLoop(this::newThread, failures::add);
-        quiet();
+        awaitTasks();
     }
 
     private Thread newThread(Runnable task) {
@@ -59,12 +59,12 @@ abstract class EventLoopContract {
     }
 
     @Test
-    void timersThatAreDueComeBeforeTasksAndAllInTheirOrder() throws InterruptedException {
+    void dueTimersRunBeforeTasksAndBothKeepTheirOrder() throws InterruptedException {
         CountDownLatch isBusy = new CountDownLatch(1);
-        CountDownLatch goOn = new CountDownLatch(1);
+        CountDownLatch proceed = new CountDownLatch(1);
         loop.execute(() -> {
             isBusy.countDown();
-            await(goOn);
+            await(proceed);
         });
         isBusy.await();
         loop.execute(() -> done.add("task 1"));
@@ -73,9 +73,9 @@ abstract class EventLoopContract {
         loop.schedule(0, () -> done.add("timer 2"));
         loop.schedule(0, () -> done.add("cancelled")).cancel();
         loop.schedule(TimeUnit.HOURS.toNanos(1), () -> done.add("later"));
-        goOn.countDown();
+        proceed.countDown();
 
-        quiet();
+        awaitTasks();
         assertThat(done).containsExactly("timer 1", "timer 2", "task 1", "task 2");
     }
 
@@ -96,7 +96,7 @@ abstract class EventLoopContract {
     }
 
     @Test
-    void tasksOfATaskComeAfterThoseThatWaitAlready() {
+    void nestedTaskRunsAfterTheTaskThatSubmittedIt() {
         loop.execute(() -> {
             loop.execute(() -> {
                 done.add("second");
@@ -105,42 +105,42 @@ abstract class EventLoopContract {
             done.add("first");
         });
 
-        quiet();
-        quiet();
-        quiet();
+        awaitTasks();
+        awaitTasks();
+        awaitTasks();
         assertThat(done).containsExactly("first", "second", "third");
     }
 
     @Test
-    void anInterruptEndsNothing() {
-        quiet();
+    void interruptDoesNotStopTheLoop() {
+        awaitTasks();
         thread.join().interrupt();
 
         loop.execute(() -> done.add("task"));
 
-        quiet();
+        awaitTasks();
         assertThat(done).containsExactly("task");
     }
 
     @Test
-    void whoBringsATaskWhileTheLoopSleepsRunsIt() {
-        asleep();
+    void callerRunsItsTaskInlineWhileTheLoopIsIdle() {
+        awaitIdle();
 
         loop.executeHere(() -> done.add(Thread.currentThread() == thread.join() ? "loop" : "here"));
         loop.admit(100, () -> done.add("admitted"));
 
-        assertThat(done).containsExactly("here", "admitted"); // before it returned
+        assertThat(done).containsExactly("here", "admitted"); // both ran before their calls returned
     }
 
     @Test
-    void oneThreadAtATimeRunsTasksWhoeverBringsThem() throws InterruptedException {
+    void tasksFromManyThreadsRunOneAtATime() throws InterruptedException {
         int[] counted = {0};
         int[] runs = {0};
         int[] hooks = {0};
         loop.afterTasks(() -> hooks[0]++);
         List<Thread> threads = new ArrayList<>();
         for (int t = 0; t < 4; t++) {
-            Thread bringing = new Thread(() -> {
+            Thread producer = new Thread(() -> {
                 for (int i = 0; i < 20_000; i++) {
                     int now = i;
                     Runnable task = () -> {
@@ -157,18 +157,18 @@ abstract class EventLoopContract {
                     }
                 }
             });
-            threads.add(bringing);
-            bringing.start();
+            threads.add(producer);
+            producer.start();
         }
-        for (Thread bringing : threads) {
-            bringing.join();
+        for (Thread producer : threads) {
+            producer.join();
         }
-        CountDownLatch timersAreThrough = new CountDownLatch(1);
-        loop.execute(() -> loop.schedule(4, timersAreThrough::countDown));
-        timersAreThrough.await();
+        CountDownLatch timersFired = new CountDownLatch(1);
+        loop.execute(() -> loop.schedule(4, timersFired::countDown));
+        timersFired.await();
 
         int[] seen = new int[3];
-        quiet();
+        awaitTasks();
         CountDownLatch read = new CountDownLatch(1);
         loop.execute(() -> {
             seen[0] = counted[0];
@@ -183,8 +183,8 @@ abstract class EventLoopContract {
     }
 
     @Test
-    void whoLendsItselfIsLetGoAndTheLoopGoesOn() {
-        asleep();
+    void longChainOfTasksMovesFromTheCallerToTheLoopThread() {
+        awaitIdle();
         int[] left = {1_000};
         CompletableFuture<Thread> last = new CompletableFuture<>();
         Runnable[] again = new Runnable[1];
@@ -202,8 +202,8 @@ abstract class EventLoopContract {
     }
 
     @Test
-    void aTimerThatIsDueWhileAnotherThreadRunsTasksIsRun() throws InterruptedException {
-        asleep();
+    void timerScheduledByAnInlineTaskFires() throws InterruptedException {
+        awaitIdle();
         CountDownLatch timer = new CountDownLatch(1);
         loop.executeHere(() -> {
             loop.schedule(0, timer::countDown);
@@ -212,13 +212,13 @@ abstract class EventLoopContract {
         timer.await();
         CountDownLatch second = new CountDownLatch(1);
         loop.executeHere(() -> loop.schedule(TimeUnit.MILLISECONDS.toNanos(5), second::countDown));
-        second.await(); // the loop's thread slept until in an hour
+        second.await(); // the loop's thread was waiting for the one-hour timer
         assertThat(done).isEmpty();
     }
 
     @Test
-    void whatFailsOnALentThreadIsReportedAndThatGoesOn() {
-        asleep();
+    void inlineTaskFailureGoesToTheHandlerAndNotToTheCaller() {
+        awaitIdle();
         IllegalStateException failure = new IllegalStateException("as wanted");
         loop.executeHere(() -> {
             throw failure;
@@ -229,7 +229,7 @@ abstract class EventLoopContract {
 
     @Test
     void theHookFollowsEachBatchAndMayQueueTasks() {
-        asleep();
+        awaitIdle();
         loop.afterTasks(() -> {
             done.add("hook");
             if (done.size() == 3) {
@@ -248,7 +248,7 @@ abstract class EventLoopContract {
     @Test
     void aFullLoopResumesItsReadersOnceWhenItHasDrained() {
         CompletableFuture<Void> resumed = new CompletableFuture<>();
-        asleep();
+        awaitIdle();
         loop.gather(HeapLimit.RECEIVED_PACKETS.bytes() / 2 - 1, () -> {});
         assertThat(loop.hasCapacity(() -> done.add("never"))).isTrue();
         loop.gather(1, () -> {});
@@ -265,7 +265,7 @@ abstract class EventLoopContract {
 
     @Test
     void closingResumesReadersAndDropsTasksAndTimers() {
-        asleep();
+        awaitIdle();
         loop.gather(64 << 20, () -> done.add("queued"));
         assertThat(loop.hasCapacity(() -> done.add("resumed"))).isFalse();
 
@@ -290,7 +290,7 @@ abstract class EventLoopContract {
                 ApplicationLoop.isCurrentThread(new MemberId(2, 2), Work.MACHINES));
 
         assertThat(CompletableFuture.supplyAsync(facts, loop).join()).containsExactly(true, true, true, false, false);
-        asleep();
+        awaitIdle();
         boolean isOnItsThread = !runsApplicationCodeOnCallers();
         assertThat(CompletableFuture.supplyAsync(facts, loop::executeHere).join())
                 .containsExactly(true, true, isOnItsThread, false, false);
@@ -308,15 +308,15 @@ abstract class EventLoopContract {
         CompletableFuture.runAsync(other::close, other).join();
     }
 
-    /** Until what was given to the loop so far is done. */
-    void quiet() {
+    /** Waits until all tasks submitted so far have run. */
+    void awaitTasks() {
         CompletableFuture<Void> reached = new CompletableFuture<>();
         loop.execute(() -> reached.complete(null));
         reached.join();
     }
 
-    /** Until the loop's thread has nothing to do. */
-    void asleep() {
+    /** Waits until the loop's thread is idle. */
+    void awaitIdle() {
         while (!isAsleep(thread.join())) {
             Thread.onSpinWait();
         }

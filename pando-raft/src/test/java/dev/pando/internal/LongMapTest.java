@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class LongMapTest {
     @Test
-    void isAMap() {
+    void supportsPutGetRemoveAndClear() {
         LongMap<String> map = new LongMap<>();
 
         map.put(0, "none");
@@ -31,9 +31,9 @@ final class LongMapTest {
         assertThat(map.get(-1)).isNull();
     }
 
-    /** Against the JDK's map: few keys, so that they collide, come and go. */
+    /** Uses few keys, so that they often collide, are removed and are added again. */
     @Test
-    void isTheSameAsAnotherMapWhateverComesAndGoes() {
+    void matchesHashMapUnderRandomOperations() {
         for (long seed = 1; seed <= 200; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             LongMap<Integer> map = new LongMap<>();

@@ -52,7 +52,7 @@ final class ThreadEventLoopBackPressureTest {
     }
 
     @Test
-    void aSharedThreadIsNotBlockedAndIsToldWhenThereIsCapacity() {
+    void aSharedThreadIsNotBlockedAndIsNotifiedWhenThereIsCapacity() {
         CompletableFuture<Void> ran = new CompletableFuture<>();
         CompletableFuture<Void> resumed = new CompletableFuture<>();
         loop.gather(1, () -> ran.complete(null));

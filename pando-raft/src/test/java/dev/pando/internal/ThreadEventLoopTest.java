@@ -24,7 +24,7 @@ final class ThreadEventLoopTest extends EventLoopContract {
     }
 
     @Test
-    void afterItIsClosedNothingBegins() throws InterruptedException {
+    void noTaskStartsAfterClose() throws InterruptedException {
         loop.execute(() -> {
             done.add("before");
             loop.close();
@@ -36,24 +36,24 @@ final class ThreadEventLoopTest extends EventLoopContract {
     }
 
     @Test
-    void whoBringsTooMuchWaitsUntilThereIsRoom() throws InterruptedException {
+    void admitBlocksUntilTheQueueHasCapacity() throws InterruptedException {
         CountDownLatch isBusy = new CountDownLatch(1);
-        CountDownLatch goOn = new CountDownLatch(1);
+        CountDownLatch proceed = new CountDownLatch(1);
         loop.execute(() -> {
             isBusy.countDown();
-            await(goOn);
+            await(proceed);
         });
         isBusy.await();
         loop.admit(64 << 20, () -> done.add("much"));
-        Thread bringing = new Thread(() -> loop.admit(1, () -> done.add("more")));
-        bringing.start();
-        while (bringing.getState() != Thread.State.WAITING) {
+        Thread producer = new Thread(() -> loop.admit(1, () -> done.add("more")));
+        producer.start();
+        while (producer.getState() != Thread.State.WAITING) {
             Thread.onSpinWait();
         }
         assertThat(done).isEmpty();
-        goOn.countDown();
-        bringing.join();
-        quiet();
+        proceed.countDown();
+        producer.join();
+        awaitTasks();
         assertThat(done).containsExactly("much", "more");
     }
 }

@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/** Runs what is due when it is told to. */
+/** An event loop that runs tasks and due timers only when the test advances its time. */
 public final class ManualLoop implements EventLoop {
     private record Due(long atNanos, Runnable task) {}
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Four commands with the numbers 21 to 24, at the indexes 101 to 104. */
+/** Uses four commands with sequence numbers 21 to 24, at indexes 101 to 104. */
 final class CommittedCommandsTest {
     private static final long SESSION = 7;
     private static final MachineType<String, String> TYPE = new MachineType<>("echo", Codec.strings(), Codec.strings());
@@ -20,17 +20,17 @@ final class CommittedCommandsTest {
     private final List<PendingCommand<String>> commands = Stream.of("a", "b", "c", "d")
             .map(new PendingCommand.Target<>(TYPE, new PendingBytesLimiter(1))::pending)
             .toList();
-    private final CommittedCommands claim =
+    private final CommittedCommands committed =
             new CommittedCommands(SESSION, 21, 101, commands.toArray(new PendingAppend<?>[0]));
-    private final ResultCache kept = new ResultCache();
-    private final List<Runnable> answers = new ArrayList<>();
+    private final ResultCache cache = new ResultCache();
+    private final List<Runnable> completions = new ArrayList<>();
 
     private static CommandOutcome<String> outcome(String result) {
         return new CommandOutcome<>(result, null);
     }
 
-    private List<String> answered() {
-        answers.forEach(Runnable::run);
+    private List<String> callerResults() {
+        completions.forEach(Runnable::run);
         return commands.stream()
                 .map(command ->
                         command.exceptionally(e -> e.getClass().getSimpleName()).getNow("waits"))
@@ -39,42 +39,42 @@ final class CommittedCommandsTest {
 
     @Test
     void eachCallerGetsTheOutcomeOfItsOwnCommand() {
-        claim.applied(SESSION + 1, 21, outcome("another session's"));
-        claim.applied(SESSION, 20, outcome("an earlier one's"));
-        claim.applied(SESSION, 21, outcome("A"));
-        claim.applied(SESSION, 22, new CommandOutcome<>(null, "No."));
-        claim.completeUpTo(102, kept, answers);
-        claim.applied(SESSION, 23, outcome("C"));
-        assertThat(answered()).containsExactly("A", "CommandRejectedException", "waits", "waits");
-        assertThat(claim.isSettled()).isFalse();
+        committed.applied(SESSION + 1, 21, outcome("another session's"));
+        committed.applied(SESSION, 20, outcome("an earlier one's"));
+        committed.applied(SESSION, 21, outcome("A"));
+        committed.applied(SESSION, 22, new CommandOutcome<>(null, "No."));
+        committed.completeUpTo(102, cache, completions);
+        committed.applied(SESSION, 23, outcome("C"));
+        assertThat(callerResults()).containsExactly("A", "CommandRejectedException", "waits", "waits");
+        assertThat(committed.isSettled()).isFalse();
 
-        claim.applied(SESSION, 24, outcome("D"));
-        claim.drainCompletions(answers);
+        committed.applied(SESSION, 24, outcome("D"));
+        committed.drainCompletions(completions);
 
-        assertThat(answered()).containsExactly("A", "CommandRejectedException", "C", "D");
-        assertThat(claim.isSettled()).isTrue();
+        assertThat(callerResults()).containsExactly("A", "CommandRejectedException", "C", "D");
+        assertThat(committed.isSettled()).isTrue();
     }
 
     @Test
-    void whatASnapshotCoversIsAnsweredFromWhatIsKept() {
-        claim.applied(SESSION, 21, outcome("A"));
-        kept.add(SESSION, 23, outcome("C").encode(TYPE.results()));
+    void commandsCoveredByASnapshotCompleteFromTheResultCache() {
+        committed.applied(SESSION, 21, outcome("A"));
+        cache.add(SESSION, 23, outcome("C").encode(TYPE.results()));
 
-        claim.completeUpTo(103, kept, answers);
-        assertThat(answered()).containsExactly("A", "OutcomeUnknownException", "C", "waits");
+        committed.completeUpTo(103, cache, completions);
+        assertThat(callerResults()).containsExactly("A", "OutcomeUnknownException", "C", "waits");
 
-        claim.applied(SESSION, 24, outcome("D"));
-        claim.drainCompletions(answers);
-        assertThat(answered()).containsExactly("A", "OutcomeUnknownException", "C", "D");
+        committed.applied(SESSION, 24, outcome("D"));
+        committed.drainCompletions(completions);
+        assertThat(callerResults()).containsExactly("A", "OutcomeUnknownException", "C", "D");
     }
 
     @Test
     void aHaltSettlesOnlyItsOwnCommand() {
-        claim.applied(SESSION, 21, outcome("A"));
-        claim.halted(SESSION, 22, new MachineHaltedException("Halted.", 102));
-        claim.drainCompletions(answers);
+        committed.applied(SESSION, 21, outcome("A"));
+        committed.halted(SESSION, 22, new MachineHaltedException("Halted.", 102));
+        committed.drainCompletions(completions);
 
-        assertThat(answered()).containsExactly("A", "MachineHaltedException", "waits", "waits");
-        assertThat(claim.unsettled()).isEqualTo(commands.subList(2, 4));
+        assertThat(callerResults()).containsExactly("A", "MachineHaltedException", "waits", "waits");
+        assertThat(committed.unsettled()).isEqualTo(commands.subList(2, 4));
     }
 }

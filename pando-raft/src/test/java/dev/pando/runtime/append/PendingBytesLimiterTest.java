@@ -22,14 +22,14 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What is pending holds its bytes until it ends, however it does, and gives them back once. */
+/** A pending append holds its bytes until it completes, fails or is cancelled, and releases them exactly once. */
 @Timeout(30)
 final class PendingBytesLimiterTest {
-    private static final int ROOM_BYTES = 100;
+    private static final int LIMIT_BYTES = 100;
     private static final long SESSION = 7;
-    private static final Appended WHERE = new Appended(1, 1);
+    private static final Appended APPENDED = new Appended(1, 1);
 
-    private final PendingBytesLimiter room = new PendingBytesLimiter(ROOM_BYTES);
+    private final PendingBytesLimiter limiter = new PendingBytesLimiter(LIMIT_BYTES);
 
     /** There is no leader: nothing that is sent gets a response. */
     private final MemberSession session = new MemberSession(
@@ -46,58 +46,58 @@ final class PendingBytesLimiterTest {
             });
 
     private PendingPayload pending(int bytes) {
-        assertThat(room.tryAcquire(bytes)).isTrue();
-        PendingPayload append = new PendingPayload(room, new byte[1]);
+        assertThat(limiter.tryAcquire(bytes)).isTrue();
+        PendingPayload append = new PendingPayload(limiter, new byte[1]);
         append.setReservedBytes(bytes);
         return append;
     }
 
     @Test
-    void howeverAnAppendEndsAndHoweverOftenItGivesBackWhatItHeldOnce() {
+    void appendReleasesItsBytesOnceWhateverItsOutcome() {
         Map<String, Consumer<PendingPayload>> ends = Map.of(
-                "committed", append -> append.complete(WHERE),
+                "committed", append -> append.complete(APPENDED),
                 "failed", append -> append.fail(new ClosedException("closed")),
                 "cancelled by its caller", append -> append.cancel(true));
-        pending(10); // goes on
+        pending(10); // stays pending
         ends.forEach((first, end) -> ends.forEach((second, endAgain) -> {
             PendingPayload append = pending(50);
-            assertThat(room.pendingBytes()).isEqualTo(60);
+            assertThat(limiter.pendingBytes()).isEqualTo(60);
             end.accept(append);
-            assertThat(room.pendingBytes()).as(first).isEqualTo(10);
+            assertThat(limiter.pendingBytes()).as(first).isEqualTo(10);
             endAgain.accept(append);
-            assertThat(room.pendingBytes()).as(first + ", then " + second).isEqualTo(10);
+            assertThat(limiter.pendingBytes()).as(first + ", then " + second).isEqualTo(10);
         }));
     }
 
     @Test
-    void whoAppendsAgainAsSoonAsOneHasEndedFindsItsRoom() {
-        PendingPayload append = pending(ROOM_BYTES);
-        CompletableFuture<Boolean> next = append.thenApply(where -> room.tryAcquire(ROOM_BYTES));
-        append.complete(WHERE);
+    void bytesAreReleasedBeforeContinuationsRun() {
+        PendingPayload append = pending(LIMIT_BYTES);
+        CompletableFuture<Boolean> next = append.thenApply(where -> limiter.tryAcquire(LIMIT_BYTES));
+        append.complete(APPENDED);
         assertThat(next).isCompletedWithValue(true);
     }
 
     @Test
-    void whatFollowsOnAnAppendHoldsNothing() {
+    void cancellingADependentFutureReleasesNothing() {
         PendingPayload append = pending(50);
         assertThat(append.thenApply(Appended::index).cancel(true)).isTrue();
-        assertThat(room.pendingBytes()).isEqualTo(50);
+        assertThat(limiter.pendingBytes()).isEqualTo(50);
     }
 
     @Test
-    void whatIsTakenBackBeforeItIsSentGivesBackWhoeverHasEndedIt() {
+    void unsentAppendReleasesItsBytesIfItsCallerCancelsOrCompletesIt() {
         PendingPayload cancelled = pending(20);
         PendingPayload completed = pending(30);
         session.add(List.of(cancelled, completed));
         cancelled.cancel(true);
-        assertThat(completed.completeAsync(() -> WHERE, Runnable::run)).isCompleted();
+        assertThat(completed.completeAsync(() -> APPENDED, Runnable::run)).isCompleted();
         session.tick();
         assertThat(session.isIdle()).isTrue();
-        assertThat(room.pendingBytes()).isZero();
+        assertThat(limiter.pendingBytes()).isZero();
     }
 
     @Test
-    void aMemberThatStopsGivesBackWhatWasSentAndWhatWasNot() {
+    void closeReleasesTheBytesOfSentAndUnsentAppends() {
         PendingPayload sent = pending(20);
         PendingPayload unsent = pending(30);
         session.add(List.of(sent));
@@ -105,7 +105,7 @@ final class PendingBytesLimiterTest {
         session.applied(List.of(LogEntry.encode(0, 1, 1, 0, opening)));
         session.rejected(new Packet.Refusal(Packet.Refusal.Code.BUSY, null, "Not now.")); // nothing is sent for a while
         session.add(List.of(unsent));
-        assertThat(room.pendingBytes()).isEqualTo(50);
+        assertThat(limiter.pendingBytes()).isEqualTo(50);
 
         session.close(new ClosedException("The member is closed."));
         assertThatExceptionOfType(CompletionException.class)
@@ -114,12 +114,12 @@ final class PendingBytesLimiterTest {
         assertThatExceptionOfType(CompletionException.class)
                 .isThrownBy(unsent::join)
                 .withCauseInstanceOf(NotDoneException.class);
-        assertThat(room.pendingBytes()).isZero();
+        assertThat(limiter.pendingBytes()).isZero();
     }
 
-    /** Callers keep futures by the million. */
+    /** Callers may retain millions of futures. */
     @Test
-    void howeverAnAppendEndsItsFutureKeepsNoPayload() {
+    void finishedAppendRetainsNoPayload() {
         PendingPayload committed = pending(1);
         PendingPayload cancelled = pending(1);
         PendingPayload lost = pending(1);
@@ -128,7 +128,7 @@ final class PendingBytesLimiterTest {
         session.applied(
                 List.of(LogEntry.encode(0, 1, 1, 0, new Proposal(EntryKind.SESSION, SESSION, 0, 0, new byte[0]))));
         session.applied(List.of(LogEntry.encode(0, 2, 1, 0, new Proposal(EntryKind.DATA, SESSION, 1, 0, new byte[1]))));
-        assertThat(lost.payload()).as("may have to be sent again").hasSize(1);
+        assertThat(lost.payload()).as("the payload that a retry needs").hasSize(1);
 
         session.close(new ClosedException("The member is closed."));
 
@@ -137,38 +137,38 @@ final class PendingBytesLimiterTest {
     }
 
     @Test
-    void whatIsLargerThanTheRoomGetsInAlone() throws Exception {
-        PendingPayload large = pending(3 * ROOM_BYTES);
-        assertThat(room.tryAcquire(1)).isFalse();
-        assertThat(room.await(1, System.nanoTime())).isFalse();
-        large.complete(WHERE);
-        assertThat(room.tryAcquire(ROOM_BYTES)).isTrue();
+    void appendAboveTheLimitIsAdmittedAlone() throws Exception {
+        PendingPayload large = pending(3 * LIMIT_BYTES);
+        assertThat(limiter.tryAcquire(1)).isFalse();
+        assertThat(limiter.await(1, System.nanoTime())).isFalse();
+        large.complete(APPENDED);
+        assertThat(limiter.tryAcquire(LIMIT_BYTES)).isTrue();
     }
 
     @Test
-    void whoWaitsForRoomIsWokenWhenAnAppendEnds() throws Exception {
-        PendingPayload append = pending(ROOM_BYTES);
-        FutureTask<Boolean> waiting = waitingForRoom();
+    void waiterWakesWhenAnAppendEnds() throws Exception {
+        PendingPayload append = pending(LIMIT_BYTES);
+        FutureTask<Boolean> waiting = startWaiter();
         append.cancel(true);
         assertThat(waiting.get(10, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
-    void whoWaitsForRoomIsWokenWhenTheMemberStops() throws Exception {
-        pending(ROOM_BYTES);
-        FutureTask<Boolean> waiting = waitingForRoom();
-        room.close();
+    void waiterWakesWhenTheLimiterCloses() throws Exception {
+        pending(LIMIT_BYTES);
+        FutureTask<Boolean> waiting = startWaiter();
+        limiter.close();
         assertThat(waiting.get(10, TimeUnit.SECONDS)).isTrue();
-        assertThat(room.tryAcquire(ROOM_BYTES))
-                .as("to be told that the log is closed")
+        assertThat(limiter.tryAcquire(LIMIT_BYTES))
+                .as("admitted, so that the closed log rejects the append")
                 .isTrue();
     }
 
-    /** By a thread that waits already. */
-    private FutureTask<Boolean> waitingForRoom() {
+    /** Starts a thread that waits for capacity, and returns once that thread is blocked. */
+    private FutureTask<Boolean> startWaiter() {
         FutureTask<Boolean> task =
-                new FutureTask<>(() -> room.await(1, System.nanoTime() + TimeUnit.MINUTES.toNanos(10)));
-        Thread thread = new Thread(task, "waits for room");
+                new FutureTask<>(() -> limiter.await(1, System.nanoTime() + TimeUnit.MINUTES.toNanos(10)));
+        Thread thread = new Thread(task, "waits for capacity");
         thread.setDaemon(true);
         thread.start();
         while (thread.getState() != Thread.State.TIMED_WAITING) {

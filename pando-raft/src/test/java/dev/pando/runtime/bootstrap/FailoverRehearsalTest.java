@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class FailoverRehearsalTest {
     private static final RaftOptions OPTIONS = Raft.options().segmentBytes(64 << 10);
 
-    /** Of Pando's classes and lambdas. A few remain after the rehearsal, and a slow machine may need a few more. */
+    /** Counts Pando's classes and lambdas. A few remain after the rehearsal, and a slow host may need a few more. */
     private static final int MAX_LOADED_CLASSES = 25;
 
     @TempDir

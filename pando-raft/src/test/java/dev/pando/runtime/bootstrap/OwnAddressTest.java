@@ -16,7 +16,7 @@ final class OwnAddressTest {
     }
 
     @Test
-    void theMemberIsThePeerOnThisMachine() {
+    void theMemberIsThePeerOnThisHost() {
         assertThat(OwnAddress.candidates(peers("233.252.0.1,127.0.0.1:7").insecure(), null))
                 .containsExactly(new OwnAddress("127.0.0.1:7", "127.0.0.1:7"));
     }
@@ -52,7 +52,7 @@ final class OwnAddressTest {
     }
 
     @Test
-    void aListWithoutThisMachineIsRejected() {
+    void aListWithoutThisHostIsRejected() {
         assertThatThrownBy(() ->
                         OwnAddress.candidates(peers("233.252.0.1,233.252.0.2").insecure(), null))
                 .isInstanceOf(StartException.class)

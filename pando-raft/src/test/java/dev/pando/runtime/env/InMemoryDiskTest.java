@@ -15,7 +15,7 @@ class InMemoryDiskTest {
     private final Disk disk = new InMemoryDisk();
 
     @Test
-    void a_directory_holds_only_the_files_under_it() throws IOException {
+    void directoryHoldsOnlyTheFilesUnderIt() throws IOException {
         for (String name : List.of("a", "b-1/x", "b.x", "b/c/d", "b/e", "b0/y", "c")) {
             disk.create(Path.of("data", name)).close();
         }
@@ -26,7 +26,7 @@ class InMemoryDiskTest {
     }
 
     @Test
-    void a_host_keeps_and_deletes_replicas() throws IOException {
+    void hostKeepsAndDeletesReplicas() throws IOException {
         Path path = Path.of("host");
         ReplicaRecord kept;
         try (HostDirectory host = HostDirectory.open(disk, path, () -> new MemberId(1, 2))) {

@@ -125,7 +125,10 @@ final class AdminServerTest {
         failureOf(Operation.TAKE_OVER, "g", cluster, self).isInstanceOf(StaleRosterException.class);
     }
 
-    /** A replica's roster may show an uncommitted change, and after a success the client may delete the old voter's data. */
+    /**
+     * A replica's roster may show an uncommitted change, and after a success the client may delete the old voter's
+     * data.
+     */
     @Test
     void aRepeatedTakeOverSucceedsOnlyIfALeaderConfirmsIt() {
         AtomicReference<RaftOptions> options = new AtomicReference<>(Raft.options());

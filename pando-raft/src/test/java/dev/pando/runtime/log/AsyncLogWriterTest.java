@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What a disk without room is asked for, and when. */
+/** How the log writer handles deferred fsyncs and a full disk. */
 final class AsyncLogWriterTest {
     private static final int ENTRY_BYTES = 100;
     private static final long SECOND = 1_000_000_000;
@@ -58,9 +58,9 @@ final class AsyncLogWriterTest {
                 onFailure);
     }
 
-    /** Has room for so many entries. */
+    /** A store with space for a set number of entries. */
     private static final class SmallStore implements LogStore {
-        private int room;
+        private int capacity;
         private int settled;
         private final List<List<Ready.Persist>> writes = new ArrayList<>();
 
@@ -72,10 +72,10 @@ final class AsyncLogWriterTest {
         @Override
         public void write(List<Ready.Persist> batch) throws IOException {
             int entries = entries(batch);
-            if (entries > room) {
+            if (entries > capacity) {
                 throw new StorageFullException(Path.of("log"), entries, new IOException("no space left"));
             }
-            room -= entries;
+            capacity -= entries;
             writes.add(batch);
         }
 
@@ -83,7 +83,7 @@ final class AsyncLogWriterTest {
             return batch.stream().mapToInt(persist -> persist.entries().size()).sum();
         }
 
-        /** How many entries each write had since it was asked last. */
+        /** Returns the number of entries in each write since the previous call. */
         List<Integer> written() {
             List<Integer> counts = writes.stream().map(SmallStore::entries).toList();
             writes.clear();
@@ -116,7 +116,7 @@ final class AsyncLogWriterTest {
         }
 
         @Override
-        public LiveRepair repair(CorruptLogException damage) {
+        public LiveRepair repair(CorruptLogException corruption) {
             throw new UnsupportedOperationException();
         }
 
@@ -164,7 +164,7 @@ final class AsyncLogWriterTest {
         }
     }
 
-    /** Lets time pass, with a tick now and then. */
+    /** Advances time, with a tick every 50 ms. */
     private void runUntil(long nanos) {
         while (loop.nanoTime() < nanos) {
             writer.tick();
@@ -181,7 +181,7 @@ final class AsyncLogWriterTest {
                     commits.add(onDurable);
                 },
                 failure -> {});
-        store.room = 10;
+        store.capacity = 10;
         submit(1, 3);
         runUntil(2 * SECOND);
         assertThat(store.written()).containsExactly(1);
@@ -243,23 +243,23 @@ final class AsyncLogWriterTest {
     }
 
     @Test
-    void whatRoomThereIsIsUsedAtOnceInGrowingPieces() {
+    void freedDiskSpaceIsUsedInGrowingBatches() {
         submit(1, 41);
         runUntil(SECOND / 10);
         assertThat(writer.diskFull()).isNotNull();
-        store.room = 20;
+        store.capacity = 20;
         runUntil(SECOND);
         assertThat(store.written()).containsExactly(1, 1, 2, 4, 8, 1, 1, 2);
         assertThat(writer.diskFull()).isNotNull();
 
-        store.room = 1_000;
+        store.capacity = 1_000;
         runUntil(20 * SECOND);
         assertThat(store.written()).containsExactly(1, 1, 2, 4, 8, 5);
         assertThat(writer.diskFull()).isNull();
     }
 
     @Test
-    void aSnapshotWaitsForNothingThatItTakesThePlaceOf() {
+    void snapshotDoesNotWaitForTheEntriesThatItReplaces() {
         HardState vote = new HardState(2, null);
         submit(1, 20);
         writer.submit(new Ready.Persist(vote, 5, List.of(entry(5, 2)), 0), List.of());
@@ -274,7 +274,7 @@ final class AsyncLogWriterTest {
         writer.submit(new Ready.Persist(later, 0, List.of(), 0), List.of());
         writer.submit(restart, List.of());
         assertThat(writer.isFarBehind()).isFalse();
-        store.room = 1;
+        store.capacity = 1;
         persisted.clear();
         runUntil(10 * SECOND);
         assertThat(store.writes).containsExactly(List.of(new Ready.Persist(later, 0, List.of(), 0)), List.of(restart));
@@ -282,10 +282,10 @@ final class AsyncLogWriterTest {
         assertThat(writer.diskFull()).isNull();
     }
 
-    /** Somebody else may fill the disk before more is written. */
+    /** Another process may fill the disk before the next write. */
     @Test
-    void theStoreIsToldOnceWhenNothingComesAnyMore() {
-        store.room = 1_000;
+    void storeIsSettledOncePerIdlePeriod() {
+        store.capacity = 1_000;
         for (int i = 0; i < 3; i++) {
             submit(1 + 5 * i, 5 + 5 * i);
             runUntil((10 * i + 1) * SECOND);

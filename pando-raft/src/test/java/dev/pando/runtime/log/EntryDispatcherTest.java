@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 final class EntryDispatcherTest {
     private static final int ENTRY_BYTES = 32 << 10;
 
-    /** More than is kept in memory for listeners that lag. */
+    /** Larger than the cache for lagging listeners. */
     private static final List<LogEntry> LOG = IntStream.rangeClosed(1, 300)
             .mapToObj(index ->
                     LogEntry.encode(0, index, 1, 0, Proposal.data(new byte[ENTRY_BYTES - LogEntry.HEADER_BYTES])))
@@ -35,7 +35,7 @@ final class EntryDispatcherTest {
 
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
 
-    /** What is asked of it is kept until it is run by hand; nothing else is asked. */
+    /** Queues tasks until the test runs them. Supports only {@code execute}. */
     private final EventLoop loop = (EventLoop) Proxy.newProxyInstance(
             EventLoop.class.getClassLoader(), new Class<?>[] {EventLoop.class}, (proxy, method, args) -> {
                 assertThat(method.getName()).isEqualTo("execute");
@@ -55,14 +55,14 @@ final class EntryDispatcherTest {
             });
 
     private BudgetShare budget = BudgetShare.UNLIMITED;
-    private EntryDispatcher delivery = newDelivery();
+    private EntryDispatcher dispatcher = newDispatcher();
 
-    private EntryDispatcher newDelivery() {
+    private EntryDispatcher newDispatcher() {
         return new EntryDispatcher(
                 loop,
                 store,
                 budget,
-                (failure, again) -> {
+                (failure, retry) -> {
                     throw new AssertionError(failure);
                 },
                 broken -> {
@@ -80,7 +80,7 @@ final class EntryDispatcherTest {
         return LOG.subList((int) from - 1, (int) to);
     }
 
-    /** Runs so many tasks, or as many as there are. */
+    /** Runs at most this many queued tasks. */
     private void run(int count) {
         for (int i = 0; i < count && !tasks.isEmpty(); i++) {
             tasks.remove().run();
@@ -91,30 +91,30 @@ final class EntryDispatcherTest {
         run(Integer.MAX_VALUE);
     }
 
-    /** A listener that notes down what it is handed. */
-    private final class Listening implements EntryDispatcher.Sink {
-        private final List<List<LogEntry>> handed = new ArrayList<>();
+    /** A listener that records the batches that it receives. */
+    private final class RecordingSink implements EntryDispatcher.Sink {
+        private final List<List<LogEntry>> batches = new ArrayList<>();
         private final List<@Nullable Throwable> ends = new ArrayList<>();
         private final long from;
         private final EntryDispatcher.Feed feed;
 
-        Listening(long from) {
+        RecordingSink(long from) {
             this.from = from;
-            feed = delivery.feed(from, Long.MAX_VALUE, this);
+            feed = dispatcher.feed(from, Long.MAX_VALUE, this);
         }
 
-        /** It has room for so many more entries. */
+        /** Grants credit for this many more entries. */
         void credit(int entries) {
             feed.credit((long) entries * ENTRY_BYTES);
         }
 
         List<LogEntry> all() {
-            return handed.stream().flatMap(List::stream).toList();
+            return batches.stream().flatMap(List::stream).toList();
         }
 
         @Override
         public void accept(List<LogEntry> entries) {
-            handed.add(entries);
+            batches.add(entries);
         }
 
         @Override
@@ -127,20 +127,20 @@ final class EntryDispatcherTest {
     void onAHostQueuedAndCachedEntriesStayWithinTheShareAndTheRestIsReadFromDisk() {
         SharedBudget host = new SharedBudget(16 * ENTRY_BYTES);
         budget = new BudgetShare(host);
-        delivery = newDelivery();
-        Listening stalled = new Listening(1);
+        dispatcher = newDispatcher();
+        RecordingSink stalled = new RecordingSink(1);
         for (int index = 1; index <= 20; index++) {
-            delivery.applied(entries(index, index), index);
+            dispatcher.applied(entries(index, index), index);
         }
         assertThat(host.freeBytes()).as("while they are queued").isEqualTo(8 * ENTRY_BYTES);
         runAll();
         for (int index = 21; index <= 40; index++) {
-            delivery.applied(entries(index, index), index);
+            dispatcher.applied(entries(index, index), index);
             runAll();
         }
         assertThat(host.freeBytes()).as("while they are cached").isEqualTo(8 * ENTRY_BYTES);
 
-        delivery.dropCache();
+        dispatcher.dropCache();
         runAll();
 
         assertThat(host.freeBytes()).isEqualTo(16 * ENTRY_BYTES);
@@ -149,13 +149,13 @@ final class EntryDispatcherTest {
         assertThat(stalled.all()).isEqualTo(entries(1, 40));
     }
 
-    /** A read takes a whole frame from the disk, however little of it is wanted. */
+    /** A disk read loads a whole frame, even if only a part of it is needed. */
     @Test
-    void aSubscriberThatLagsIsNotReadForEntryByEntry() {
-        delivery.applied(LOG, LOG.size());
+    void laggingSubscriberIsServedByBatchedReads() {
+        dispatcher.applied(LOG, LOG.size());
         List<LogEntry> received = new ArrayList<>();
 
-        new EntryPublisher(delivery, 1, tasks::add).subscribe(new Flow.Subscriber<>() {
+        new EntryPublisher(dispatcher, 1, tasks::add).subscribe(new Flow.Subscriber<>() {
             private Flow.@Nullable Subscription subscription;
 
             @Override
@@ -187,38 +187,38 @@ final class EntryDispatcherTest {
     }
 
     @Test
-    void aListenerThatBeginsAsTheMemberStopsHearsOfIt() {
-        Listening listener = new Listening(1);
+    void listenerAddedWhileTheMemberStopsIsClosed() {
+        RecordingSink listener = new RecordingSink(1);
         assertThat(listener.ends).isEmpty();
-        delivery.end(null); // before the loop has come to the listener
+        dispatcher.end(null); // before the loop has registered the listener
         runAll();
         assertThat(listener.ends).hasSize(1).first().isInstanceOf(ClosedException.class);
     }
 
     @Test
-    void whoHasComeThatFarIsHandedEntriesAsTheyCome() {
-        Listening listener = new Listening(1);
+    void caughtUpListenerReceivesBatchesWithoutCopiesOrReads() {
+        RecordingSink listener = new RecordingSink(1);
         listener.credit(100);
         runAll();
         List<LogEntry> first = entries(1, 20);
         List<LogEntry> second = entries(21, 22);
-        delivery.applied(first, 0);
-        delivery.applied(second, 0);
+        dispatcher.applied(first, 0);
+        dispatcher.applied(second, 0);
         runAll();
-        assertThat(listener.handed).hasSize(2);
-        assertThat(listener.handed.get(0)).isSameAs(first);
-        assertThat(listener.handed.get(1)).isSameAs(second);
+        assertThat(listener.batches).hasSize(2);
+        assertThat(listener.batches.get(0)).isSameAs(first);
+        assertThat(listener.batches.get(1)).isSameAs(second);
         assertThat(reads).isZero();
     }
 
     @Test
-    void whoLagsIsHandedFromMemoryWhatAnotherHasHad() {
-        Listening lagging = new Listening(1);
-        Listening quick = new Listening(1);
+    void laggingListenerIsServedFromTheCache() {
+        RecordingSink lagging = new RecordingSink(1);
+        RecordingSink quick = new RecordingSink(1);
         quick.credit(100);
         runAll();
-        delivery.applied(entries(1, 5), 0);
-        delivery.applied(entries(6, 10), 0);
+        dispatcher.applied(entries(1, 5), 0);
+        dispatcher.applied(entries(6, 10), 0);
         runAll();
         assertThat(quick.all()).isEqualTo(entries(1, 10));
         assertThat(lagging.all()).isEmpty();
@@ -229,35 +229,35 @@ final class EntryDispatcherTest {
     }
 
     @Test
-    void whoeverLagsNoEntryIsLostOrRepeated() {
+    void randomlyLaggingListenersReceiveEachEntryOnceInOrder() {
         for (int seed = 0; seed < 200; seed++) {
-            delivery = newDelivery();
+            dispatcher = newDispatcher();
             SplittableRandom random = new SplittableRandom(seed);
             int maxCredit = 1 << random.nextInt(8);
             int maxTasks = 1 << random.nextInt(6);
-            List<Listening> listeners = new ArrayList<>();
+            List<RecordingSink> listeners = new ArrayList<>();
             int applied = 0;
             int durable = 0;
             while (applied < LOG.size()) {
                 switch (random.nextInt(10)) {
-                    case 0 -> listeners.add(new Listening(random.nextInt(1, applied + 3)));
+                    case 0 -> listeners.add(new RecordingSink(random.nextInt(1, applied + 3)));
                     case 1, 2 -> {
                         int last = Math.min(LOG.size(), applied + random.nextInt(1, 20));
-                        delivery.applied(entries(applied + 1, last), durable);
+                        dispatcher.applied(entries(applied + 1, last), durable);
                         applied = last;
                     }
                     case 3 -> {
                         durable = random.nextInt(durable, applied + 1);
-                        delivery.durable(durable);
+                        dispatcher.durable(durable);
                     }
                     case 4, 5 -> listeners.forEach(listener -> listener.credit(random.nextInt(maxCredit)));
                     default -> run(random.nextInt(maxTasks));
                 }
             }
-            delivery.durable(applied);
+            dispatcher.durable(applied);
             listeners.forEach(listener -> listener.credit(LOG.size()));
             runAll();
-            for (Listening listener : listeners) {
+            for (RecordingSink listener : listeners) {
                 assertThat(listener.all().stream().mapToLong(LogEntry::index))
                         .as("seed " + seed)
                         .containsExactlyElementsOf(LongStream.rangeClosed(listener.from, LOG.size())

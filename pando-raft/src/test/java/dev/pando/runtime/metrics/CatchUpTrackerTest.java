@@ -11,7 +11,7 @@ final class CatchUpTrackerTest {
     private final CatchUpTracker tracker = new CatchUpTracker(10);
     private long now = 1_000;
 
-    /** Returns the successive verdicts, without repetitions, while the member trails by so many units. */
+    /** Returns the successive verdicts, without repetitions, while the member trails by this many units. */
     private List<Boolean> caughtUpWhileTrailingBy(int lag) {
         List<Boolean> verdicts = new ArrayList<>();
         for (int i = 0; i < 100; i++, now++) {

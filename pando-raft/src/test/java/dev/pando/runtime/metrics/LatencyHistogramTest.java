@@ -12,7 +12,7 @@ final class LatencyHistogramTest {
     private final LatencyHistogram latencies = new LatencyHistogram(0);
 
     @Test
-    void percentilesAreExactWhereTheyAreShort() {
+    void percentilesOfShortLatenciesAreExact() {
         for (int micros = 1; micros <= 30; micros++) {
             latencies.record(micros * MICRO, 1, 0);
         }
@@ -20,7 +20,7 @@ final class LatencyHistogramTest {
     }
 
     @Test
-    void longerOnesAreAtMostSevenPercentTooHigh() {
+    void latenciesAreOverestimatedByAtMostSevenPercent() {
         for (long micros = 1; micros < 3_600_000_000L; micros += 1 + micros / 50) {
             LatencyHistogram one = new LatencyHistogram(0);
             one.record(micros * MICRO, 1, 0);
@@ -29,20 +29,20 @@ final class LatencyHistogramTest {
     }
 
     @Test
-    void whatTookLongerThanCanBeCountedIsTheLongest() {
+    void latencyAboveTheRangeIsClampedToTheMaximum() {
         latencies.record(Long.MAX_VALUE / 2, 1, 0);
         assertThat(latencies.read(0).maxMicros()).isEqualTo((1L << 32) - 1);
     }
 
     @Test
-    void manyAtOnceCountAsMany() {
+    void sampleIsWeightedByItsCount() {
         latencies.record(10 * MICRO, 99, 0);
         latencies.record(20 * MICRO, 1, 0);
         assertThat(latencies.read(0)).isEqualTo(new Vitals.Latency(100, 1_010, 10, 10, 10, 20, 20));
     }
 
     @Test
-    void whatIsLongAgoOnlyCountsInTheTotals() {
+    void oldSamplesCountOnlyInTheTotals() {
         latencies.record(10 * MICRO, 1, SECOND);
         latencies.record(20 * MICRO, 1, 31 * SECOND);
         assertThat(latencies.read(32 * SECOND)).isEqualTo(new Vitals.Latency(2, 30, 10, 20, 20, 20, 20));

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Who may say what, for every kind of packet that there is. */
+/** Which packet types each kind of principal may send. */
 final class RemotePrincipalTest {
     private static final MemberId MEMBER = new MemberId(1, 2);
 
@@ -26,7 +26,7 @@ final class RemotePrincipalTest {
         return new Hello(1, 1, new ClusterId(3, 4), sender, null, maxEntryBytes, 0, 5);
     }
 
-    /** With zeros, nulls and this flag in it. */
+    /** Builds a packet whose fields are zero, null or the given flag. */
     private static Packet packet(Class<?> kind, boolean flag) throws ReflectiveOperationException {
         RecordComponent[] components = kind.getRecordComponents();
         Class<?>[] types =
@@ -52,7 +52,7 @@ final class RemotePrincipalTest {
                 : Stream.of(type);
     }
 
-    private static List<String> sayable(RemotePrincipal caller, boolean flag) throws ReflectiveOperationException {
+    private static List<String> allowedPackets(RemotePrincipal caller, boolean flag) throws ReflectiveOperationException {
         List<String> names = new ArrayList<>();
         for (Class<?> kind : records(Packet.class).toList()) {
             if (caller.maySend(packet(kind, flag))) {
@@ -63,10 +63,10 @@ final class RemotePrincipalTest {
     }
 
     @Test
-    void aClientSaysNothingInTheNameOfMembers() throws ReflectiveOperationException {
+    void clientMayNotSendMemberOnlyPackets() throws ReflectiveOperationException {
         RemotePrincipal client = RemotePrincipal.of(Hello.client(ClusterId.UNKNOWN));
         assertThat(client).isEqualTo(RemotePrincipal.CLIENT);
-        assertThat(sayable(client, false))
+        assertThat(allowedPackets(client, false))
                 .containsExactlyInAnyOrder(
                         "Append",
                         "OpenSession",
@@ -86,7 +86,7 @@ final class RemotePrincipalTest {
                         "Reconfigure",
                         "Transfer",
                         "Status");
-        assertThat(sayable(client, true)).doesNotContain("Append", "OpenSession", "CloseSession");
+        assertThat(allowedPackets(client, true)).doesNotContain("Append", "OpenSession", "CloseSession");
         assertThat(client.maySend(new Packet.OpenSession(1, 2, MEMBER, 0, false)))
                 .isFalse();
         Server server = new Server(MEMBER, "nowhere:1");
@@ -97,16 +97,16 @@ final class RemotePrincipalTest {
     }
 
     @Test
-    void whoIsNoMemberYetAsksToBecomeOneOrForWhatItHasLost() throws ReflectiveOperationException {
-        assertThat(sayable(RemotePrincipal.of(hello(null, 1)), false))
+    void nonMemberMaySendOnlyJoinAndRepairRequests() throws ReflectiveOperationException {
+        assertThat(allowedPackets(RemotePrincipal.of(hello(null, 1)), false))
                 .containsExactlyInAnyOrder("Join", "ReadStored", "TermQuery", "SnapshotQuery", "SnapshotRead");
     }
 
     @Test
-    void aMemberSpeaksForItselfAndForwardsWhatClientsAsk() throws ReflectiveOperationException {
+    void memberMaySendPeerPacketsAndForwardedRequests() throws ReflectiveOperationException {
         RemotePrincipal member = RemotePrincipal.of(hello(MEMBER, 1));
         assertThat(member.member()).isEqualTo(MEMBER);
-        assertThat(sayable(member, true))
+        assertThat(allowedPackets(member, true))
                 .containsExactlyInAnyOrder(
                         "Raft",
                         "Append",

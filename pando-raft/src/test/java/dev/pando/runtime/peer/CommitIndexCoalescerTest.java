@@ -13,18 +13,18 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What is held back, for how long, and what is not. */
+/** Which commit index updates a leader delays, and for how long. */
 final class CommitIndexCoalescerTest {
     private static final MemberId LEADER = new MemberId(0, 1);
     private static final MemberId FOLLOWER = new MemberId(0, 2);
     private static final MemberId OTHER = new MemberId(0, 3);
 
-    private final HandLoop loop = new HandLoop();
+    private final TimerLoop loop = new TimerLoop();
     private final List<AppendRequest> sent = new ArrayList<>();
-    private final CommitIndexCoalescer news = new CommitIndexCoalescer(loop, 300_000_000, sent::add);
+    private final CommitIndexCoalescer coalescer = new CommitIndexCoalescer(loop, 300_000_000, sent::add);
 
-    /** A loop whose time is set by hand; only its timers are used. */
-    private static final class HandLoop implements EventLoop {
+    /** A loop that supports only timers, and whose time the test advances. */
+    private static final class TimerLoop implements EventLoop {
         private final TreeMap<Long, Runnable> timers = new TreeMap<>();
         private long nowNanos = 1_000_000_000;
         private long batchingDelayNanos;
@@ -34,7 +34,7 @@ final class CommitIndexCoalescerTest {
             return Math.max(usualNanos, batchingDelayNanos);
         }
 
-        /** Lets time pass, to microseconds. */
+        /** Advances time by this many microseconds. */
         void pass(long micros) {
             long until = nowNanos + micros * 1_000;
             while (!timers.isEmpty() && timers.firstKey() <= until) {
@@ -46,7 +46,7 @@ final class CommitIndexCoalescerTest {
 
         @Override
         public Timer schedule(long delayNanos, Runnable task) {
-            assertThat(timers).isEmpty(); // one for all
+            assertThat(timers).isEmpty(); // all followers share one timer
             timers.put(nowNanos + delayNanos, task);
             return () -> {};
         }
@@ -90,20 +90,20 @@ final class CommitIndexCoalescerTest {
         return new AppendRequest(LEADER, to, term, previous, term, carried, commit, round);
     }
 
-    private static AppendRequest newsOf(MemberId to, long previous, long commit) {
+    private static AppendRequest commitUpdate(MemberId to, long previous, long commit) {
         return request(to, 3, previous, 0, commit, 7);
     }
 
     @BeforeEach
-    void entriesAreSent() {
-        assertThat(news.delay(request(FOLLOWER, 3, 10, 2, 10, 7), false)).isFalse();
-        assertThat(news.delay(request(OTHER, 3, 10, 2, 10, 7), false)).isFalse();
+    void sendEntries() {
+        assertThat(coalescer.delay(request(FOLLOWER, 3, 10, 2, 10, 7), false)).isFalse();
+        assertThat(coalescer.delay(request(OTHER, 3, 10, 2, 10, 7), false)).isFalse();
     }
 
     @Test
-    void newsIsHeldBackForTwoMilliseconds() {
-        AppendRequest first = newsOf(FOLLOWER, 12, 12);
-        assertThat(news.delay(first, false)).isTrue();
+    void updateIsDelayedForTwoMilliseconds() {
+        AppendRequest first = commitUpdate(FOLLOWER, 12, 12);
+        assertThat(coalescer.delay(first, false)).isTrue();
         loop.pass(1_999);
         assertThat(sent).isEmpty();
         loop.pass(1);
@@ -115,8 +115,8 @@ final class CommitIndexCoalescerTest {
     @Test
     void aBusyHostDelaysAnUpdateByUpToATenthOfTheElectionTimeout() {
         loop.batchingDelayNanos = 100_000_000;
-        AppendRequest update = newsOf(FOLLOWER, 12, 12);
-        assertThat(news.delay(update, false)).isTrue();
+        AppendRequest update = commitUpdate(FOLLOWER, 12, 12);
+        assertThat(coalescer.delay(update, false)).isTrue();
         loop.pass(29_999);
         assertThat(sent).isEmpty();
         loop.pass(1);
@@ -124,30 +124,30 @@ final class CommitIndexCoalescerTest {
     }
 
     @Test
-    void whatCarriesEntriesTakesItAlong() {
-        assertThat(news.delay(newsOf(FOLLOWER, 12, 12), false)).isTrue();
-        assertThat(news.delay(request(FOLLOWER, 3, 12, 1, 12, 7), false)).isFalse();
+    void requestWithEntriesReplacesADelayedUpdate() {
+        assertThat(coalescer.delay(commitUpdate(FOLLOWER, 12, 12), false)).isTrue();
+        assertThat(coalescer.delay(request(FOLLOWER, 3, 12, 1, 12, 7), false)).isFalse();
         loop.pass(10_000);
         assertThat(sent).isEmpty();
     }
 
     @Test
-    void theLatestIsSentWhenTheFirstIsDue() {
-        assertThat(news.delay(newsOf(FOLLOWER, 12, 11), false)).isTrue();
+    void latestUpdateIsSentAtTheFirstUpdatesDeadline() {
+        assertThat(coalescer.delay(commitUpdate(FOLLOWER, 12, 11), false)).isTrue();
         loop.pass(1_500);
-        AppendRequest latest = newsOf(FOLLOWER, 12, 12);
-        assertThat(news.delay(latest, false)).isTrue();
+        AppendRequest latest = commitUpdate(FOLLOWER, 12, 12);
+        assertThat(coalescer.delay(latest, false)).isTrue();
         loop.pass(500);
         assertThat(sent).containsExactly(latest);
     }
 
     @Test
-    void whatIsHeldBackLaterIsDueLater() {
-        AppendRequest first = newsOf(FOLLOWER, 12, 12);
-        AppendRequest second = newsOf(OTHER, 12, 12);
-        assertThat(news.delay(first, false)).isTrue();
+    void eachFollowersUpdateHasItsOwnDeadline() {
+        AppendRequest first = commitUpdate(FOLLOWER, 12, 12);
+        AppendRequest second = commitUpdate(OTHER, 12, 12);
+        assertThat(coalescer.delay(first, false)).isTrue();
         loop.pass(1_000);
-        assertThat(news.delay(second, false)).isTrue();
+        assertThat(coalescer.delay(second, false)).isTrue();
         loop.pass(1_000);
         assertThat(sent).containsExactly(first);
         loop.pass(999);
@@ -157,40 +157,40 @@ final class CommitIndexCoalescerTest {
     }
 
     @Test
-    void whatSomebodyWaitsForIsNotHeldBack() {
-        assertThat(news.delay(newsOf(FOLLOWER, 12, 11), false)).isTrue();
-        assertThat(news.delay(newsOf(FOLLOWER, 12, 12), true)).isFalse();
+    void awaitedUpdateIsNotDelayed() {
+        assertThat(coalescer.delay(commitUpdate(FOLLOWER, 12, 11), false)).isTrue();
+        assertThat(coalescer.delay(commitUpdate(FOLLOWER, 12, 12), true)).isFalse();
         loop.pass(10_000);
-        assertThat(sent).isEmpty(); // it was said with the second
+        assertThat(sent).isEmpty(); // the second update replaced the first
     }
 
     @Test
-    void whatTheRulesSendForAnotherReasonIsNotHeldBack() {
-        assertThat(news.delay(request(FOLLOWER, 3, 12, 0, 12, 8), false)).isFalse(); // a round of reads
-        assertThat(news.delay(request(FOLLOWER, 3, 5, 0, 5, 8), false)).isFalse(); // a probe
-        assertThat(news.delay(request(FOLLOWER, 4, 5, 0, 5, 8), false)).isFalse(); // another term's first
-        assertThat(news.delay(request(new MemberId(0, 4), 4, 0, 0, 0, 0), false))
-                .isFalse(); // the first of all
+    void readRoundsProbesAndFirstRequestsAreNotDelayed() {
+        assertThat(coalescer.delay(request(FOLLOWER, 3, 12, 0, 12, 8), false)).isFalse(); // a round of reads
+        assertThat(coalescer.delay(request(FOLLOWER, 3, 5, 0, 5, 8), false)).isFalse(); // a probe
+        assertThat(coalescer.delay(request(FOLLOWER, 4, 5, 0, 5, 8), false)).isFalse(); // first of a new term
+        assertThat(coalescer.delay(request(new MemberId(0, 4), 4, 0, 0, 0, 0), false))
+                .isFalse(); // first to a new follower
     }
 
     @Test
-    void whatIsReleasedIsSentOnce() {
-        AppendRequest first = newsOf(FOLLOWER, 12, 12);
-        AppendRequest second = newsOf(OTHER, 12, 12);
-        assertThat(news.delay(first, false)).isTrue();
-        assertThat(news.delay(second, false)).isTrue();
-        news.release();
+    void releaseSendsEachDelayedUpdateOnce() {
+        AppendRequest first = commitUpdate(FOLLOWER, 12, 12);
+        AppendRequest second = commitUpdate(OTHER, 12, 12);
+        assertThat(coalescer.delay(first, false)).isTrue();
+        assertThat(coalescer.delay(second, false)).isTrue();
+        coalescer.release();
         assertThat(sent).containsExactly(first, second);
-        news.release();
+        coalescer.release();
         loop.pass(10_000);
         assertThat(sent).hasSize(2);
     }
 
     @Test
-    void nothingIsSentAfterTheEnd() {
-        assertThat(news.delay(newsOf(FOLLOWER, 12, 12), false)).isTrue();
-        news.clear();
-        news.release();
+    void clearDiscardsDelayedUpdates() {
+        assertThat(coalescer.delay(commitUpdate(FOLLOWER, 12, 12), false)).isTrue();
+        coalescer.clear();
+        coalescer.release();
         loop.pass(10_000);
         assertThat(sent).isEmpty();
     }

@@ -36,7 +36,7 @@ final class PeerConnectionsTest {
     private static final long SECOND = 1_000_000_000;
     private static final MemberId SELF = new MemberId(1, 0);
     private static final Server OTHER = new Server(new MemberId(2, 0), "other:1");
-    private static final CloseReason NOBODY = new CloseReason(CloseReason.Kind.UNREACHABLE, "Nobody is there.");
+    private static final CloseReason DIAL_FAILED = new CloseReason(CloseReason.Kind.UNREACHABLE, "The dial failed.");
 
     private static final Verdict.Welcome WELCOME = new Verdict.Welcome(1, new ClusterId(1, 1), OTHER.id(), 0, 7, 0);
 
@@ -118,13 +118,13 @@ final class PeerConnectionsTest {
     private void fail(int times) {
         for (int i = 0; i < times; i++) {
             int before = attempts.size();
-            last().handler.closed(last(), NOBODY);
+            last().handler.closed(last(), DIAL_FAILED);
             loop.runUntil(loop.nanoTime() + 100 * SECOND);
             assertThat(attempts).hasSize(before + 1);
         }
     }
 
-    private void itConnects() {
+    private void peerConnects() {
         links.inboundOpened(OTHER.id(), 7, 1, new Attempt("back", NO_HANDLER));
     }
 
@@ -141,24 +141,24 @@ final class PeerConnectionsTest {
 
         @Override
         public void closed(Connection connection, CloseReason reason) {
-            // nothing was said over it
+            // The tests do not observe inbound connections.
         }
     };
 
-    /** It may lead soon, and then all that others ask of it goes over this connection. */
+    /** The peer may soon be the leader, and forwarded requests then need the outbound connection. */
     @Test
-    void whoeverConnectsToHereIsTriedAtOnce() {
+    void inboundConnectionEndsTheBackOffForThatPeer() {
         links.connectTo(List.of(OTHER));
         fail(6);
-        last().handler.closed(last(), NOBODY); // the next attempt is a minute away
-        itConnects();
+        last().handler.closed(last(), DIAL_FAILED); // the next attempt is a minute away
+        peerConnects();
         assertThat(tried()).hasSize(8).last().isEqualTo("other:1");
         last().handler.opened(last(), WELCOME);
         assertThat(links.isOpen(OTHER.id())).isTrue();
 
-        itConnects();
+        peerConnects();
         loop.runUntil(loop.nanoTime() + 200 * SECOND);
-        assertThat(attempts).as("it is open").hasSize(8);
+        assertThat(attempts).as("no dial while a connection is open").hasSize(8);
     }
 
     private void openThenWait(long nanos) {
@@ -172,7 +172,7 @@ final class PeerConnectionsTest {
         links.send(new Message.VoteRequest(SELF, OTHER.id(), 2, 0, 0, true, false), true);
     }
 
-    private void itResponds() {
+    private void peerResponds() {
         last().handler.received(last(), 0, new Packet.Status(1, false));
     }
 
@@ -196,43 +196,43 @@ final class PeerConnectionsTest {
         openThenWait(0);
         for (int i = 0; i < 3; i++) {
             requestVoteAfter(5 * SECOND);
-            itResponds();
+            peerResponds();
         }
         assertThat(attempts).hasSize(1);
     }
 
     @Test
-    void aSilentConnectionIsReplacedOnceWhenThePeerRedials() {
+    void unresponsiveConnectionIsReplacedOnceWhenThePeerRedials() {
         openThenWait(5 * SECOND);
-        itConnects();
+        peerConnects();
         assertThat(attempts).hasSize(2);
 
         last().handler.opened(last(), WELCOME);
-        itConnects();
+        peerConnects();
         assertThat(attempts).as("two members do not redial each other in turn").hasSize(2);
     }
 
     @Test
     void aConnectionInUseIsKeptWhenThePeerRedials() {
         openThenWait(5 * SECOND);
-        itResponds();
-        itConnects();
+        peerResponds();
+        peerConnects();
         assertThat(attempts).hasSize(1);
     }
 
-    /** Two that try each other at the same moment would otherwise end each other's attempts. */
+    /** Without the grace period, two members that dial each other simultaneously would cancel each other's attempts. */
     @Test
-    void anAttemptThatDoesNotComeAboutIsGivenUp() {
+    void stalledDialIsReplacedAfterAGracePeriodWhenThePeerConnects() {
         links.connectTo(List.of(OTHER));
         fail(1);
         assertThat(tried()).containsExactly("other:1", "elsewhere:1");
-        itConnects();
+        peerConnects();
         loop.runUntil(loop.nanoTime() + SECOND / 3);
         assertThat(attempts).hasSize(2);
         loop.runUntil(loop.nanoTime() + SECOND / 3);
         assertThat(tried()).containsExactly("other:1", "elsewhere:1", "other:1");
 
-        itConnects();
+        peerConnects();
         last().handler.opened(last(), WELCOME);
         loop.runUntil(loop.nanoTime() + SECOND);
         assertThat(attempts).hasSize(3);

@@ -64,7 +64,7 @@ final class QuiescenceTest {
         leader.run(() -> leader.step(new Event.Propose(1, Proposal.noop())));
     }
 
-    private void assertNobodyCampaigned() {
+    private void assertNoReplicaCampaigned() {
         assertThat(group.values())
                 .flatMap(replica -> replica.sent)
                 .noneMatch(
@@ -93,7 +93,7 @@ final class QuiescenceTest {
 
         assertThat(leader.core.replicatedTimeMs() - startMs).isEqualTo(40 * TICK / 1_000_000);
         assertThat(leader.componentTicks).isEqualTo(10);
-        assertNobodyCampaigned();
+        assertNoReplicaCampaigned();
         leader.isIdle = true;
         runFor(2 * TIMEOUT);
         assertThat(quiescent()).containsExactly(true, true, true);
@@ -112,7 +112,7 @@ final class QuiescenceTest {
 
         long realMs = (time.nanoTime() - startNanos) / 1_000_000;
         assertThat(leader.core.lastTimeMs() - startMs).isBetween(realMs - 50, realMs + 50);
-        assertNobodyCampaigned();
+        assertNoReplicaCampaigned();
     }
 
     @Test
@@ -153,7 +153,7 @@ final class QuiescenceTest {
         runFor(2 * TIMEOUT);
 
         assertThat(quiescent()).containsExactly(true, true, true);
-        assertNobodyCampaigned();
+        assertNoReplicaCampaigned();
     }
 
     @ParameterizedTest
@@ -170,7 +170,7 @@ final class QuiescenceTest {
         runFor(2 * TIMEOUT);
 
         assertThat(quiescent()).containsExactly(true, true, true);
-        assertNobodyCampaigned();
+        assertNoReplicaCampaigned();
     }
 
     @Test

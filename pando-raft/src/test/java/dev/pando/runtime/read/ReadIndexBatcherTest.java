@@ -8,91 +8,91 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Who shares a question for the index that reads have to see. */
+/** Which reads share a read index request. */
 class ReadIndexBatcherTest {
-    private static final int PATIENCE = 3;
+    private static final int TIMEOUT_TICKS = 3;
 
-    /** Questions that were put, the first first. */
-    private final List<Consumer<Packet>> put = new ArrayList<>();
+    /** The response callbacks of the requests sent, oldest first. */
+    private final List<Consumer<Packet>> requests = new ArrayList<>();
 
-    /** Who was told which index. */
-    private final List<String> told = new ArrayList<>();
+    /** The name of each completed read and the index that it received. */
+    private final List<String> completed = new ArrayList<>();
 
-    private final ReadIndexBatcher questions = new ReadIndexBatcher(put::add, PATIENCE);
+    private final ReadIndexBatcher batcher = new ReadIndexBatcher(requests::add, TIMEOUT_TICKS);
 
     private void read(String name) {
-        questions.add(answer -> told.add(name + " " + ((Packet.ReadIndexReply) answer).index()));
+        batcher.add(response -> completed.add(name + " " + ((Packet.ReadIndexReply) response).index()));
     }
 
-    private void answer(int question, long index) {
-        put.get(question).accept(new Packet.ReadIndexReply(0, index));
+    private void respond(int request, long index) {
+        requests.get(request).accept(new Packet.ReadIndexReply(0, index));
     }
 
     @Test
-    void a_read_that_began_after_the_questions_needs_another_one() {
+    void readsThatStartAfterARequestShareTheNextOne() {
         read("a");
         read("b");
-        assertThat(put).hasSize(2);
+        assertThat(requests).hasSize(2);
         read("c");
         read("d");
-        assertThat(put).hasSize(2);
-        answer(0, 5);
-        assertThat(told).containsExactly("a 5");
-        assertThat(put).hasSize(3);
-        answer(2, 7);
-        answer(1, 6);
-        assertThat(told).containsExactly("a 5", "c 7", "d 7", "b 6");
-        assertThat(put).hasSize(3);
+        assertThat(requests).hasSize(2);
+        respond(0, 5);
+        assertThat(completed).containsExactly("a 5");
+        assertThat(requests).hasSize(3);
+        respond(2, 7);
+        respond(1, 6);
+        assertThat(completed).containsExactly("a 5", "c 7", "d 7", "b 6");
+        assertThat(requests).hasSize(3);
     }
 
     @Test
-    void who_asks_while_others_are_told_is_not_told_with_them() {
-        questions.add(answer -> read("later"));
-        answer(0, 5);
-        assertThat(told).isEmpty();
-        answer(1, 6);
-        assertThat(told).containsExactly("later 6");
+    void readAddedByACallbackNeedsANewRequest() {
+        batcher.add(response -> read("later"));
+        respond(0, 5);
+        assertThat(completed).isEmpty();
+        respond(1, 6);
+        assertThat(completed).containsExactly("later 6");
     }
 
     @Test
-    void answers_that_are_lost_keep_nobody_else_waiting() {
+    void lostResponsesDelayLaterReadsOnlyUntilTheTimeout() {
         read("a");
         read("b");
         read("c");
-        for (int i = 0; i < PATIENCE - 1; i++) {
-            questions.tick();
+        for (int i = 0; i < TIMEOUT_TICKS - 1; i++) {
+            batcher.tick();
         }
-        assertThat(put).hasSize(2);
-        questions.tick();
-        assertThat(put).hasSize(3);
-        answer(2, 7);
-        answer(0, 5); // came after all
-        assertThat(told).containsExactly("c 7", "a 5");
+        assertThat(requests).hasSize(2);
+        batcher.tick();
+        assertThat(requests).hasSize(3);
+        respond(2, 7);
+        respond(0, 5); // a late response
+        assertThat(completed).containsExactly("c 7", "a 5");
     }
 
     @Test
-    void what_is_lost_for_long_is_asked_again_too() {
+    void retryAllIncludesTimedOutRequests() {
         read("a");
-        for (int i = 0; i < 2 * PATIENCE; i++) {
-            questions.tick();
+        for (int i = 0; i < 2 * TIMEOUT_TICKS; i++) {
+            batcher.tick();
         }
-        questions.retryAll();
-        answer(1, 6);
-        assertThat(told).containsExactly("a 6");
+        batcher.retryAll();
+        respond(1, 6);
+        assertThat(completed).containsExactly("a 6");
     }
 
     @Test
-    void what_was_asked_over_a_connection_that_is_lost_is_asked_again() {
+    void retryAllMergesPendingReadsAndIgnoresOldResponses() {
         read("a");
         read("b");
         read("c");
-        questions.retryAll();
-        assertThat(put).hasSize(3);
-        answer(0, 5); // came after all, and is nobody's
-        assertThat(told).isEmpty();
-        answer(2, 6);
-        assertThat(told).containsExactly("a 6", "b 6", "c 6");
-        questions.retryAll();
-        assertThat(put).hasSize(3);
+        batcher.retryAll();
+        assertThat(requests).hasSize(3);
+        respond(0, 5); // a late response to a replaced request
+        assertThat(completed).isEmpty();
+        respond(2, 6);
+        assertThat(completed).containsExactly("a 6", "b 6", "c 6");
+        batcher.retryAll();
+        assertThat(requests).hasSize(3);
     }
 }

@@ -10,7 +10,7 @@ import dev.pando.transport.Packet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a member has to hear that has lost its vote. */
+/** The responses that a member needs before it can recover a lost vote. */
 final class SafeTermFinderTest {
     private static final Server SELF = server(1);
     private static final Server B = server(2);
@@ -21,7 +21,7 @@ final class SafeTermFinderTest {
         return new Server(new MemberId(number, 0), "host:" + number);
     }
 
-    private static SafeTermFinder poll(ConfigurationAt... own) {
+    private static SafeTermFinder finder(ConfigurationAt... own) {
         return new SafeTermFinder(SELF.id(), List.of(own));
     }
 
@@ -30,106 +30,106 @@ final class SafeTermFinderTest {
     }
 
     private static void replies(
-            SafeTermFinder poll, Server from, long term, long configurationIndex, int voters, Server... servers) {
-        poll.replied(
+            SafeTermFinder finder, Server from, long term, long configurationIndex, int voters, Server... servers) {
+        finder.replied(
                 from.id(), new Packet.TermReply(1, term, false, 20, 20, configurationIndex, voters, List.of(servers)));
     }
 
-    private static void leaderReplies(SafeTermFinder poll, Server from, long term, long lastIndex, long commitIndex) {
-        poll.replied(
+    private static void leaderReplies(SafeTermFinder finder, Server from, long term, long lastIndex, long commitIndex) {
+        finder.replied(
                 from.id(), new Packet.TermReply(1, term, true, lastIndex, commitIndex, 3, 4, List.of(SELF, B, C, D)));
     }
 
-    /** What was there before it may have helped to commit. */
+    /** The member itself may have helped to commit the entries from before its request. */
     @Test
-    void aCommitOfWhatCameAfterTheQuestionIsEnough() {
-        SafeTermFinder poll = poll(at(3, SELF, B, C, D));
-        leaderReplies(poll, B, 5, 20, 18);
-        leaderReplies(poll, B, 5, 22, 20);
-        assertThat(poll.isComplete()).isFalse();
-        leaderReplies(poll, C, 6, 23, 22); // of another leader's log nothing is known yet
-        assertThat(poll.isComplete()).isFalse();
-        replies(poll, B, 9, 3, 4, SELF, B, C, D);
-        leaderReplies(poll, C, 6, 24, 24);
-        assertThat(poll.isComplete()).isTrue();
-        assertThat(poll.term()).isEqualTo(6);
+    void commitOfAnEntryNewerThanTheRequestCompletesTheSearch() {
+        SafeTermFinder finder = finder(at(3, SELF, B, C, D));
+        leaderReplies(finder, B, 5, 20, 18);
+        leaderReplies(finder, B, 5, 22, 20);
+        assertThat(finder.isComplete()).isFalse();
+        leaderReplies(finder, C, 6, 23, 22); // a new leader's first response only sets the baseline
+        assertThat(finder.isComplete()).isFalse();
+        replies(finder, B, 9, 3, 4, SELF, B, C, D);
+        leaderReplies(finder, C, 6, 24, 24);
+        assertThat(finder.isComplete()).isTrue();
+        assertThat(finder.term()).isEqualTo(6);
     }
 
-    /** A server that was removed, and does not know it, may count on the vote, and on that of whoever has not heard of it either. */
+    /** A server that missed its own removal may count on the lost vote, and on voters that also missed the removal. */
     @Test
-    void ofMoreThanTwoVotersTermsAreNotEnough() {
-        SafeTermFinder poll = poll(at(3, SELF, B, C));
-        replies(poll, B, 5, 3, 3, SELF, B, C);
-        replies(poll, C, 7, 3, 3, SELF, B, C);
-        assertThat(poll.awaited()).isEmpty();
-        assertThat(poll.isComplete()).isFalse();
-    }
-
-    @Test
-    void ofTwoTheOtherOneSaysItsTerm() {
-        SafeTermFinder poll = poll(at(3, SELF, B));
-        assertThat(poll.awaited()).containsExactly(B);
-        replies(poll, B, 7, 3, 2, SELF, B);
-        assertThat(poll.isComplete()).isTrue();
-        assertThat(poll.term()).isEqualTo(7);
+    void termsAloneDoNotSufficeWithMoreThanTwoVoters() {
+        SafeTermFinder finder = finder(at(3, SELF, B, C));
+        replies(finder, B, 5, 3, 3, SELF, B, C);
+        replies(finder, C, 7, 3, 3, SELF, B, C);
+        assertThat(finder.awaited()).isEmpty();
+        assertThat(finder.isComplete()).isFalse();
     }
 
     @Test
-    void whoIsAloneHasNobodyToAsk() {
-        assertThat(poll(at(1, SELF)).isComplete()).isTrue();
+    void peersTermSufficesWithTwoVoters() {
+        SafeTermFinder finder = finder(at(3, SELF, B));
+        assertThat(finder.awaited()).containsExactly(B);
+        replies(finder, B, 7, 3, 2, SELF, B);
+        assertThat(finder.isComplete()).isTrue();
+        assertThat(finder.term()).isEqualTo(7);
     }
 
-    /** It may have voted for whoever was there. */
     @Test
-    void whoKnowsOfNoClusterHasToHearOfOne() {
-        SafeTermFinder poll = poll(ConfigurationAt.NONE);
-        assertThat(poll.isComplete()).isFalse();
-        replies(poll, B, 4, 5, 1, SELF, B);
-        assertThat(poll.isComplete()).isTrue();
+    void soleVoterNeedsNoResponse() {
+        assertThat(finder(at(1, SELF)).isComplete()).isTrue();
     }
 
-    /** It may be a voter already, and a candidate, by an entry of which this member's log knows nothing yet. */
+    /** The member may have voted for any server of its forgotten cluster. */
     @Test
-    void whoeverAnotherOneKnowsOfIsAskedToo() {
-        SafeTermFinder poll = poll(at(3, SELF, B));
-        replies(poll, B, 4, 3, 2, SELF, B, C);
-        assertThat(poll.awaited()).containsExactly(C);
-        replies(poll, C, 9, 6, 2, SELF, B, C, D);
-        assertThat(poll.awaited()).containsExactly(D);
-        replies(poll, D, 2, 6, 2, SELF, B, C, D);
-        assertThat(poll.isComplete()).isTrue();
-        assertThat(poll.term()).isEqualTo(9);
-        replies(poll, C, 9, 6, 3, SELF, B, C, D);
-        assertThat(poll.isComplete()).as("with a third voter").isFalse();
+    void memberWithoutAConfigurationNeedsAResponse() {
+        SafeTermFinder finder = finder(ConfigurationAt.NONE);
+        assertThat(finder.isComplete()).isFalse();
+        replies(finder, B, 4, 5, 1, SELF, B);
+        assertThat(finder.isComplete()).isTrue();
     }
 
-    /** Two of them had to agree to that, and this member's log may not know that it is committed. */
+    /** An entry that this member lacks may already have made that server a voter, and thus a possible candidate. */
     @Test
-    void whoWasRemovedNeedNotReply() {
-        SafeTermFinder poll = poll(at(3, SELF, B, C), at(8, SELF, B));
-        replies(poll, B, 4, 3, 3, SELF, B, C);
-        assertThat(poll.awaited()).containsExactly(C);
-        replies(poll, B, 4, 8, 2, SELF, B);
-        assertThat(poll.isComplete()).isTrue();
+    void serversNamedInResponsesAreAlsoAwaited() {
+        SafeTermFinder finder = finder(at(3, SELF, B));
+        replies(finder, B, 4, 3, 2, SELF, B, C);
+        assertThat(finder.awaited()).containsExactly(C);
+        replies(finder, C, 9, 6, 2, SELF, B, C, D);
+        assertThat(finder.awaited()).containsExactly(D);
+        replies(finder, D, 2, 6, 2, SELF, B, C, D);
+        assertThat(finder.isComplete()).isTrue();
+        assertThat(finder.term()).isEqualTo(9);
+        replies(finder, C, 9, 6, 3, SELF, B, C, D);
+        assertThat(finder.isComplete()).as("with a third voter").isFalse();
     }
 
-    /** Where this member's own log has the latest word, the other one can't do without it. */
+    /** Two voters had to agree to the removal, but this member's log may not show that it is committed. */
     @Test
-    void whatOnlyThisMemberKnowsCounts() {
-        SafeTermFinder poll = poll(at(9, SELF, B), at(12, SELF, B, C));
-        replies(poll, B, 4, 9, 2, SELF, B);
-        assertThat(poll.awaited()).containsExactly(C);
-        assertThat(poll.isComplete()).isFalse();
+    void removedServerIsNotAwaited() {
+        SafeTermFinder finder = finder(at(3, SELF, B, C), at(8, SELF, B));
+        replies(finder, B, 4, 3, 3, SELF, B, C);
+        assertThat(finder.awaited()).containsExactly(C);
+        replies(finder, B, 4, 8, 2, SELF, B);
+        assertThat(finder.isComplete()).isTrue();
     }
 
-    /** It leads, and this member waits for what it commits. */
+    /** If this member's log has the latest configuration, its peer cannot make progress without it. */
     @Test
-    void whoHasMovedIsAskedWhereItIsNow() {
-        SafeTermFinder poll = poll(at(3, SELF, B, C));
-        replies(poll, B, 4, 3, 3, SELF, B, C);
-        replies(poll, C, 4, 3, 3, SELF, B, C);
-        assertThat(poll.addresses()).containsExactlyInAnyOrder("host:2", "host:3");
-        replies(poll, C, 5, 8, 3, SELF, new Server(B.id(), "host:20"), C);
-        assertThat(poll.addresses()).containsExactlyInAnyOrder("host:2", "host:3", "host:20");
+    void serverKnownOnlyFromTheLocalLogIsAwaited() {
+        SafeTermFinder finder = finder(at(9, SELF, B), at(12, SELF, B, C));
+        replies(finder, B, 4, 9, 2, SELF, B);
+        assertThat(finder.awaited()).containsExactly(C);
+        assertThat(finder.isComplete()).isFalse();
+    }
+
+    /** The server that moved may be the leader, whose commit this member waits for. */
+    @Test
+    void movedServerIsAlsoPolledAtItsNewAddress() {
+        SafeTermFinder finder = finder(at(3, SELF, B, C));
+        replies(finder, B, 4, 3, 3, SELF, B, C);
+        replies(finder, C, 4, 3, 3, SELF, B, C);
+        assertThat(finder.addresses()).containsExactlyInAnyOrder("host:2", "host:3");
+        replies(finder, C, 5, 8, 3, SELF, new Server(B.id(), "host:20"), C);
+        assertThat(finder.addresses()).containsExactlyInAnyOrder("host:2", "host:3", "host:20");
     }
 }

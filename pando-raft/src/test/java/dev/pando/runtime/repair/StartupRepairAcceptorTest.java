@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Members whose logs are being mended give each other what they have. */
+/** Members that are repairing their logs serve their intact entries to each other. */
 final class StartupRepairAcceptorTest {
     private static final ClusterId CLUSTER = new ClusterId(1, 2);
     private static final LogEntry ENTRY = LogEntry.encode(7, 1, 1, 10, Proposal.data(new byte[3]));
@@ -38,12 +38,12 @@ final class StartupRepairAcceptorTest {
                 });
     }
 
-    /** What a member gets that asks for the first entry, and knows protocol levels up to this one. */
-    private Packet answer(int logLevel, int level) {
+    /** Returns the response to a request for the first entry, from a peer that supports levels up to {@code level}. */
+    private Packet response(int logLevel, int level) {
         Identity identity =
                 new Identity(new MemberId(1, 1), CLUSTER, Identity.State.ESTABLISHED, "a:1", Admission.NONE);
-        StartupRepairAcceptor giving = new StartupRepairAcceptor(loop, identity, 1, 2);
-        giving.attach(log(logLevel));
+        StartupRepairAcceptor acceptor = new StartupRepairAcceptor(loop, identity, 1, 2);
+        acceptor.attach(log(logLevel));
         List<Packet> sent = new ArrayList<>();
         Connection connection = new Connection() {
             @Override
@@ -63,10 +63,10 @@ final class StartupRepairAcceptorTest {
 
             @Override
             public void close() {
-                throw new AssertionError("It is not to be closed.");
+                throw new AssertionError("The connection must stay open.");
             }
         };
-        giving.accepted(connection, new Hello(1, level, CLUSTER, null, null, 1 << 20, 1_000, 2))
+        acceptor.accepted(connection, new Hello(1, level, CLUSTER, null, null, 1 << 20, 1_000, 2))
                 .received(connection, 7, new Packet.ReadStored(5, 1, 1));
         loop.runUntil(0);
         assertThat(sent).hasSize(1);
@@ -74,9 +74,9 @@ final class StartupRepairAcceptorTest {
     }
 
     @Test
-    void theyGiveWhatTheOtherOneCanRead() {
-        assertThat(answer(1, 1)).isEqualTo(new Packet.Stored(5, 0, List.of(ENTRY), 0, 0));
-        assertThat(answer(2, 2)).isEqualTo(new Packet.Stored(5, 0, List.of(ENTRY), 0, 0));
-        assertThat(answer(2, 1)).isEqualTo(RepairRequestHandler.notStored(new Packet.ReadStored(5, 1, 1)));
+    void entriesAreServedOnlyToPeersThatSupportTheLogsLevel() {
+        assertThat(response(1, 1)).isEqualTo(new Packet.Stored(5, 0, List.of(ENTRY), 0, 0));
+        assertThat(response(2, 2)).isEqualTo(new Packet.Stored(5, 0, List.of(ENTRY), 0, 0));
+        assertThat(response(2, 1)).isEqualTo(RepairRequestHandler.notStored(new Packet.ReadStored(5, 1, 1)));
     }
 }

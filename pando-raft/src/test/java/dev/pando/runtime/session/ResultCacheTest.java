@@ -13,7 +13,7 @@ final class ResultCacheTest {
     private final ResultCache results = new ResultCache();
 
     @Test
-    void theLatestOfASessionAreKept() {
+    void sessionKeepsAWindowOfItsLatestResults() {
         for (long sequence = 1; sequence <= 3_000; sequence++) {
             results.add(7, sequence, bytes((int) sequence));
         }
@@ -27,7 +27,7 @@ final class ResultCacheTest {
     }
 
     @Test
-    void largeOnesCountByTheirBytes() {
+    void largeResultsAreEvictedAtTheSessionsByteLimit() {
         byte[] large = new byte[300 << 10];
         for (long sequence = 1; sequence <= 5; sequence++) {
             results.add(7, sequence, large);
@@ -39,7 +39,7 @@ final class ResultCacheTest {
     }
 
     @Test
-    void oneThatIsTooLargeIsNotKeptAndTheNextOnesAre() {
+    void oversizedResultIsNotCachedButLaterResultsAre() {
         results.add(7, 1, bytes(1));
         results.add(7, 2, new byte[(int) ResultCache.MAX_SESSION_BYTES]);
 
@@ -51,7 +51,7 @@ final class ResultCacheTest {
     }
 
     @Test
-    void ofAllTogetherTheOldestGoFirst() {
+    void oldestResultsAreEvictedAtTheTotalByteLimit() {
         byte[] large = new byte[1 << 19];
         int fits = (int) (ResultCache.MAX_BYTES / large.length) - 1;
         for (long session = 1; session <= fits + 2; session++) {
@@ -66,7 +66,7 @@ final class ResultCacheTest {
     }
 
     @Test
-    void whatIsDroppedIsNotHeld() {
+    void evictedResultsAreNotRetained() {
         for (long sequence = 1; sequence <= 2_000; sequence++) {
             results.add(7, sequence, bytes(1));
         }
@@ -88,7 +88,7 @@ final class ResultCacheTest {
     }
 
     @Test
-    void ofSessionsThatAreGoneNothingIsLeft() {
+    void resultsOfEndedSessionsAreRemoved() {
         results.add(7, 1, bytes(1));
         results.add(8, 1, bytes(2));
         results.add(9, 1, bytes(3));
@@ -104,7 +104,7 @@ final class ResultCacheTest {
     }
 
     @Test
-    void aSessionWhoseNumbersBeginAnewIsAnotherOne() {
+    void restartedSequenceDiscardsTheSessionsOldResults() {
         results.add(7, 5, bytes(5));
         results.add(7, 1, bytes(1));
 
@@ -112,9 +112,9 @@ final class ResultCacheTest {
         assertThat(results.find(7, 1)).isEqualTo(bytes(1));
     }
 
-    /** Against a map that keeps everything; results are small, so that only the window bounds them. */
+    /** Compares the cache with a complete list. The results are small, so only the window limits them. */
     @Test
-    void allOfThemComeInTheOrderOfTheLog() {
+    void resultsAreListedInLogOrder() {
         SplittableRandom random = new SplittableRandom(1);
         Map<Long, Long> sequences = new LinkedHashMap<>();
         List<String> log = new ArrayList<>();

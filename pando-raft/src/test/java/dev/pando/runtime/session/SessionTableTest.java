@@ -60,7 +60,7 @@ final class SessionTableTest {
     }
 
     @Test
-    void numbersFollowOneAnother() {
+    void consecutiveSequenceNumbersFormOneRun() {
         open(5, null);
         data(5, 1);
         data(5, 2);
@@ -71,17 +71,17 @@ final class SessionTableTest {
     /** Members get the same entries in different runs. */
     @ParameterizedTest
     @ValueSource(ints = {2, 100, 255, 256})
-    void whatIsRememberedDoesNotDependOnWhichEntriesCameTogether(int together) {
+    void sessionStateDoesNotDependOnBatching(int batchSize) {
         open(5, null);
         SessionTable inRuns = table.copy();
-        for (long sequence = 1; sequence < 3 * Session.WINDOW; sequence += together) {
-            Proposal proposal = new Proposal(EntryKind.DATA, 5, sequence, 0, List.of(new byte[together][1]));
+        for (long sequence = 1; sequence < 3 * Session.WINDOW; sequence += batchSize) {
+            Proposal proposal = new Proposal(EntryKind.DATA, 5, sequence, 0, List.of(new byte[batchSize][1]));
             List<LogEntry> entries = LogEntry.encodeAll(0, sequence + 1, 7, timeMs, proposal);
 
             entries.forEach(entry -> table.apply(Entries.runsOf(List.of(entry))[0]));
             inRuns.apply(Entries.runsOf(entries)[0]);
 
-            if (!QUICK || sequence + together >= 3 * Session.WINDOW) {
+            if (!QUICK || sequence + batchSize >= 3 * Session.WINDOW) {
                 assertThat(session(inRuns, 5))
                         .usingRecursiveComparison()
                         .ignoringFields("recentRuns")
@@ -92,27 +92,27 @@ final class SessionTableTest {
     }
 
     @Test
-    void s24_aRepeatInTheLogBreaksARule() {
+    void s24_duplicateSequenceNumberViolatesAnInvariant() {
         open(5, null);
         data(5, 1);
         assertThatIllegalStateException().isThrownBy(() -> data(5, 1));
     }
 
     @Test
-    void aGapInTheLogBreaksARule() {
+    void sequenceGapViolatesAnInvariant() {
         open(5, null);
         assertThatIllegalStateException().isThrownBy(() -> data(5, 2));
     }
 
     @Test
-    void anEntryOfNoOpenSessionBreaksARule() {
+    void entryWithoutASessionOrASecondOpeningViolatesAnInvariant() {
         assertThatIllegalStateException().isThrownBy(() -> data(5, 1));
         open(5, null);
         assertThatIllegalStateException().isThrownBy(() -> open(5, null));
     }
 
     @Test
-    void theLatestNumbersOfAClientAreRememberedWithTheirPlaces() {
+    void sessionKeepsTheIndexesOfItsLatestSequenceNumbers() {
         open(5, null);
         open(6, null);
         for (int i = 1; i <= 3000; i++) {
@@ -127,7 +127,7 @@ final class SessionTableTest {
     }
 
     @Test
-    void ofClientsTheOneThatWasUsedLongestAgoGivesWay() {
+    void leastRecentlyUsedClientSessionIsEvicted() {
         for (long id = 1; id <= SessionTable.MAX_CLIENT_SESSIONS; id++) {
             open(id, null);
         }
@@ -141,7 +141,7 @@ final class SessionTableTest {
     }
 
     @Test
-    void aMembersNewSessionTakesThePlaceOfItsEarlierOne() {
+    void membersNewSessionReplacesItsPreviousOne() {
         open(5, M1);
         open(6, M2);
         open(7, M1);
@@ -162,7 +162,7 @@ final class SessionTableTest {
     }
 
     @Test
-    void aClientsSessionExpiresWhenNothingWasHeardOfItForLong() {
+    void idleClientSessionExpiresAfterItsTtl() {
         open(5, null);
         timeMs = TTL_MS - 1;
         apply(Proposal.noop());
@@ -174,7 +174,7 @@ final class SessionTableTest {
     }
 
     @Test
-    void everyEntryOfASessionKeepsIt() {
+    void dataAndRenewalEntriesExtendASession() {
         open(5, null);
         timeMs = TTL_MS - 1;
         data(5, 1);
@@ -190,7 +190,7 @@ final class SessionTableTest {
     }
 
     @Test
-    void onlyEarlierEntriesHaveASessionExpire() {
+    void entryDoesNotExpireItsOwnSession() {
         open(5, null);
         timeMs = 100 * TTL_MS;
         data(5, 1);
@@ -200,7 +200,7 @@ final class SessionTableTest {
     }
 
     @Test
-    void aRenewalOfNoOpenSessionBreaksARule() {
+    void renewalOfAnUnknownSessionViolatesAnInvariant() {
         assertThatIllegalStateException().isThrownBy(() -> apply(SessionTable.renewal(5)));
     }
 
@@ -213,7 +213,7 @@ final class SessionTableTest {
     }
 
     @Test
-    void noSessionGivesWayToANewOneAsLongAsAnotherHasExpiredByThen() {
+    void openingEvictsNoLiveSessionAfterOthersHaveExpired() {
         for (long id = 1; id <= SessionTable.MAX_CLIENT_SESSIONS; id++) {
             timeMs = id == 2 ? 1 : timeMs;
             open(id, null);
@@ -228,7 +228,7 @@ final class SessionTableTest {
     }
 
     @Test
-    void whatIsExpiredByAnOpeningLeavesRoomForIt() {
+    void openingExpiresSessionsBeforeItEvicts() {
         open(1, null);
         timeMs = 5_000;
         for (long id = 2; id <= SessionTable.MAX_CLIENT_SESSIONS; id++) {
@@ -242,7 +242,7 @@ final class SessionTableTest {
     }
 
     @Test
-    void howLongASessionMayLiveIsBounded() {
+    void sessionTtlIsClamped() {
         apply(SessionTable.opening(1, null, 0));
         apply(SessionTable.opening(2, null, Long.MAX_VALUE));
         assertThat(session(1).ttlMs()).isEqualTo(SessionTable.MIN_CLIENT_TTL_MS);
@@ -250,7 +250,7 @@ final class SessionTableTest {
     }
 
     @Test
-    void aSnapshotHoldsAllOfIt() throws IOException {
+    void snapshotPreservesSessionsAndTheirExpiry() throws IOException {
         open(5, null);
         open(6, M1);
         timeMs = 4_000;
@@ -265,17 +265,17 @@ final class SessionTableTest {
     }
 
     /**
-     * As a leader does it: one table is shown every entry, the other is expired only before it is used, and told only of
-     * what is used.
+     * Mirrors a leader: one table applies every entry, while the admission table expires sessions only before use and
+     * sees only session entries.
      */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void expiringWhenUsedComesToTheSameAsExpiringWithEveryEntry(long seed) throws IOException {
+    void lazyExpiryMatchesExpiryOnEveryEntry(long seed) throws IOException {
         SplittableRandom random = new SplittableRandom(seed);
         SessionTable admission = new SessionTable();
         for (int i = 0; i < (QUICK ? 500 : 5_000); i++) {
             long id = random.nextLong(1, 30);
-            admission.expire(timeMs); // of the last entry in the log
+            admission.expire(timeMs); // the time of the last entry in the log
             assertThat(described(admission)).as("after %d entries", i).isEqualTo(described(table));
             timeMs += random.nextInt(10) == 0 ? random.nextLong(15_000) : random.nextLong(100);
             Session session = admission.get(id);
@@ -325,7 +325,7 @@ final class SessionTableTest {
     }
 
     @Test
-    void aCopyGoesItsOwnWay() {
+    void copyIsIndependentOfTheOriginal() {
         open(5, null);
         data(5, 1);
         SessionTable copy = table.copy();
