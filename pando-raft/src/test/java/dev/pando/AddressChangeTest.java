@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that come back at other addresses, and copies of data directories that try to: on real sockets and files. */
+/** Members restart at new addresses, and copied data directories are rejected. Uses real sockets and files. */
 @Timeout(120)
 @Tag("slow")
 final class AddressChangeTest {
@@ -39,8 +39,8 @@ final class AddressChangeTest {
         return members;
     }
 
-    /** Waits until everybody has these for the voters, at these addresses. */
-    private static void assertKnown(List<Member> members) {
+    /** Waits until every member's roster lists exactly these voters at their current addresses. */
+    private static void assertRostersMatch(List<Member> members) {
         List<Peer> peers = members.stream().map(Member::self).toList();
         for (Member member : members) {
             CompletableFuture<List<Peer>> known = new CompletableFuture<>();
@@ -54,8 +54,8 @@ final class AddressChangeTest {
         }
     }
 
-    private static void assertWorks(List<Member> members) {
-        assertKnown(members);
+    private static void assertReplicatesAndClose(List<Member> members) {
+        assertRostersMatch(members);
         for (Member member : members) {
             member.log().append("after".getBytes(UTF_8));
         }
@@ -74,56 +74,56 @@ final class AddressChangeTest {
         members.get(0).close();
         members.set(0, options(0).resume(":0"));
         assertThat(members.get(0).self().address()).isNotEqualTo(before);
-        assertKnown(members);
+        assertRostersMatch(members);
         members.add(options(1).join(":0", List.of(members.get(0).self().address())));
-        assertWorks(members);
+        assertReplicatesAndClose(members);
     }
 
     @Test
-    void eachOfThreeMovesInTurn() {
+    void rostersUpdateWhenEachMemberChangesAddressInTurn() {
         List<Member> members = cluster(3);
         for (int i = 0; i < 3; i++) {
             members.get(i).close();
             members.set(i, options(i).resume(":0"));
-            assertKnown(members);
+            assertRostersMatch(members);
         }
-        assertWorks(members);
+        assertReplicatesAndClose(members);
     }
 
     @Test
-    void mostOfThemMoveAtOnce() {
+    void clusterRecoversWhenAMajorityChangesAddress() {
         List<Member> members = cluster(3);
         for (int i = 0; i < 2; i++) {
             members.get(i).close();
             members.set(i, options(i).resume(":0"));
         }
-        assertWorks(members);
+        assertReplicatesAndClose(members);
     }
 
     @Test
-    void allOfThemMoveAtOnceAndAreToldOfOneAddress() {
+    void clusterRecoversFromOneKnownAddressWhenAllMembersMove() {
         List<Member> members = cluster(3);
         members.forEach(Member::close);
         members.set(0, options(0).resume(":0"));
         String one = members.get(0).self().address();
         members.set(1, options(1).join(":0", List.of(one)));
         members.set(2, options(2).join(":0", List.of(one)));
-        assertWorks(members);
+        assertReplicatesAndClose(members);
     }
 
     @Test
-    void whatOthersCallItIsSaidAnew() {
+    void resumingWithANewAdvertisedAddressUpdatesTheRoster() {
         List<Member> members = cluster(2);
         String address = members.get(1).self().address();
         members.get(1).close();
         String port = address.substring(address.lastIndexOf(':') + 1);
         members.set(1, options(1).advertise("localhost:" + port).resume(address));
         assertThat(members.get(1).self().address()).isEqualTo("localhost:" + port);
-        assertWorks(members);
+        assertReplicatesAndClose(members);
     }
 
     @Test
-    void aCopyOfAMemberThatRunsIsRefusedByName() {
+    void copyOfARunningMembersDirectoryIsRejected() {
         List<Member> members = cluster(2);
         Member original = members.get(1);
         original.close();
@@ -138,7 +138,7 @@ final class AddressChangeTest {
                         options(7).join(":0", List.of(members.get(0).self().address())))
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageContaining("must not be used twice");
-        assertWorks(members);
+        assertReplicatesAndClose(members);
     }
 
     private static void copy(Path from, Path to) {

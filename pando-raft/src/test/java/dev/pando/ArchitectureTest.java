@@ -10,7 +10,7 @@ import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What module-info.java can't hold of docs/internals/architecture.md. */
+/** Enforces the rules of docs/internals/architecture.md that module-info.java cannot express. */
 @Tag("slow")
 final class ArchitectureTest {
     private static final JavaClasses PANDO = new ClassFileImporter()
@@ -20,7 +20,7 @@ final class ArchitectureTest {
             .importPackages("dev.pando");
 
     @Test
-    void eachLayerImportsOnlyWhatStandsAboveIt() {
+    void layersHaveNoUpwardDependencies() {
         noClasses()
                 .that()
                 .resideInAPackage("dev.pando.core..")
@@ -93,7 +93,7 @@ final class ArchitectureTest {
     void theLibraryDependsOnNothingButTheJdkAndSlf4j() {
         classes()
                 .that()
-                .resideOutsideOfPackage("dev.pando.json..") // which is for programs that have Jackson
+                .resideOutsideOfPackage("dev.pando.json..") // only for applications that have Jackson
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
@@ -101,14 +101,14 @@ final class ArchitectureTest {
                         "java..",
                         "javax.net.ssl..",
                         "javax.security.auth.x500..", // names in certificates
-                        "com.sun.nio.file..", // the JDK's too: how a file is written past the cache
+                        "com.sun.nio.file..", // direct I/O
                         "jdk.jfr..",
                         "org.slf4j..",
                         "org.jspecify..")
                 .check(PANDO);
     }
 
-    /** So that it is never loaded where there is no Jackson. */
+    /** The codec must never be loaded when Jackson is absent. */
     @Test
     void nothingDependsOnTheJsonCodec() {
         noClasses()
@@ -120,9 +120,9 @@ final class ArchitectureTest {
                 .check(PANDO);
     }
 
-    /** So that it is never loaded where a runtime was made without the Flight Recorder. */
+    /** Flight Recorder classes must never be loaded in a runtime that lacks their module. */
     @Test
-    void onlyTheFlightRecorderKnowsTheJdksFlightRecorder() {
+    void onlyJfrEventRecorderDependsOnJfr() {
         noClasses()
                 .that()
                 .haveNameNotMatching("dev\\.pando\\.runtime\\.metrics\\.JfrEventRecorder(\\$.*)?")
@@ -151,18 +151,18 @@ final class ArchitectureTest {
     }
 
     @Test
-    void whatRunsOnLoopsNeitherSleepsNorReadsAClock() {
+    void eventLoopCodeNeitherSleepsNorReadsTheSystemClock() {
         noClasses()
                 .that()
                 .resideInAnyPackage("dev.pando.internal..", "dev.pando.mux", "dev.pando.fleet..", "dev.pando.runtime..")
                 .and()
-                .doNotHaveSimpleName("ThreadEventLoop") // time is real here
+                .doNotHaveSimpleName("ThreadEventLoop") // supplies real time to its loop
                 .and()
-                .doNotHaveSimpleName("LoopTimer") // and for pooled loops here
+                .doNotHaveSimpleName("LoopTimer") // supplies real time to pooled loops
                 .and()
                 .doNotHaveSimpleName("LocalLog") // callers' threads wait here
                 .and()
-                .doNotHaveSimpleName("PendingBytesLimiter") // and here
+                .doNotHaveSimpleName("PendingBytesLimiter") // callers' threads wait here
                 .should()
                 .callMethod(System.class, "nanoTime")
                 .orShould()

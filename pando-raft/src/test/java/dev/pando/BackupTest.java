@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A running cluster's log goes to a file, and a new cluster is made of it. */
+/** Backs up a running cluster's log to a file, and restores the file as a new cluster. */
 @Timeout(120)
 @Tag("slow")
 final class BackupTest {
@@ -51,19 +51,19 @@ final class BackupTest {
     }
 
     @Test
-    void aNewClusterHasWhatTheOldOneHadAtTheSameIndexesAndKnowsNobodyOfIt() throws Exception {
+    void restoredClusterKeepsEntriesAndIndexesButHasANewIdentity() throws Exception {
         Member first = options("1").start(":0");
         Member second = options("2").join(":0", List.of(first.self().address()));
-        List<CompletableFuture<Appended>> under = new ArrayList<>();
+        List<CompletableFuture<Appended>> inFlight = new ArrayList<>();
         for (int i = 0; i < Sweep.count(5_000); i++) {
             second.log().append(("before " + i).getBytes(UTF_8));
             if (i % 10 == 0) {
-                under.add(first.log().appendAsync(new byte[10_000]));
+                inFlight.add(first.log().appendAsync(new byte[10_000]));
             }
         }
         int[] last = {0};
         byte[] bytes = backup(second, last);
-        under.forEach(CompletableFuture::join);
+        inFlight.forEach(CompletableFuture::join);
         List<Entry> before = entries(first, last[0]);
         assertThat(before.stream().filter(entry -> entry.kind() == Entry.Kind.DATA))
                 .hasSizeGreaterThanOrEqualTo(Sweep.count(5_000));
@@ -93,7 +93,7 @@ final class BackupTest {
     }
 
     @Test
-    void whatIsNotWholeIsRefusedAndTheDirectoryStaysFree() throws Exception {
+    void truncatedOrCorruptBackupIsRejectedAndTheDirectoryStaysUsable() throws Exception {
         Member member = options("1").start(":0");
         member.log().append("a line".getBytes(UTF_8));
         int[] last = {0};
@@ -102,16 +102,16 @@ final class BackupTest {
         Path file = dir.resolve("backup");
         for (int length = 0; length < whole.length; length += Sweep.step(1)) {
             Files.write(file, Arrays.copyOf(whole, length));
-            assertRefused(file);
+            assertRejected(file);
         }
         for (int at = 0; at < whole.length; at++) {
             byte[] flipped = whole.clone();
             flipped[at] ^= 1;
             Files.write(file, flipped);
-            assertRefused(file);
+            assertRejected(file);
         }
         Files.write(file, Arrays.copyOf(whole, whole.length + 1));
-        assertRefused(file);
+        assertRejected(file);
         assertThatThrownBy(() -> options("2").restore(":0", dir.resolve("nowhere")))
                 .isInstanceOf(InvalidDataException.class);
 
@@ -124,7 +124,7 @@ final class BackupTest {
                 .hasMessageContaining("The directory " + dir.resolve("2") + " already contains a member's data");
     }
 
-    private void assertRefused(Path file) {
+    private void assertRejected(Path file) {
         assertThatThrownBy(() -> options("2").restore(":0", file))
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageStartingWith(file.toString());

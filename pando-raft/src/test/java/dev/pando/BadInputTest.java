@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What can't work is refused with one clear message, and harms nothing that runs. */
+/** Invalid input is rejected with a clear message and does not affect running members. */
 final class BadInputTest {
     @TempDir
     Path dir;
@@ -25,7 +25,7 @@ final class BadInputTest {
     }
 
     @Test
-    void aPortInUseIsNamedAndTheDataLeftAlone() throws IOException {
+    void portInUseFailsTheStartBeforeAnythingIsWritten() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             int port = taken.getLocalPort();
             assertThatExceptionOfType(StartException.class)
@@ -36,7 +36,7 @@ final class BadInputTest {
     }
 
     @Test
-    void aDataDirectoryInUseIsRefusedAndItsMemberGoesOn() {
+    void dataDirectoryInUseIsRejectedAndItsMemberKeepsRunning() {
         try (Member member = at("1").start(":0")) {
             assertThatExceptionOfType(InvalidDataException.class)
                     .isThrownBy(() -> at("1").start(":0"))
@@ -46,7 +46,7 @@ final class BadInputTest {
     }
 
     @Test
-    void aDirectoryOfSomebodyElseIsRefused() throws IOException {
+    void directoryWithUnrelatedFilesIsRejected() throws IOException {
         Path foreign = Files.createDirectory(dir.resolve("photos"));
         Files.writeString(foreign.resolve("cat.jpg"), "meow");
         assertThatExceptionOfType(InvalidDataException.class)
@@ -56,7 +56,7 @@ final class BadInputTest {
     }
 
     @Test
-    void aFileInPlaceOfTheDirectoryIsRefused() throws IOException {
+    void aFileInPlaceOfTheDirectoryIsRejected() throws IOException {
         Files.writeString(dir.resolve("file"), "not a directory");
         assertThatExceptionOfType(InvalidDataException.class)
                 .isThrownBy(() -> at("file").start(":0"))
@@ -64,7 +64,7 @@ final class BadInputTest {
     }
 
     @Test
-    void anIdentityOfANewerFormatIsRefused() throws IOException {
+    void anIdentityOfANewerFormatIsRejected() throws IOException {
         at("1").start(":0").close();
         Path identity = dir.resolve("1").resolve("identity");
         List<String> lines = Files.readAllLines(identity);
@@ -78,7 +78,7 @@ final class BadInputTest {
     }
 
     @Test
-    void anIdentityThatCannotBeReadIsNamed() throws IOException {
+    void unreadableIdentityIsRejectedWithItsDirectory() throws IOException {
         Files.createDirectories(dir.resolve("1").resolve("identity"));
         assertThatExceptionOfType(InvalidDataException.class)
                 .isThrownBy(() -> at("1").start(":0"))
@@ -86,7 +86,7 @@ final class BadInputTest {
     }
 
     @Test
-    void resumingOnAnEmptyDirectoryFoundsNothing() {
+    void resumingWithoutDataFailsAndCreatesNoDirectory() {
         assertThatExceptionOfType(InvalidDataException.class)
                 .isThrownBy(() -> at("nothing").resume(":0"))
                 .withMessageContaining("nothing");
@@ -94,7 +94,7 @@ final class BadInputTest {
     }
 
     @Test
-    void aPublicAddressWithoutInsecureIsRefused() {
+    void aPublicAddressWithoutInsecureIsRejected() {
         assertThatExceptionOfType(StartException.class)
                 .isThrownBy(() -> at("1").start("0.0.0.0:0"))
                 .withMessageContaining("insecure");
@@ -102,7 +102,7 @@ final class BadInputTest {
     }
 
     @Test
-    void anAddressThatIsNoneIsRefused() {
+    void invalidListenAddressIsRejected() {
         assertThatExceptionOfType(StartException.class)
                 .isThrownBy(() -> at("1").start("localhost"))
                 .withMessageContaining("localhost");
@@ -116,7 +116,7 @@ final class BadInputTest {
     }
 
     @Test
-    void joiningThroughNobodySaysWhatEachAddressSaid() throws IOException {
+    void joinThroughAnUnreachableAddressFailsAndNamesIt() throws IOException {
         int port;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
@@ -148,7 +148,7 @@ final class BadInputTest {
     }
 
     @Test
-    void aMemberWithOtherOptionsIsRefusedByName() {
+    void joinWithMismatchedOptionsFailsAndReportsTheValue() {
         try (Member seed = at("1").start(":0")) {
             String address = seed.self().address();
             assertThatExceptionOfType(JoinException.class)
@@ -165,7 +165,7 @@ final class BadInputTest {
     }
 
     @Test
-    void anEntryAboveTheBoundIsRefusedAndNothingElse() {
+    void entryAboveTheSizeLimitIsRejectedAndOneAtTheLimitIsAccepted() {
         try (Member member = at("1").maxEntryBytes(100).start(":0")) {
             assertThatExceptionOfType(EntryTooLargeException.class)
                     .isThrownBy(() -> member.log().append(new byte[101]))
@@ -176,7 +176,7 @@ final class BadInputTest {
     }
 
     @Test
-    void anEntryOf64MebibytesPassesWhereItIsAllowed() {
+    void entryOf64MebibytesIsAcceptedIfTheLimitAllowsIt() {
         try (Member member =
                 at("1").maxEntryBytes(64 << 20).maxPendingBytes(128 << 20).start(":0")) {
             byte[] large = new byte[64 << 20];
@@ -199,7 +199,7 @@ final class BadInputTest {
     }
 
     @Test
-    void aMemberThatLeftDoesNotComeBack() {
+    void memberThatLeftCannotResume() {
         try (Member seed = at("1").start(":0")) {
             Member second = at("2").join(":0", List.of(seed.self().address()));
             String address = second.self().address();
@@ -211,7 +211,7 @@ final class BadInputTest {
     }
 
     @Test
-    void optionsThatCannotWorkAreRefusedAtOnce() {
+    void invalidOptionValuesAreRejectedImmediately() {
         assertThatIllegalArgumentException().isThrownBy(() -> Raft.options().maxEntryBytes(0));
         assertThatIllegalArgumentException().isThrownBy(() -> Raft.options().maxEntryBytes((64 << 20) + 1));
         assertThatIllegalArgumentException().isThrownBy(() -> Raft.options().electionTimeout(Duration.ofMillis(49)));

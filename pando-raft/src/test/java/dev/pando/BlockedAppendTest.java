@@ -60,14 +60,14 @@ final class BlockedAppendTest {
     }
 
     @Test
-    void anInterruptFailsItAsSafeToRetryAndKeepsTheInterruptStatus() {
+    void interruptFailsTheAppendAsSafeToRetryAndKeepsTheInterruptStatus() {
         appender.interrupt();
 
         assertThat(failure).succeedsWithin(TIMEOUT).isEqualTo(new Failure(false, true));
     }
 
     @Test
-    void closingTheMemberFailsItAsSafeToRetry() {
+    void closingTheMemberFailsTheAppendAsSafeToRetry() {
         member.close();
 
         assertThat(failure).succeedsWithin(TIMEOUT).isEqualTo(new Failure(false, false));

@@ -84,7 +84,7 @@ final class CarelessUseTest {
     }
 
     @Test
-    void aMemberTellsAnEqualTypeFromAnotherOne() {
+    void memberDistinguishesAnEqualMachineTypeFromADifferentOne() {
         try (Member member = raw().machine(WordCount.TYPE, WordCount::new).start(":0")) {
             assertThat(member.machine(new MachineType<>("words", Codec.strings(), Codec.longs()))
                             .submit("tree"))

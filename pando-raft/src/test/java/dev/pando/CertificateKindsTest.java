@@ -63,7 +63,7 @@ final class CertificateKindsTest {
     }
 
     @Test
-    void pkcs12AndJks() {
+    void clusterReplicatesWithPkcs12AndJksStores() {
         KeyStoreFile jks = files.keyStore("both.jks").keyPassword(TestCertificates.KEY_PASSWORD.toCharArray());
         assertReplicates(
                 files.stores("client.p12"),
@@ -73,7 +73,7 @@ final class CertificateKindsTest {
     }
 
     @Test
-    void sslContexts() {
+    void clusterReplicatesWithSslContexts() {
         assertReplicates(
                 TlsOptions.of(context("client.p12")),
                 TlsOptions.of(context("member.p12")),
@@ -82,7 +82,7 @@ final class CertificateKindsTest {
     }
 
     @Test
-    void rsaPssKeysAndSignatures() {
+    void clusterReplicatesWithRsaPssKeysAndSignatures() {
         assertReplicates(
                 files.pem("pss-sha384.pem", "pss-ca.crt"),
                 files.pem("pss.pem", "pss-ca.crt"),
@@ -100,7 +100,7 @@ final class CertificateKindsTest {
     }
 
     @Test
-    void severalSpiffeIds() {
+    void clusterReplicatesWithSeveralSpiffeIds() {
         List<String> ids = List.of("spiffe://example.org/pando", "spiffe://example.org/pando/*");
         List<String> clients = List.of("spiffe://example.org/pando-admin");
         assertReplicates(

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients of whole members, on real sockets and files. */
+/** Clients of a three-member cluster on real sockets and files. */
 @Timeout(120)
 @Tag("slow")
 final class ClientOfClusterTest {
@@ -26,7 +26,7 @@ final class ClientOfClusterTest {
     private final List<Member> members = new ArrayList<>();
 
     @BeforeEach
-    void grow() {
+    void startCluster() {
         members.add(
                 Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve("0")).start(":0"));
         String seed = members.get(0).self().address();
@@ -44,7 +44,7 @@ final class ClientOfClusterTest {
     }
 
     @Test
-    void theLeaderIsClosedWhileAClientAppendsAndNothingIsLostRepeatedOrReordered() {
+    void appendsCommitOnceAndInOrderWhenTheLeaderCloses() {
         try (PandoClient client = connect(members.get(0))) {
             List<CompletableFuture<Appended>> results = new ArrayList<>();
             for (int i = 0; i < 20_000; i++) {
@@ -74,7 +74,7 @@ final class ClientOfClusterTest {
     }
 
     @Test
-    void aFollowerSaysHowTheClusterIsAndLeaves() {
+    void clientOfAFollowerReadsStatusAndMakesItLeave() {
         Member follower = members.get(2) == leader() ? members.get(1) : members.get(2);
         try (PandoClient client = connect(follower)) {
             client.append("something".getBytes(UTF_8));
@@ -99,7 +99,7 @@ final class ClientOfClusterTest {
     }
 
     @Test
-    void anEntryLargerThanTheMembersTakeIsRefusedAndTheLargestIsTaken() {
+    void entryAboveTheSizeLimitIsRejectedAndOneAtTheLimitIsAccepted() {
         try (PandoClient client = connect(members.get(1))) {
             assertThatThrownBy(() -> client.append(new byte[(1 << 20) + 1])).isInstanceOf(EntryTooLargeException.class);
             for (int i = 0; i < 20; i++) {
@@ -126,7 +126,7 @@ final class ClientOfClusterTest {
                 .orElseThrow();
     }
 
-    /** All entries up to this index, which must be consecutive. */
+    /** Reads all entries up to the index, and checks that their indexes are consecutive. */
     private static List<Entry> read(PandoClient client, long lastIndex) {
         List<Entry> read = new ArrayList<>();
         try (Listener entries = client.tail(1, true)) {

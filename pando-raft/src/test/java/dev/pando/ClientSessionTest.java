@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Sessions of others, by way of real members. */
+/** Sessions that real members open and use on behalf of external clients. */
 @Timeout(60)
 final class ClientSessionTest {
     private static final Duration HOUR = Duration.ofHours(1);
@@ -25,7 +25,7 @@ final class ClientSessionTest {
     }
 
     @Test
-    void whatHasANumberTakesEffectOnceWhoeverIsAskedAndWhoeverLeads() {
+    void retryThroughAnotherMemberAndLeaderTakesEffectOnce() {
         try (Member first = start(Raft.options());
                 Member second = Raft.options()
                         .ephemeral()
@@ -44,7 +44,7 @@ final class ClientSessionTest {
     }
 
     @Test
-    void aLaterNumberWaitsForThoseBefore() {
+    void laterSequenceNumberWaitsForItsPredecessor() {
         try (Member member = start(Raft.options())) {
             ClientSession session = member.openClientSession(HOUR).join();
             CompletableFuture<List<Appended>> second = session.append(2, payloads("b"));
@@ -55,7 +55,7 @@ final class ClientSessionTest {
     }
 
     @Test
-    void aCommandHasItsResultAgain() {
+    void duplicateCommandReturnsItsFirstResult() {
         try (Member member = start(Raft.options().machine(WordCount.TYPE, WordCount::new))) {
             ClientSession session = member.openClientSession(HOUR).join();
             assertThat(session.machine(WordCount.TYPE, 1).submit("tree")).isEqualTo(1);
@@ -73,7 +73,7 @@ final class ClientSessionTest {
     }
 
     @Test
-    void whatNobodyRemembersIsSaidToHaveTakenEffect() {
+    void duplicateOutsideTheWindowFailsButReportsThatItTookEffect() {
         try (Member member = start(Raft.options())) {
             ClientSession session = member.openClientSession(HOUR).join();
             session.append(1, payloads("first")).join();
@@ -87,7 +87,7 @@ final class ClientSessionTest {
     }
 
     @Test
-    void whatMakesNoSenseIsRefused() {
+    void unknownSessionAndInvalidArgumentsAreRejected() {
         try (Member member = start(Raft.options().maxEntryBytes(10))) {
             ClientSession unknown = member.clientSession("00000000000000aa-1");
             assertThatThrownBy(() -> unknown.append(1, payloads("x")).join())
@@ -103,7 +103,7 @@ final class ClientSessionTest {
     }
 
     @Test
-    void whoWaitsHearsOfTheEndOfTheMember() {
+    void closingTheMemberFailsPendingAndLaterCalls() {
         Member member = start(Raft.options());
         ClientSession session = member.openClientSession(HOUR).join();
         CompletableFuture<List<Appended>> waiting = session.append(2, payloads("its predecessor never comes"));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compaction and snapshots of the raw log, on real members (chapter 5). */
 final class CompactionTest {
-    /** So small that there is something to drop. */
+    /** Small enough that compaction has segments to delete. */
     private static final int SEGMENT_BYTES = 8 << 10;
 
     @TempDir
@@ -28,7 +28,7 @@ final class CompactionTest {
         return text.getBytes(UTF_8);
     }
 
-    /** Appends this many, in bursts as large as a few segments, and gives the last one's index. */
+    /** Appends the entries in one batch and returns the last index. */
     private static long append(Member member, int from, int count) {
         List<byte[]> payloads = IntStream.range(from, from + count)
                 .mapToObj(i -> bytes("entry " + i))
@@ -56,7 +56,7 @@ final class CompactionTest {
     }
 
     @Test
-    void aListenerBelowThePrefixIsToldOfTheSnapshot() {
+    void listenerOnCompactedEntriesFailsWithTheSnapshotIndex() {
         try (Member member = options("a").start(":0")) {
             long last = append(member, 0, 1_000);
             member.log().compact(last, List.of(bytes("state"), bytes("after " + last)));
@@ -108,7 +108,7 @@ final class CompactionTest {
     }
 
     @Test
-    void whatWasNotAppliedCannotBeCompacted() {
+    void compactingAtZeroOrAnUnappliedIndexIsRejected() {
         try (Member member = options("a").start(":0")) {
             long last = append(member, 0, 10);
             assertThatIllegalArgumentException()
@@ -161,7 +161,7 @@ final class CompactionTest {
     }
 
     @Test
-    void aNewMemberGetsASnapshotAndWhatCameAfterIt() {
+    void newMemberReceivesTheSnapshotAndLaterEntries() {
         try (Member seed = options("a").start("127.0.0.1:0")) {
             long until = append(seed, 0, 2_000);
             List<byte[]> state = new ArrayList<>();

@@ -64,7 +64,7 @@ final class ContainmentTest {
     }
 
     @Test
-    void aRefusedJoinerLeavesTheQuorumAloneAndMayJoinWithTheRightOptions() {
+    void aRejectedJoinerLeavesTheQuorumAloneAndMayJoinWithTheRightOptions() {
         try (Member seed = words("a").start(":0")) {
             List<String> via = List.of(seed.self().address());
 

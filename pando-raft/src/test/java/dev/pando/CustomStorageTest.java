@@ -166,7 +166,7 @@ final class CustomStorageTest {
     }
 
     @Test
-    void offlineToolsRefuseTheDirectory() {
+    void offlineToolsRejectTheDirectory() {
         startAndAppend(custom("a", store), "one");
 
         assertThatThrownBy(() -> OfflineDirectory.open(dir.resolve("a")))

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a member gives to the JDK's Flight Recorder. */
+/** The events that a member emits to the JDK's Flight Recorder. */
 @Tag("slow")
 final class FlightRecorderTest {
     private static final int APPENDS = 20;
@@ -22,8 +22,8 @@ final class FlightRecorderTest {
     @TempDir
     Path dir;
 
-    /** Founds a cluster, and appends to it. */
-    private static void work(Path data) {
+    /** Bootstraps a cluster and appends to it. */
+    private static void bootstrapAndAppend(Path data) {
         try (Member member =
                 Raft.options().segmentBytes(256 << 10).dataDir(data).start(":0")) {
             for (int i = 0; i < APPENDS; i++) {
@@ -33,11 +33,11 @@ final class FlightRecorderTest {
     }
 
     @Test
-    void aRecordingTellsOfElectionsSyncsAndCommits() throws IOException {
+    void recordingContainsElectionSyncAndCommitEvents() throws IOException {
         Path file = dir.resolve("recording.jfr");
         try (Recording recording = new Recording()) {
             recording.start();
-            work(dir.resolve("data"));
+            bootstrapAndAppend(dir.resolve("data"));
             recording.stop();
             recording.dump(file);
         }
@@ -62,9 +62,9 @@ final class FlightRecorderTest {
                 .toList();
     }
 
-    /** A runtime may be made without its module. */
+    /** A custom runtime image may omit {@code jdk.jfr}. */
     @Test
-    void aMemberWorksWhereThereIsNoFlightRecorder() throws Exception {
+    void memberRunsWithoutTheJfrModule() throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "--limit-modules=java.base,jdk.unsupported",
@@ -84,14 +84,14 @@ final class FlightRecorderTest {
         }
     }
 
-    /** What that runtime runs. */
+    /** The main class of the child JVM. */
     static final class WithoutRecorder {
         private WithoutRecorder() {}
 
         public static void main(String[] args) {
-            work(Path.of(args[0]));
-            boolean isThere = ModuleLayer.boot().findModule("jdk.jfr").isPresent();
-            System.out.print(APPENDS + " appended, " + (isThere ? "with" : "without") + " jdk.jfr\n");
+            bootstrapAndAppend(Path.of(args[0]));
+            boolean hasJfr = ModuleLayer.boot().findModule("jdk.jfr").isPresent();
+            System.out.print(APPENDS + " appended, " + (hasJfr ? "with" : "without") + " jdk.jfr\n");
         }
     }
 }

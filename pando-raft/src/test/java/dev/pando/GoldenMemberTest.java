@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The whole data directory of a member, as the first version wrote it: snapshot, log, term and vote, identity. Every later version
- * resumes a member from it. A new format gets an archive of its own, beside this one.
+ * Resumes a member from a complete format 1 data directory: snapshot, log, term, vote and identity. Every later version
+ * must be able to do so. A new format gets its own archive beside this one.
  */
 final class GoldenMemberTest {
     private static final String ARCHIVE = "/golden/member-format-1.zip";
@@ -40,7 +40,7 @@ final class GoldenMemberTest {
     }
 
     @Test
-    void aMemberOfFormat1ResumesAndGoesOn() throws IOException {
+    void format1DirectoryResumesAndKeepsItsFormat() throws IOException {
         unpack();
         Set<String> formats = formats();
         assertThat(formats).containsExactly("identity 1", "idx 1", "log 1", "snapshot 1", "vote 1");
@@ -59,7 +59,7 @@ final class GoldenMemberTest {
             member.log().append("later".getBytes(UTF_8));
         }
         assertThat(formats())
-                .as("what an older version of this format can go on with")
+                .as("formats that an older version can still read")
                 .isEqualTo(formats);
     }
 
@@ -74,7 +74,7 @@ final class GoldenMemberTest {
         }
     }
 
-    /** The kinds of files that there are, and the formats that they say they have. */
+    /** Returns each kind of file in the directory with the format that it declares. */
     private Set<String> formats() throws IOException {
         Set<String> formats = new TreeSet<>();
         for (Path file : filesIn(dir)) {
@@ -99,7 +99,7 @@ final class GoldenMemberTest {
         }
     }
 
-    /** Makes such an archive with the code as it is: arguments are the archive and an empty folder. Only for a new format. */
+    /** Writes the archive for a new format. The arguments are the archive's path and an empty directory. */
     public static void main(String[] arguments) throws IOException {
         Path data = Path.of(arguments[1]);
         try (Member member = Raft.options().dataDir(data).segmentBytes(64 << 10).start("127.0.0.1:0")) {

@@ -96,7 +96,7 @@ final class GroupClientTest {
     }
 
     @Test
-    void tlsWorks() {
+    void groupClientWorksOverTls() {
         TestAuthority authority = new TestAuthority("authority");
         Host host = host(Raft.options().tls(authority.member().in(dir, "host", authority)));
         host.start("g");
@@ -169,7 +169,7 @@ final class GroupClientTest {
     }
 
     @Test
-    void theWrongKindOfClientSaysWhatToDo() {
+    void wrongKindOfClientFailsWithTheRemedy() {
         Host host = host();
         host.start("g");
         try (Member member = Raft.options().ephemeral().start("127.0.0.1:0");
@@ -285,7 +285,7 @@ final class GroupClientTest {
     }
 
     @Test
-    void oneNameFoundedTwiceIsReportedWithBothClusters() {
+    void nameBootstrappedTwiceIsReportedWithBothClusters() {
         Host a = host();
         Host b = host();
         ClusterId onA = a.start("g").status().cluster();

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whole members on real sockets and files, several in one process. */
+/** Members join, leave and resume in one process, on real sockets and files. */
 final class GrowingTest {
     @TempDir
     Path dir;
@@ -44,7 +44,7 @@ final class GrowingTest {
     }
 
     @Test
-    void aClosedMemberResumesWithAllThatWasAcknowledged() {
+    void closedMemberResumesWithAllAcknowledgedEntries() {
         RaftOptions options = Raft.options().dataDir(dir.resolve("1"));
         Member first = options.start(":0");
         String address = first.self().address();
@@ -64,11 +64,11 @@ final class GrowingTest {
     @Test
     void anEphemeralMemberLeavesWhenItIsClosed() {
         try (Member seed = Raft.options().dataDir(dir.resolve("1")).start(":0")) {
-            Member passing =
+            Member ephemeralMember =
                     Raft.options().ephemeral().join(":0", List.of(seed.self().address()));
-            passing.log().append("hello".getBytes(UTF_8));
+            ephemeralMember.log().append("hello".getBytes(UTF_8));
             assertThat(seed.roster().voters()).hasSize(2);
-            passing.close();
+            ephemeralMember.close();
             seed.log().append("alone again".getBytes(UTF_8));
             assertThat(seed.roster().voters()).containsExactly(seed.self());
         }

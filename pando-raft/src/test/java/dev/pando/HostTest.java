@@ -353,7 +353,7 @@ final class HostTest {
         });
         Function<String, RaftOptions> groups = group -> group.equals("early")
                 ? early
-                : earlyRuns // stands for the many replicas that take longer than the timeout to open
+                : earlyRuns // simulates the many replicas that take longer than the timeout to open
                         .thenApplyAsync(done -> WORDS, CompletableFuture.delayedExecutor(700, MILLISECONDS))
                         .join();
 

@@ -43,7 +43,7 @@ final class InterruptedDirectoryCreationTest {
 
     @ParameterizedTest
     @CsvSource({"var, .", "var/data, var"})
-    void dataDirectoryOrItsAncestor(String created, String parent) throws IOException {
+    void parentOfALeftoverDataDirectoryOrAncestorIsSynced(String created, String parent) throws IOException {
         Files.createDirectories(root.resolve(created));
 
         List<String> fsyncs = Fsyncs.during(root, () -> open().close());
@@ -53,7 +53,7 @@ final class InterruptedDirectoryCreationTest {
 
     @ParameterizedTest
     @CsvSource({"var/data/groups, var/data", GROUP_DIR + ", var/data/groups", GROUP_DIR + "/log, " + GROUP_DIR})
-    void directoryOfAGroup(String created, String parent) throws IOException {
+    void parentOfALeftoverGroupDirectoryIsSynced(String created, String parent) throws IOException {
         try (DataDirectory killed = open()) {
             killed.save(IDENTITY);
         }
@@ -69,7 +69,7 @@ final class InterruptedDirectoryCreationTest {
     }
 
     @Test
-    void snapshotDirectory() throws IOException {
+    void parentOfALeftoverSnapshotDirectoryIsSynced() throws IOException {
         try (DataDirectory killed = open()) {
             killed.save(IDENTITY);
             killed.openGroup(GROUP);

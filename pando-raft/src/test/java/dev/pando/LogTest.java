@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the API promises of logs, listeners and barriers, on real members. */
+/** The API's guarantees for logs, listeners and barriers, on real members. */
 final class LogTest {
     @TempDir
     Path dir;
@@ -47,7 +47,7 @@ final class LogTest {
     }
 
     @Test
-    void indexesOfAListenerHaveNoHolesAndShowEveryKind() {
+    void listenerDeliversConsecutiveIndexesIncludingInternalEntries() {
         try (Member member = seed()) {
             Appended last = member.log().append(bytes("a"));
             List<Entry> read = new ArrayList<>();
@@ -65,7 +65,7 @@ final class LogTest {
     }
 
     @Test
-    void whoWaitsForEachAppendHasASyncForEach() {
+    void eachSequentialAppendCausesOneSync() {
         try (Member member = seed()) {
             Log log = member.log();
             log.append(bytes("opens the session"));
@@ -116,7 +116,7 @@ final class LogTest {
     }
 
     @Test
-    void aListenerHearsThatItsMemberHasStopped() {
+    void listenerFailsWhenItsMemberCloses() {
         Member member = seed();
         Listener entries = member.log().listen(1_000_000);
         member.close();
@@ -133,7 +133,7 @@ final class LogTest {
     }
 
     @Test
-    void aSubscriberWhoseExecutorIsGoneHoldsUpNobody() {
+    void subscriberWithAShutDownExecutorBlocksNeitherAppendNorClose() {
         Member member = seed();
         ExecutorService executor = Executors.newSingleThreadExecutor();
         CompletableFuture<Flow.Subscription> subscribed = new CompletableFuture<>();
@@ -161,7 +161,7 @@ final class LogTest {
     }
 
     @Test
-    void aListOfWhichSomeWasSentMayHaveTakenEffect() {
+    void partlySentAppendAllFailsWithOutcomeUnknown() {
         RaftOptions options = Raft.options()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("seed"))
@@ -180,7 +180,7 @@ final class LogTest {
     }
 
     @Test
-    void whatFollowsOnAFutureRunsAwayFromTheNode() throws Exception {
+    void continuationsDoNotRunOnTheNodeThread() throws Exception {
         try (Member member = seed()) {
             Appended where = member.clusterStatus()
                     .thenCompose(status -> member.log().appendAsync(bytes("from a continuation")))
@@ -206,7 +206,7 @@ final class LogTest {
     }
 
     @Test
-    void anInterruptedAppendSaysWhetherItWasSentAndKeepsTheInterrupt() {
+    void interruptedAppendFailsAndKeepsTheInterruptStatus() {
         try (Member member = seed()) {
             member.log().append(bytes("first"));
             Thread.currentThread().interrupt();
@@ -219,7 +219,7 @@ final class LogTest {
     }
 
     @Test
-    void withoutAMajorityAnAppendTimesOutAndSaysThatTheOutcomeIsUnknown() {
+    void appendWithoutAQuorumTimesOutWithOutcomeUnknown() {
         try (Member seed = seed()) {
             Member second = Raft.options()
                     .segmentBytes(256 << 10)
@@ -242,7 +242,7 @@ final class LogTest {
     }
 
     @Test
-    void aClosedMemberRefusesEverything() {
+    void closedMemberRejectsAppendsBarriersAndLeave() {
         Member member = seed();
         member.close();
         assertThatExceptionOfType(ClosedException.class)
@@ -260,7 +260,7 @@ final class LogTest {
     }
 
     @Test
-    void tooMuchPendingIsRefusedAtOnceWhenNotWaiting() {
+    void appendAboveThePendingLimitFailsIfAsyncAndTimesOutIfBlocking() {
         RaftOptions options = Raft.options()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("seed"))
@@ -283,7 +283,7 @@ final class LogTest {
     }
 
     @Test
-    void whatWasGivenUpBeforeItWasSentTakesNoRoom() {
+    void unsentAppendReleasesItsBytesOnTimeoutOrCancellation() {
         RaftOptions options = Raft.options()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("seed"))
@@ -305,7 +305,7 @@ final class LogTest {
     }
 
     @Test
-    void aBarrierCoversWhatWasAppendedAnywhere() {
+    void barrierCoversAppendsMadeOnAnotherMember() {
         try (Member seed = seed();
                 Member second = Raft.options()
                         .segmentBytes(256 << 10)
@@ -325,7 +325,7 @@ final class LogTest {
     }
 
     @Test
-    void observersHearOfTermsAndRosters() throws Exception {
+    void subscribersReceiveTermsAndRosters() throws Exception {
         LinkedBlockingQueue<Roster> rosters = new LinkedBlockingQueue<>();
         LinkedBlockingQueue<Term> terms = new LinkedBlockingQueue<>();
         try (Member seed = seed()) {
@@ -348,7 +348,7 @@ final class LogTest {
     }
 
     @Test
-    void aPublisherGivesWhatIsRequestedInOrderAndEndsWithItsMember() throws Exception {
+    void publisherHonoursDemandInOrderAndFailsWhenItsMemberCloses() throws Exception {
         Member member = seed();
         member.log().appendAll(List.of(bytes("a"), bytes("b")));
         LinkedBlockingQueue<Object> signals = new LinkedBlockingQueue<>();
@@ -387,7 +387,7 @@ final class LogTest {
     }
 
     @Test
-    void aSubscriberWhoseExecutorIsFullNowAndThenGetsEverything() throws Exception {
+    void subscriberReceivesEveryEntryDespiteExecutorRejections() throws Exception {
         Member member = seed();
         ExecutorService executor = Executors.newSingleThreadExecutor();
         AtomicInteger tasks = new AtomicInteger();
@@ -428,36 +428,36 @@ final class LogTest {
         executor.shutdownNow();
     }
 
-    /** A subscriber may block: no other thread than its executor's tells it anything while the member goes on. */
+    /** A subscriber may block, so only its executor signals it while the member runs. */
     @Test
-    void theEndIsToldOnTheExecutorThoughThatWasFull() throws Exception {
+    void onErrorRunsOnTheExecutorEvenAfterARejection() throws Exception {
         try (Member member = seed()) {
             ExecutorService executor = Executors.newSingleThreadExecutor();
             Thread own = executor.submit(Thread::currentThread).get();
-            AtomicInteger refusals = new AtomicInteger();
+            AtomicInteger rejections = new AtomicInteger();
             CompletableFuture<Flow.Subscription> subscribed = new CompletableFuture<>();
-            CompletableFuture<Thread> toldBy = new CompletableFuture<>();
+            CompletableFuture<Thread> signallingThread = new CompletableFuture<>();
             Executor full = task -> {
-                if (refusals.getAndSet(0) == 1) {
+                if (rejections.getAndSet(0) == 1) {
                     throw new RejectedExecutionException();
                 }
                 executor.execute(task);
             };
             member.log()
                     .publisher(1_000, full)
-                    .subscribe(new Ending(subscribed, failure -> toldBy.complete(Thread.currentThread())));
+                    .subscribe(new ErrorSubscriber(subscribed, failure -> signallingThread.complete(Thread.currentThread())));
             Flow.Subscription subscription = subscribed.get(30, TimeUnit.SECONDS);
-            executor.submit(() -> {}).get(); // it runs nothing any more
-            refusals.set(1);
+            executor.submit(() -> {}).get(); // wait until the executor is idle
+            rejections.set(1);
             subscription.request(0);
-            assertThat(toldBy.get(30, TimeUnit.SECONDS)).isEqualTo(own);
+            assertThat(signallingThread.get(30, TimeUnit.SECONDS)).isEqualTo(own);
             executor.shutdownNow();
         }
     }
 
     @Test
-    void anEndThatWaitsForItsExecutorIsToldBeforeTheMemberIsGone() throws Exception {
-        CompletableFuture<Throwable> told = new CompletableFuture<>();
+    void errorThatTheExecutorRejectsIsDeliveredWhenTheMemberCloses() throws Exception {
+        CompletableFuture<Throwable> error = new CompletableFuture<>();
         try (Member member = Raft.options()
                 .dataDir(dir.resolve("small"))
                 .segmentBytes(8 << 10)
@@ -465,22 +465,22 @@ final class LogTest {
             List<Appended> all = member.log().appendAll(Collections.nCopies(20, new byte[2_000]));
             member.log().compact(all.get(19).index(), List.of());
             AtomicInteger tasks = new AtomicInteger();
-            CompletableFuture<Void> refused = new CompletableFuture<>();
-            Executor takesOne = task -> {
+            CompletableFuture<Void> rejected = new CompletableFuture<>();
+            Executor acceptsOneTask = task -> {
                 if (tasks.incrementAndGet() > 1) {
-                    refused.complete(null);
+                    rejected.complete(null);
                     throw new RejectedExecutionException();
                 }
                 task.run();
             };
-            member.log().publisher(1, takesOne).subscribe(new Ending(new CompletableFuture<>(), told::complete));
-            refused.get(30, TimeUnit.SECONDS);
+            member.log().publisher(1, acceptsOneTask).subscribe(new ErrorSubscriber(new CompletableFuture<>(), error::complete));
+            rejected.get(30, TimeUnit.SECONDS);
         }
-        assertThat(told.get(30, TimeUnit.SECONDS)).isInstanceOf(CompactedException.class);
+        assertThat(error.get(30, TimeUnit.SECONDS)).isInstanceOf(CompactedException.class);
     }
 
-    /** Asks for nothing, and waits for the end. */
-    private record Ending(CompletableFuture<Flow.Subscription> subscribed, Consumer<Throwable> told)
+    /** A subscriber that requests nothing and reports the terminal error. */
+    private record ErrorSubscriber(CompletableFuture<Flow.Subscription> subscribed, Consumer<Throwable> error)
             implements Flow.Subscriber<Entry> {
         @Override
         public void onSubscribe(Flow.Subscription subscription) {
@@ -492,7 +492,7 @@ final class LogTest {
 
         @Override
         public void onError(Throwable failure) {
-            told.accept(failure);
+            error.accept(failure);
         }
 
         @Override
@@ -500,7 +500,7 @@ final class LogTest {
     }
 
     @Test
-    void statusSaysWhoIsWhere() throws Exception {
+    void clusterStatusReportsLeaderAddressesAndLag() throws Exception {
         try (Member seed = seed();
                 Member second = Raft.options()
                         .segmentBytes(256 << 10)

@@ -66,7 +66,7 @@ final class LostDirectoryTest {
     }
 
     @Test
-    void aMemberStopsWhenACopyTakesThePlaceOfItsDirectory() throws IOException {
+    void aMemberStopsWhenACopyReplacesItsDirectory() throws IOException {
         options("a").start(LOOPBACK).close();
         try (Stream<Path> paths = Files.walk(root.resolve("a"))) {
             for (Path path : paths.toList()) {

@@ -160,7 +160,7 @@ final class MachineBackupTest {
     }
 
     @Test
-    void aRestoreWithoutTheStateMachinesSaysHowToContinue() throws IOException {
+    void restoreWithoutTheStateMachinesReportsHowToContinue() throws IOException {
         Member old = keep(options("old").start(LISTEN));
         long token = old.machine(TOKENS).submit("");
         backUp(old);

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client that uses machines of real members. */
+/** A client uses the state machines of real members. */
 final class MachinesOfClientTest {
     @TempDir
     Path dir;
@@ -25,7 +25,7 @@ final class MachinesOfClientTest {
     }
 
     @Test
-    void resultsComeBack() {
+    void clientOfAFollowerReceivesCommandAndQueryResults() {
         try (Member first = options("a").start(":0");
                 Member second = options("b").join(":0", List.of(address(first)));
                 PandoClient client = PandoClient.connect(List.of(address(second)))) {
@@ -47,7 +47,7 @@ final class MachinesOfClientTest {
     }
 
     @Test
-    void aRefusalIsAResult() {
+    void rejectedCommandFailsWithTheStateMachinesMessage() {
         try (Member member = options("a").start(":0");
                 PandoClient client = PandoClient.connect(List.of(address(member)))) {
             Machine<String, Long> words = client.machine(WordCount.TYPE);
@@ -61,10 +61,10 @@ final class MachinesOfClientTest {
         }
     }
 
-    /** Under way all the time while the member that it uses goes: each takes effect once, and gives what it gave. */
+    /** Commands are in flight when the client's member closes. Each is applied once and returns its own result. */
     @Test
-    @SuppressWarnings("try") // closed in the midst of it
-    void aClientGoesOnElsewhereAndNoCommandTakesEffectTwice() {
+    @SuppressWarnings("try") // a member is closed inside the block
+    void clientFailsOverAndAppliesEachCommandOnce() {
         try (Member first = options("a").start(":0");
                 Member second = options("b").join(":0", List.of(address(first)))) {
             List<CompletableFuture<Long>> all = new ArrayList<>();
@@ -86,7 +86,7 @@ final class MachinesOfClientTest {
     }
 
     @Test
-    void whatDoesNotFitTheLogIsRefusedByName() {
+    void rawAppendAndUnknownStateMachineAreRejected() {
         MachineType<String, Long> other = new MachineType<>("other", Codec.strings(), Codec.longs());
         try (Member member = options("a").start(":0");
                 PandoClient client = PandoClient.connect(List.of(address(member)))) {
@@ -105,7 +105,7 @@ final class MachinesOfClientTest {
     }
 
     @Test
-    void aClusterWithoutMachinesTakesNoCommands() {
+    void clusterWithoutStateMachinesRejectsCommandsAndQueries() {
         try (Member member = Raft.options().dataDir(dir.resolve("a")).start(":0");
                 PandoClient client = PandoClient.connect(List.of(address(member)))) {
             assertThatExceptionOfType(NotDoneException.class)
@@ -118,9 +118,9 @@ final class MachinesOfClientTest {
         }
     }
 
-    /** The text of the cause reaches whoever waits. */
+    /** The caller receives the message of the halt's cause. */
     @Test
-    void machinesThatHaveStoppedSaySo() {
+    void haltedStateMachineFailsTheCommandButServesLocalReads() {
         try (Member member = options("a").start(":0");
                 PandoClient client = PandoClient.connect(List.of(address(member)))) {
             Machine<String, Long> words = client.machine(WordCount.TYPE);

@@ -35,7 +35,7 @@ final class MachinesTest {
         return options(name, WordCount::new);
     }
 
-    /** Many commands at once; what they gave, in order. */
+    /** Submits the commands without waiting between them, and returns their results in order. */
     private static List<Long> submitAll(Machine<String, Long> machine, String word, int count) {
         List<CompletableFuture<Long>> all = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -48,20 +48,20 @@ final class MachinesTest {
     void commandsTakeEffectOnceInOrderOnAllMembers() {
         try (Member first = options("a").start(":0");
                 Member second = options("b").join(":0", List.of(first.self().address()))) {
-            Machine<String, Long> here = first.machine(WordCount.TYPE);
-            Machine<String, Long> there = second.machine(WordCount.TYPE);
-            assertThat(here.submit("tree")).isEqualTo(1);
-            assertThat(there.submit("tree")).isEqualTo(2);
-            assertThat(submitAll(there, "tree", 3)).containsExactly(3L, 4L, 5L);
-            assertThat(here.read("tree")).isEqualTo(5);
-            assertThat(there.read("tree")).isEqualTo(5);
-            assertThat(there.read("root")).isZero();
-            assertThat(there.read("tree", Consistency.LOCAL)).isEqualTo(5);
+            Machine<String, Long> onLeader = first.machine(WordCount.TYPE);
+            Machine<String, Long> onFollower = second.machine(WordCount.TYPE);
+            assertThat(onLeader.submit("tree")).isEqualTo(1);
+            assertThat(onFollower.submit("tree")).isEqualTo(2);
+            assertThat(submitAll(onFollower, "tree", 3)).containsExactly(3L, 4L, 5L);
+            assertThat(onLeader.read("tree")).isEqualTo(5);
+            assertThat(onFollower.read("tree")).isEqualTo(5);
+            assertThat(onFollower.read("root")).isZero();
+            assertThat(onFollower.read("tree", Consistency.LOCAL)).isEqualTo(5);
         }
     }
 
     @Test
-    void aRefusalIsAResult() {
+    void rejectedCommandDoesNotHaltTheStateMachine() {
         try (Member member = options("a").start(":0")) {
             Machine<String, Long> machine = member.machine(WordCount.TYPE);
             assertThatExceptionOfType(CommandRejectedException.class)
@@ -73,9 +73,9 @@ final class MachinesTest {
         }
     }
 
-    /** It stops there, says so, skips nothing, and goes on with a machine that can. */
+    /** The state machine halts at the failing entry and skips nothing. A corrected implementation resumes there. */
     @Test
-    void anExceptionStopsTheMachinesWhereItCame() {
+    void exceptionHaltsTheStateMachineAtTheFailingEntry() {
         long index;
         try (Member member = options("a").start(":0")) {
             Machine<String, Long> machine = member.machine(WordCount.TYPE);
@@ -114,9 +114,9 @@ final class MachinesTest {
         }
     }
 
-    /** Commands that are submitted at once stand in the log as runs, and the machines stop in the middle of one. */
+    /** Commands that are submitted together form runs in the log. The halt occurs in the middle of a run. */
     @Test
-    void whatCameTogetherWithACommandThatHaltsIsCarriedOutUpToIt() {
+    void batchIsAppliedUpToTheCommandThatHalts() {
         try (Member member = options("a").compaction(CompactionPolicy.never()).start(":0")) {
             Machine<String, Long> machine = member.machine(WordCount.TYPE);
             List<CompletableFuture<String>> outcomes = IntStream.range(0, 200)
@@ -138,16 +138,16 @@ final class MachinesTest {
 
     @Test
     @SuppressWarnings("try") // closing is what is tested
-    void aMemberThatStopsAmongCommandsAnswersThoseThatWereCarriedOut() {
-        CompletableFuture<Void> isAtIt = new CompletableFuture<>();
-        CompletableFuture<Void> mayGoOn = new CompletableFuture<>();
+    void closingInMidBatchReturnsTheResultsOfAppliedCommands() {
+        CompletableFuture<Void> applying = new CompletableFuture<>();
+        CompletableFuture<Void> proceed = new CompletableFuture<>();
         Supplier<WordCount> slow = () -> new WordCount() {
             @Override
             public Long apply(CommandContext context, String word) {
                 Long count = super.apply(context, word);
                 if (count == 100) {
-                    isAtIt.complete(null);
-                    mayGoOn.join();
+                    applying.complete(null);
+                    proceed.join();
                 }
                 return count;
             }
@@ -158,11 +158,11 @@ final class MachinesTest {
             List<CompletableFuture<Long>> counts = IntStream.range(0, 200)
                     .mapToObj(i -> machine.submitAsync("tree").exceptionally(MachinesTest::zeroIfStopped))
                     .toList();
-            isAtIt.join();
+            applying.join();
 
             // A read that waits fails as soon as the member stops.
             CompletableFuture<Long> read =
-                    machine.readAsync("tree", Consistency.LOCAL).whenComplete((count, e) -> mayGoOn.complete(null));
+                    machine.readAsync("tree", Consistency.LOCAL).whenComplete((count, e) -> proceed.complete(null));
             member.close();
 
             assertThat(read.handle((count, e) -> e.getCause()).join()).isInstanceOf(ClosedException.class);
@@ -173,28 +173,28 @@ final class MachinesTest {
         }
     }
 
-    /** Which of the two depends on how far the command had come. */
+    /** The type of the exception depends on how far the command had progressed. */
     private static long zeroIfStopped(Throwable failure) {
         assertThat(failure).isInstanceOfAny(OutcomeUnknownException.class, ClosedException.class);
         return 0;
     }
 
     @Test
-    void anOperatorHasAllPassOverACommand() {
+    void skippingAHaltingCommandResumesAllMembers() {
         try (Member first = options("a").start(":0");
                 Member second = options("b").join(":0", List.of(first.self().address()))) {
-            Machine<String, Long> here = first.machine(WordCount.TYPE);
-            Machine<String, Long> there = second.machine(WordCount.TYPE);
-            here.submit("tree");
-            assertThatExceptionOfType(MachineHaltedException.class).isThrownBy(() -> here.submit("?"));
-            assertThatExceptionOfType(MachineHaltedException.class).isThrownBy(() -> there.read("tree"));
+            Machine<String, Long> onLeader = first.machine(WordCount.TYPE);
+            Machine<String, Long> onFollower = second.machine(WordCount.TYPE);
+            onLeader.submit("tree");
+            assertThatExceptionOfType(MachineHaltedException.class).isThrownBy(() -> onLeader.submit("?"));
+            assertThatExceptionOfType(MachineHaltedException.class).isThrownBy(() -> onFollower.read("tree"));
             long index = second.status().machines().orElseThrow().haltedIndex();
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> second.skip(index + 1))
                     .withMessageContaining("are halted at " + index);
             second.skip(index);
-            assertThat(there.submit("tree")).isEqualTo(2);
-            assertThat(here.read("tree")).isEqualTo(2);
+            assertThat(onFollower.submit("tree")).isEqualTo(2);
+            assertThat(onLeader.read("tree")).isEqualTo(2);
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> first.skip(index))
                     .withMessageContaining("are not halted");
@@ -202,13 +202,13 @@ final class MachinesTest {
     }
 
     @Test
-    void theLogIsCompactedAndGoneOnFrom() {
-        compactedAndGoneOnFrom(WordCount::new);
+    void snapshotRestoresTheStateOnJoinAndResume() {
+        assertSnapshotRestoresState(WordCount::new);
     }
 
     @Test
-    void aViewIsWrittenWhileCommandsGoOn() {
-        compactedAndGoneOnFrom(WordCount.WithView::new);
+    void snapshotOfAViewRestoresTheStateOnJoinAndResume() {
+        assertSnapshotRestoresState(WordCount.WithView::new);
     }
 
     private static boolean isCompacted(Member member) {
@@ -217,11 +217,11 @@ final class MachinesTest {
         return snapshot.isPresent();
     }
 
-    private void compactedAndGoneOnFrom(Supplier<WordCount> machine) {
+    private void assertSnapshotRestoresState(Supplier<WordCount> machine) {
         try (Member member = options("a", machine).start(":0")) {
             long expected = 0;
             Machine<String, Long> words = member.machine(WordCount.TYPE);
-            while (!isCompacted(member)) { // each round is more than the policy waits for
+            while (!isCompacted(member)) { // each round exceeds the compaction threshold
                 submitAll(words, "tree", 500);
                 expected += 500;
             }
@@ -239,7 +239,7 @@ final class MachinesTest {
     }
 
     @Test
-    void theLogBelongsToTheMachines() {
+    void rawAppendCompactionAndUnknownStateMachineAreRejected() {
         try (Member member = options("a").start(":0")) {
             assertThatIllegalStateException()
                     .isThrownBy(() -> member.log().append(new byte[1]))
@@ -254,7 +254,7 @@ final class MachinesTest {
     }
 
     @Test
-    void aMemberWithoutTheMachinesSaysSo() {
+    void resumingWithoutTheClustersStateMachineIsRejected() {
         try (Member member = options("a").start(":0")) {
             member.machine(WordCount.TYPE).submit("tree");
         }
@@ -265,7 +265,7 @@ final class MachinesTest {
     }
 
     @Test
-    void namesThatCannotBeToldApartAreRefused() {
+    void duplicateOrBlankStateMachineNameIsRejected() {
         RaftOptions options = Raft.options().machine(WordCount.TYPE, WordCount::new);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> options.machine(WordCount.TYPE, WordCount::new))

@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Measures, when run by hand, with all members in this process on loopback and an empty folder for their data: how long joins
- * take, and for how long no append is acknowledged while members come and go and 16 of them are in flight.
+ * Measures how long joins take, and the longest gap between acknowledgements while members join and leave with 16
+ * appends in flight. All members run in this process on loopback. Run it manually with an empty directory.
  */
 final class MembershipTiming {
     private static final int TIMES = 20;
 
-    /** Entries that a joiner has to be sent. */
+    /** The number of entries that a joiner must receive. */
     private static final int ENTRIES = 1_000;
 
-    /** Acknowledged before each change, and after it. */
+    /** The number of appends acknowledged before and after each change. */
     private static final int APPENDS = 2_000;
 
     private final Path folder;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What has broken other implementations, where it takes whole members to see it. */
+/** Bugs of other Raft implementations that only a test with complete members can detect. */
 @Timeout(60)
 final class PitfallsTest {
     @TempDir
@@ -39,17 +39,17 @@ final class PitfallsTest {
     }
 
     @Test
-    void s10_aMemberOfAnotherClusterIsRefused() throws Exception {
+    void s10_aMemberOfAnotherClusterIsRejected() throws Exception {
         try (Member member = at("1").start(":0")) {
             Status status = member.status();
-            assertThat(answer(member, status.cluster())).isEqualTo("welcome");
-            assertThat(answer(member, new ClusterId(1, 2))).isEqualTo("OTHER_CLUSTER");
+            assertThat(handshake(member, status.cluster())).isEqualTo("welcome");
+            assertThat(handshake(member, new ClusterId(1, 2))).isEqualTo("OTHER_CLUSTER");
         }
     }
 
-    /** What a stranger is told who says that it is a member of this cluster. */
-    private static String answer(Member member, ClusterId cluster) throws Exception {
-        CompletableFuture<String> answer = new CompletableFuture<>();
+    /** Returns the handshake result for an unknown peer that claims to belong to the given cluster. */
+    private static String handshake(Member member, ClusterId cluster) throws Exception {
+        CompletableFuture<String> result = new CompletableFuture<>();
         RaftOptions options = Raft.options();
         Hello hello = new Hello(
                 Hello.LEVEL,
@@ -64,20 +64,20 @@ final class PitfallsTest {
             transport.connect(member.self().address(), hello, new ConnectionHandler() {
                 @Override
                 public void opened(Connection connection, Verdict.Welcome welcome) {
-                    answer.complete("welcome");
+                    result.complete("welcome");
                 }
 
                 @Override
                 public void received(Connection connection, long group, Packet packet) {
-                    // Only the greeting matters.
+                    // Only the handshake matters.
                 }
 
                 @Override
                 public void closed(Connection connection, CloseReason reason) {
-                    answer.complete(String.valueOf(reason.refusal()));
+                    result.complete(String.valueOf(reason.refusal()));
                 }
             });
-            return answer.get(30, TimeUnit.SECONDS);
+            return result.get(30, TimeUnit.SECONDS);
         }
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Several members change at once, read replicas, and members that take the place of others, on real sockets and files. */
+/** Multi-member changes, read replicas and member replacement, on real sockets and files. */
 @Timeout(120)
 @Tag("slow")
 final class ReconfigurationTest {
@@ -65,7 +65,7 @@ final class ReconfigurationTest {
     }
 
     @Test
-    void aReadReplicaReceivesTheLogAndNobodyWaitsForIt() {
+    void readReplicaReceivesTheLogButIsNotPartOfTheQuorum() {
         Member seed = seed();
         Member replica = replica();
         assertThat(replica.roster().voters()).isEqualTo(peers(seed));
@@ -87,7 +87,7 @@ final class ReconfigurationTest {
     }
 
     @Test
-    void aReplicaIsMadeAVoterAndAVoterAReplicaByAnybody() {
+    void replicaPromotesItselfAndAClientDemotesIt() {
         Member seed = seed();
         Member replica = replica();
         replica.reconfigure(Reconfiguration.of(new Change.Promote(id(replica))));
@@ -102,7 +102,7 @@ final class ReconfigurationTest {
     }
 
     @Test
-    void threeMembersGoAndThreeComeAtOnceWhileAppendsGoOn() {
+    void replacingAllVotersInOneChangeLosesNoAppend() {
         Member[] before = {seed(), voter(), voter()};
         Member[] after = {replica(), replica(), replica()};
         List<Change> changes = new ArrayList<>();
@@ -134,7 +134,7 @@ final class ReconfigurationTest {
     }
 
     @Test
-    void aChangeOfARosterThatHasChangedIsRefused() {
+    void changeBasedOnAStaleRosterIsRejected() {
         Member seed = seed();
         long before = seed.roster().index();
         Member replica = replica();
@@ -148,18 +148,18 @@ final class ReconfigurationTest {
 
         long now = seed.roster().index();
         seed.reconfigure(promotion.ifCurrentIs(now));
-        seed.reconfigure(promotion.ifCurrentIs(now)); // said again: it is so already
+        seed.reconfigure(promotion.ifCurrentIs(now)); // a retry succeeds without a change
         assertThat(seed.roster().voters()).hasSize(2);
     }
 
     @Test
-    void whatMakesNoSenseOrTakesTheQuorumAwayIsRefusedByName() {
+    void changeThatIsEmptyNamesAnUnknownMemberOrLeavesNoVoterIsRejected() {
         Member seed = seed();
         Member voter = voter();
-        MemberId stranger = new MemberId(1, 2);
-        assertThatThrownBy(() -> seed.reconfigure(Reconfiguration.of(new Change.Promote(stranger))))
+        MemberId unknown = new MemberId(1, 2);
+        assertThatThrownBy(() -> seed.reconfigure(Reconfiguration.of(new Change.Promote(unknown))))
                 .isInstanceOf(NotDoneException.class)
-                .hasMessage("The membership was not changed: There is no member " + stranger.brief() + ".");
+                .hasMessage("The membership was not changed: There is no member " + unknown.brief() + ".");
         assertThatThrownBy(() -> seed.reconfigure(Reconfiguration.of()))
                 .hasMessage("The membership was not changed: There is nothing to change.");
         assertThatThrownBy(() ->
@@ -169,18 +169,18 @@ final class ReconfigurationTest {
     }
 
     @Test
-    void aMemberThatLostItsDiskIsReplacedAtItsAddressOnceItIsSilent() {
+    void memberCanBeReplacedOnlyOnceItIsUnresponsive() {
         Member seed = seed();
         Member second = voter();
         Member lost = voter();
         String address = lost.self().address();
 
-        RaftOptions impatient = Raft.options()
+        RaftOptions shortTimeout = Raft.options()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("new"))
                 .replaces(id(lost))
                 .joinTimeout(Duration.ofSeconds(2));
-        assertThatThrownBy(() -> impatient.join(":0", via()))
+        assertThatThrownBy(() -> shortTimeout.join(":0", via()))
                 .isInstanceOf(JoinException.class)
                 .hasMessageContaining("Cannot replace member " + id(lost).brief() + ": it is still responding");
         assertThat(seed.roster().voters()).containsExactlyInAnyOrderElementsOf(peers(seed, second, lost));

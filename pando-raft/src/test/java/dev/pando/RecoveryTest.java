@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One member's data becomes a new cluster when the others are gone, on real files. */
+/** Recovery turns one member's data into a new cluster after its peers are lost. Uses real files. */
 @Timeout(120)
 final class RecoveryTest {
     @TempDir
@@ -31,7 +31,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void whatOneOfThreeHadGoesOnAsANewClusterThatKnowsNobodyOfBefore() throws Exception {
+    void survivorBecomesANewClusterThatExcludesFormerMembers() throws Exception {
         Member first = options("1").start(":0");
         String address = first.self().address();
         Member second = options("2").join(":0", List.of(address));
@@ -65,7 +65,7 @@ final class RecoveryTest {
         assertThat(GrowingTest.read(alone, 2)).containsExactly("before", "afterwards");
         assertThat(alone.roster().voters()).containsExactly(alone.self());
 
-        Member old = options("2").resume(secondAddress); // it asks the first for its vote, and is not let in
+        Member old = options("2").resume(secondAddress); // the recovered member rejects its connections
         Member grown = options("4").join(":0", List.of(address));
         assertThat(grown.roster().voters()).containsExactlyInAnyOrder(alone.self(), grown.self());
         assertThat(GrowingTest.read(grown, 2)).containsExactly("before", "afterwards");
@@ -116,7 +116,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void itIsRepeatedWithoutHarmAndKeepsWhatEachFound() {
+    void repeatedRecoveryKeepsTheDataAndACopyPerRun() {
         Member member = options("1").start(":0");
         String address = member.self().address();
         member.log().append("a line".getBytes(UTF_8));
@@ -139,7 +139,7 @@ final class RecoveryTest {
     }
 
     @Test
-    void whatIsNoMembersDataIsRefusedByName() {
+    void recoveryWithoutAnEstablishedMembersDataIsRejected() {
         assertThatThrownBy(() -> options("nothing").recovery())
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageContaining("There is no member data in " + dir.resolve("nothing"));

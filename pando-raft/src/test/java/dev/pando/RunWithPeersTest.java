@@ -111,7 +111,7 @@ final class RunWithPeersTest {
     }
 
     @Test
-    void peersOnOneMachineEachTakeAFreePort() throws Exception {
+    void peersOnOneHostEachTakeAFreePort() throws Exception {
         List<String> peers = freeAddresses(3);
         RaftOptions same = Raft.options().peers(String.join(",", peers)).ephemeral();
 
@@ -167,7 +167,7 @@ final class RunWithPeersTest {
     }
 
     @Test
-    void peersOnOneMachineReturnToTheirDataFromSeparateWorkingDirectories() throws Exception {
+    void peersOnOneHostReturnToTheirDataFromSeparateWorkingDirectories() throws Exception {
         List<String> peers = freeAddresses(2).stream().sorted().toList();
         List<RaftOptions> separate = List.of(
                 Raft.options().peers(peers).disk(new MemoryDisk()),

@@ -1,10 +1,10 @@
 package dev.pando;
 
-/** Measurements that nobody has made. */
+/** Synthetic metrics for tests. */
 public final class SampleVitals {
     private SampleVitals() {}
 
-    /** Each number is another one, from {@code first} on. */
+    /** Returns metrics with distinct, consecutive values that start at {@code first}. */
     public static Vitals of(long first) {
         long n = first;
         return new Vitals(

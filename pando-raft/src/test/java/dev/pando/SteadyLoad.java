@@ -3,7 +3,7 @@ package dev.pando;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps 16 appends of 256 bytes in flight, and sees how long nobody is answered. */
+/** Keeps 16 appends of 256 bytes in flight, and measures the longest gap between acknowledgements. */
 final class SteadyLoad {
     private static final int IN_FLIGHT = 16;
 
@@ -11,8 +11,8 @@ final class SteadyLoad {
     private final Runnable atEnd;
 
     // Guarded by this.
-    private int open;
-    private boolean isOver;
+    private int inFlight;
+    private boolean isStopped;
     private long acknowledged;
     private long lastNanos = System.nanoTime();
     private long longestNanos;
@@ -26,21 +26,21 @@ final class SteadyLoad {
     }
 
     private void append() {
-        begun();
+        onStarted();
         CompletableFuture<?> unused = appender.append(new byte[256]).whenComplete((where, failure) -> {
-            if (ended(failure)) {
+            if (onCompleted(failure)) {
                 append();
             }
         });
     }
 
-    private synchronized void begun() {
-        open++;
+    private synchronized void onStarted() {
+        inFlight++;
     }
 
-    /** Whether another one is to take its place. */
-    private synchronized boolean ended(@Nullable Throwable failure) {
-        open--;
+    /** Records a completed append, and returns whether to start another. */
+    private synchronized boolean onCompleted(@Nullable Throwable failure) {
+        inFlight--;
         notifyAll();
         if (failure != null) {
             throw new AssertionError(failure);
@@ -49,10 +49,10 @@ final class SteadyLoad {
         longestNanos = Math.max(longestNanos, now - lastNanos);
         lastNanos = now;
         acknowledged++;
-        return !isOver;
+        return !isStopped;
     }
 
-    /** Waits for so many more. */
+    /** Waits for this many further acknowledgements. */
     synchronized void awaitAcknowledged(int more) throws InterruptedException {
         long until = acknowledged + more;
         while (acknowledged < until) {
@@ -67,14 +67,14 @@ final class SteadyLoad {
     }
 
     synchronized void end() throws InterruptedException {
-        isOver = true;
-        while (open > 0) {
+        isStopped = true;
+        while (inFlight > 0) {
             wait();
         }
         atEnd.run();
     }
 
-    /** A way to append. */
+    /** Appends through a member or a client. */
     interface Appender {
         CompletableFuture<Appended> append(byte[] payload);
     }

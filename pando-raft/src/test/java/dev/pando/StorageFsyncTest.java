@@ -105,38 +105,38 @@ final class StorageFsyncTest {
     }
 
     @Test
-    void identity() throws IOException {
+    void savingAnIdentitySyncsTheFileAndThenItsDirectory() throws IOException {
         assertThat(fsyncsOf(() -> directory.save(IDENTITY.withState(Identity.State.ESTABLISHED))))
                 .containsExactly("data/identity.new", "data");
     }
 
     @Test
-    void bothCopiesOfAVote() throws IOException {
+    void writingAVoteSyncsBothCopies() throws IOException {
         assertThat(fsyncsOf(() -> store.write(List.of(term(2, SELF)))))
                 .containsExactly(GROUP_DIR + "/vote", GROUP_DIR + "/vote");
     }
 
     /** The active segment uses direct I/O where the file system allows it, which does not flush the drive's cache. */
     @Test
-    void appendedEntries() throws IOException {
+    void appendSyncsTheSegment() throws IOException {
         assertThat(fsyncsOf(() -> store.write(List.of(append(entries(2, 4, 1, 100))))))
                 .containsExactly(FIRST_SEGMENT);
     }
 
     @Test
-    void truncation() throws IOException {
+    void truncationSyncsTheSegment() throws IOException {
         store.write(List.of(append(entries(2, 4, 1, 100))));
 
         assertThat(fsyncsOf(() -> store.write(List.of(replace(3, List.of()))))).containsExactly(FIRST_SEGMENT);
     }
 
     @Test
-    void nameOfANewSegmentBeforeItsFirstEntries() throws IOException {
+    void newSegmentsNameIsSyncedBeforeItsFirstEntries() throws IOException {
         assertThat(fsyncsOf(this::rollSegment)).containsSubsequence(FIRST_SEGMENT, LOG_DIR, SECOND_SEGMENT);
     }
 
     @Test
-    void ownSnapshot() throws IOException {
+    void takingASnapshotSyncsTheFileAndThenItsDirectory() throws IOException {
         List<String> fsyncs = fsyncsOf(() -> Made.take(store.snapshots(), Made.point(1, 1), Made.content(1, 100)));
 
         assertThat(fsyncs).contains(GROUP_DIR).endsWith(SNAPSHOT_DIR);
@@ -144,7 +144,7 @@ final class StorageFsyncTest {
     }
 
     @Test
-    void receivedSnapshot() throws IOException {
+    void receivedSnapshotIsSyncedBeforeTheLogDirectory() throws IOException {
         Made sent = Made.of(Made.point(10, 1), Made.content(1, 100), 1);
 
         List<String> fsyncs = fsyncsOf(() -> {
@@ -156,7 +156,7 @@ final class StorageFsyncTest {
     }
 
     @Test
-    void replacementOfACorruptSnapshot() throws IOException {
+    void replacingACorruptSnapshotSyncsTheFileAndThenItsDirectory() throws IOException {
         SnapshotStore snapshots = store.snapshots();
         Made.take(snapshots, Made.point(1, 1), Made.content(1, 100));
         Path file = root.resolve(SNAPSHOT_DIR).resolve("0000000000000001-0000000000000001.snapshot");
@@ -178,7 +178,7 @@ final class StorageFsyncTest {
     }
 
     @Test
-    void repairedRecordOfAnOpenLog() throws IOException {
+    void liveRepairOfARecordSyncsTheSegment() throws IOException {
         rollSegment();
         corruptFirstEntry();
         LiveRepair repair = store.repair(catchThrowableOfType(CorruptLogException.class, () -> store.read(1, 1, 100)));
@@ -188,7 +188,7 @@ final class StorageFsyncTest {
     }
 
     @Test
-    void rebuiltFramesOfAnOpenLog() throws IOException {
+    void liveRebuildOfFramesSyncsTheDirectoryAndTheSegment() throws IOException {
         rollSegment();
         List<LogEntry> intact = store.read(1, Long.MAX_VALUE, Integer.MAX_VALUE);
         byte[] bytes = Files.readAllBytes(root.resolve(FIRST_SEGMENT));
@@ -201,7 +201,7 @@ final class StorageFsyncTest {
     }
 
     @Test
-    void repairBeforeAStart() throws IOException {
+    void startupRepairSyncsTheSegment() throws IOException {
         rollSegment();
         reopenDirectory();
         corruptFirstEntry();
@@ -214,7 +214,7 @@ final class StorageFsyncTest {
     }
 
     @Test
-    void restoredVote() throws IOException {
+    void restoringAVoteSyncsTheFileAndThenItsDirectory() throws IOException {
         reopenDirectory();
         Files.delete(root.resolve(GROUP_DIR).resolve("vote"));
 
@@ -226,7 +226,7 @@ final class StorageFsyncTest {
     }
 
     @Test
-    void everyFileOfACopyAndThenItsDirectory() throws IOException {
+    void copySyncsEveryFileAndThenItsDirectory() throws IOException {
         Made.take(store.snapshots(), Made.point(1, 1), Made.content(1, 100));
         reopenDirectory();
 

@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members and clients that show each other certificates. */
+/** Members and clients that use mutual TLS. */
 @Timeout(120)
 final class TlsTest {
-    private static final TestAuthority OLD = new TestAuthority("old authority");
-    private static final TestAuthority NEXT = new TestAuthority("next authority");
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final TestAuthority OLD_CA = new TestAuthority("old authority");
+    private static final TestAuthority NEW_CA = new TestAuthority("next authority");
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MEMBERS = 3;
 
     @TempDir
@@ -41,11 +41,11 @@ final class TlsTest {
         return Raft.options()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("data-" + number))
-                .electionTimeout(Duration.ofSeconds(3)) // an election would be one that TLS causes, not a busy machine
-                .tls(OLD.member().in(dir, "member-" + number, OLD));
+                .electionTimeout(Duration.ofSeconds(3)) // so that a busy host causes no election
+                .tls(OLD_CA.member().in(dir, "member-" + number, OLD_CA));
     }
 
-    private void grow() {
+    private void startCluster() {
         members.add(options(0).start("127.0.0.1:0"));
         for (int i = 1; i < MEMBERS; i++) {
             members.add(
@@ -53,37 +53,39 @@ final class TlsTest {
         }
     }
 
-    /** A connection has a member look at its files; what it says of them is that this works. */
-    private void knock(Member member, TlsOptions visitor) {
-        PandoClient.connect(List.of(member.self().address()), LIMIT, visitor).close();
+    /** Connects so that the member reloads its TLS files, and checks that the member still commits. */
+    private void triggerReload(Member member, TlsOptions probe) {
+        PandoClient.connect(List.of(member.self().address()), TIMEOUT, probe).close();
         member.log().append("mark".getBytes(UTF_8));
     }
 
-    /** As docs/operations/security.md tells: both are trusted, then certificates are by the next one, then that alone is trusted. */
+    /**
+     * Follows docs/operations/security.md: trust both CAs, issue certificates from the new CA, then trust only that CA.
+     */
     @Test
     @Tag("slow")
-    void theAuthorityIsReplacedMemberByMemberWhileAClientAppends() {
-        grow();
+    void rollingCaRotationLosesNoAppendAndCausesNoElection() {
+        startCluster();
         long term = members.get(0).term().number();
-        TlsOptions visitor = NEXT.client().in(dir, "visitor", OLD, NEXT);
-        TlsOptions files = OLD.client().in(dir, "client", OLD, NEXT);
+        TlsOptions probe = NEW_CA.client().in(dir, "visitor", OLD_CA, NEW_CA);
+        TlsOptions files = OLD_CA.client().in(dir, "client", OLD_CA, NEW_CA);
         AtomicBoolean isOver = new AtomicBoolean();
-        try (PandoClient client = PandoClient.connect(addresses(), LIMIT, files)) {
+        try (PandoClient client = PandoClient.connect(addresses(), TIMEOUT, files)) {
             CompletableFuture<Integer> load = CompletableFuture.supplyAsync(() -> append(client, isOver));
             List<TestAuthority.Issued> next = new ArrayList<>();
             for (int i = 0; i < MEMBERS; i++) {
-                TestAuthority.write(dir.resolve("member-" + i + ".ca"), OLD.certificate() + NEXT.certificate());
-                knock(members.get(i), visitor);
-                next.add(NEXT.member());
+                TestAuthority.write(dir.resolve("member-" + i + ".ca"), OLD_CA.certificate() + NEW_CA.certificate());
+                triggerReload(members.get(i), probe);
+                next.add(NEW_CA.member());
             }
             for (int i = 0; i < MEMBERS; i++) {
-                next.get(i).in(dir, "member-" + i, OLD, NEXT);
-                knock(members.get(i), visitor);
+                next.get(i).in(dir, "member-" + i, OLD_CA, NEW_CA);
+                triggerReload(members.get(i), probe);
             }
-            NEXT.client().in(dir, "client", NEXT);
+            NEW_CA.client().in(dir, "client", NEW_CA);
             for (int i = 0; i < MEMBERS; i++) {
-                next.get(i).in(dir, "member-" + i, NEXT);
-                knock(members.get(i), visitor);
+                next.get(i).in(dir, "member-" + i, NEW_CA);
+                triggerReload(members.get(i), probe);
             }
             isOver.set(true);
 
@@ -91,10 +93,10 @@ final class TlsTest {
             assertThat(appended).isPositive();
             assertThat(lines(client)).containsExactlyElementsOf(expected(appended));
         }
-        assertThat(members).extracting(member -> member.term().number()).containsOnly(term); // nobody was elected
-        TlsOptions old = OLD.client().in(dir, "late", OLD, NEXT);
+        assertThat(members).extracting(member -> member.term().number()).containsOnly(term); // no election
+        TlsOptions old = OLD_CA.client().in(dir, "late", OLD_CA, NEW_CA);
         assertThatExceptionOfType(NoLeaderException.class)
-                .isThrownBy(() -> PandoClient.connect(addresses(), LIMIT, old))
+                .isThrownBy(() -> PandoClient.connect(addresses(), TIMEOUT, old))
                 .withMessageContaining("the peer rejected this side's certificate");
     }
 
@@ -118,7 +120,7 @@ final class TlsTest {
         return lines;
     }
 
-    /** What the client has appended, as the log has it. */
+    /** Returns the client's lines as read back from the log. */
     private static List<String> lines(PandoClient client) {
         List<String> lines = new ArrayList<>();
         try (Listener entries = client.tail(1, false)) {
@@ -133,22 +135,22 @@ final class TlsTest {
     }
 
     @Test
-    void whoHasAClientsCertificateDoesNotJoin() {
+    void joinWithAClientCertificateIsRejected() {
         members.add(options(0).start("127.0.0.1:0"));
         List<String> via = addresses();
-        RaftOptions thief = Raft.options()
+        RaftOptions joiner = Raft.options()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("thief"))
                 .joinTimeout(Duration.ofMillis(500))
-                .tls(OLD.issue("IP:127.0.0.1").in(dir, "thief", OLD));
+                .tls(OLD_CA.issue("IP:127.0.0.1").in(dir, "thief", OLD_CA));
         assertThatExceptionOfType(StartException.class)
-                .isThrownBy(() -> thief.join("127.0.0.1:0", via))
+                .isThrownBy(() -> joiner.join("127.0.0.1:0", via))
                 .withMessageContaining("the peer presented a client certificate");
         assertThat(members.get(0).roster().voters()).hasSize(1);
     }
 
     @Test
-    void withoutTlsAMemberSaysWhichOptionsItNeedsToListenElsewhere() {
+    void publicAddressWithoutTlsIsRejectedWithTheRequiredOptions() {
         assertThatExceptionOfType(StartException.class)
                 .isThrownBy(() -> Raft.options().dataDir(dir.resolve("open")).start("0.0.0.0:0"))
                 .withMessageContaining("tls() (--tls-cert, --tls-key, --tls-ca)")
@@ -157,7 +159,7 @@ final class TlsTest {
     }
 
     @Test
-    void withTlsAMemberListensAnywhereWhereItsCertificateIsForWhatItAdvertises() {
+    void publicAddressNeedsACertificateForTheAdvertisedName() {
         RaftOptions options = options(0);
         members.add(options.advertise("localhost:1").start("0.0.0.0:0"));
         assertThatExceptionOfType(StartException.class)
@@ -166,8 +168,8 @@ final class TlsTest {
     }
 
     @Test
-    void withAndWithoutTlsAtOnceIsRefused() {
-        TlsOptions files = OLD.member().in(dir, "member", OLD);
+    void combiningTlsAndInsecureIsRejected() {
+        TlsOptions files = OLD_CA.member().in(dir, "member", OLD_CA);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Raft.options().insecure().tls(files))
                 .withMessageContaining("insecure() (--insecure)")

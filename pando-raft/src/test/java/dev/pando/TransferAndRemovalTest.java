@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members and clients hand leadership over and remove members, on real sockets and files. */
+/** Members and clients transfer leadership and remove members, on real sockets and files. */
 @Timeout(120)
 final class TransferAndRemovalTest {
     @TempDir
@@ -27,7 +27,7 @@ final class TransferAndRemovalTest {
     private final List<Member> members = new ArrayList<>();
 
     @BeforeEach
-    void grow() {
+    void startCluster() {
         members.add(
                 Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve("0")).start(":0"));
         String seed = members.get(0).self().address();
@@ -61,7 +61,7 @@ final class TransferAndRemovalTest {
     }
 
     @Test
-    void leadershipGoesRoundWhileMembersAndAClientAppendAndNothingIsLostOrRepeated() {
+    void repeatedTransfersNeitherLoseNorDuplicateAppends() {
         try (PandoClient client = connect(members.get(2))) {
             List<CompletableFuture<Appended>> appends = new ArrayList<>();
             List<String> sent = new ArrayList<>();
@@ -75,9 +75,9 @@ final class TransferAndRemovalTest {
                                     : members.get(i % 4).log().appendAsync(text.getBytes(UTF_8)));
                 }
                 Member target = members.get((members.indexOf(leader()) + 1) % 3);
-                Member asked = members.get(round % 3);
-                asked.transferLeadership(target.self().id());
-                assertThat(asked.term().leader()).contains(target.self());
+                Member requester = members.get(round % 3);
+                requester.transferLeadership(target.self().id());
+                assertThat(requester.term().leader()).contains(target.self());
             }
             appends.forEach(CompletableFuture::join);
             assertThat(GrowingTest.read(members.get(0), sent.size())).containsExactlyInAnyOrderElementsOf(sent);
@@ -85,20 +85,20 @@ final class TransferAndRemovalTest {
     }
 
     @Test
-    void aLeaderThatIsClosedHasASuccessorByThen() {
+    void leaderTransfersLeadershipBeforeCloseReturns() {
         Member closing = leader();
         long term = closing.term().number();
         closing.close();
         members.remove(closing);
         Member successor = leader();
-        assertThat(successor.term().number()).as("nobody had to try twice").isEqualTo(term + 1);
-        successor.close(); // and so on, for as long as there is a majority
+        assertThat(successor.term().number()).as("the term after one election").isEqualTo(term + 1);
+        successor.close(); // transfers again, because a quorum remains
         members.remove(successor);
         assertThat(leader().term().number()).isEqualTo(term + 2);
     }
 
     @Test
-    void aClientSeesWhoBelongsAndHandsLeadershipOver() {
+    void clientListsMembersAndTransfersLeadership() {
         Member target = follower();
         try (PandoClient client = connect(follower())) {
             Members before = client.members();
@@ -126,7 +126,7 @@ final class TransferAndRemovalTest {
     }
 
     @Test
-    void aClientThatIsClosedAsksNobody() {
+    void closedClientRejectsAdminOperations() {
         PandoClient client = connect(leader());
         client.close();
         MemberId id = follower().self().id();
@@ -137,7 +137,7 @@ final class TransferAndRemovalTest {
     }
 
     @Test
-    void aMemberThatIsGoneForGoodIsRemovedAndAppendsGoOn() {
+    void stoppedMemberCanBeRemovedButTheLastVoterCannot() {
         Member gone = follower();
         MemberId id = gone.self().id();
         gone.close();
@@ -148,13 +148,13 @@ final class TransferAndRemovalTest {
             assertThat(client.members().roster().voters()).hasSize(2);
             client.append("afterwards".getBytes(UTF_8));
         }
-        Member asked = follower();
-        asked.remove(id);
-        assertThatThrownBy(() -> asked.remove(asked.self().id()))
+        Member requester = follower();
+        requester.remove(id);
+        assertThatThrownBy(() -> requester.remove(requester.self().id()))
                 .isInstanceOf(NotDoneException.class)
                 .hasMessageContaining("leave()");
-        asked.leave();
-        members.remove(asked);
+        requester.leave();
+        members.remove(requester);
         MemberId last = leader().self().id();
         try (PandoClient client = connect(leader())) {
             assertThatThrownBy(() -> client.remove(last))
@@ -164,9 +164,9 @@ final class TransferAndRemovalTest {
         }
     }
 
-    /** The first of them are answered together, so that the member expects their callers back, and waits for more. */
+    /** The first appends complete as one batch, so the batcher holds the last append while it waits for more. */
     @Test
-    void whatWasAppendedBeforeAMemberLeavesIsFinished() {
+    void appendMadeBeforeLeaveCompletes() {
         Member leaving = members.get(2);
         List<CompletableFuture<Appended>> together = Stream.generate(
                         () -> leaving.log().appendAsync("together".getBytes(UTF_8)))
@@ -180,24 +180,24 @@ final class TransferAndRemovalTest {
     }
 
     @Test
-    void whoIsClosedSaysWhetherItHadAsked() {
-        Member asked = leader();
+    void closeEndsATransferInFlightAndRejectsLaterOperations() {
+        Member requester = leader();
         CompletableFuture<Void> transfer =
-                asked.transferLeadershipAsync(follower().self().id());
-        asked.close();
+                requester.transferLeadershipAsync(follower().self().id());
+        requester.close();
         transfer.orTimeout(30, TimeUnit.SECONDS)
                 .handle((done, failure) -> failure)
                 .thenAccept(failure -> assertThat(failure == null || failure instanceof OutcomeUnknownException)
                         .isTrue())
                 .join();
-        assertThatThrownBy(() -> asked.transferLeadershipAsync().join())
+        assertThatThrownBy(() -> requester.transferLeadershipAsync().join())
                 .isInstanceOf(CompletionException.class)
                 .hasCauseInstanceOf(ClosedException.class);
-        assertThatThrownBy(() -> asked.remove(new MemberId(1, 2))).isInstanceOf(ClosedException.class);
+        assertThatThrownBy(() -> requester.remove(new MemberId(1, 2))).isInstanceOf(ClosedException.class);
     }
 
     @Test
-    void whoIsInterruptedIsToldThatTheOutcomeIsNotKnown() {
+    void interruptedTransferFailsWithOutcomeUnknown() {
         Thread.currentThread().interrupt();
         assertThatThrownBy(() -> leader().transferLeadership()).isInstanceOf(OutcomeUnknownException.class);
         assertThat(Thread.interrupted()).isTrue();

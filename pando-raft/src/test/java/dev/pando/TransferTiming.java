@@ -6,13 +6,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Measures, when run by hand, with three members in this process on loopback and an empty folder for their data: for how
- * long no append is acknowledged while leadership is handed over and 16 of them are in flight.
+ * Measures the longest gap between acknowledgements during a leadership transfer with 16 appends in flight. Three
+ * members run in this process on loopback. Run it manually with an empty directory.
  */
 final class TransferTiming {
     private static final int TRANSFERS = 20;
 
-    /** Acknowledged before each transfer, and after it. */
+    /** The number of appends acknowledged before and after each transfer. */
     private static final int APPENDS = 5_000;
 
     private TransferTiming() {}
@@ -33,7 +33,7 @@ final class TransferTiming {
         members.forEach(Member::close);
     }
 
-    /** What the appends go through. */
+    /** The member or client that makes the appends. */
     private enum Through {
         LEADER,
         TARGET,

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Counts words. A command is a word, and its result how often it has come; a query gives the same without counting. Words that
- * begin with {@code !} are refused, and those that begin with {@code ?} are more than it can take.
+ * A state machine that counts words. A command increments a word's count and returns it; a query only returns it. Words
+ * that begin with {@code !} are rejected, and words that begin with {@code ?} halt the state machine.
  */
 class WordCount implements StateMachine<String, Long> {
     static final MachineType<String, Long> TYPE = new MachineType<>("words", Codec.strings(), Codec.longs());
@@ -58,7 +58,7 @@ class WordCount implements StateMachine<String, Long> {
         }
     }
 
-    /** One that hands out its state at once. */
+    /** A variant that takes snapshots from a view of its state. */
     static final class WithView extends WordCount {
         @Override
         public Optional<View> view() {

@@ -61,7 +61,7 @@ final class GoldenBackupTest {
     }
 
     @Test
-    void itIsReadAndWouldBeWrittenTheSameToday() throws IOException {
+    void formatOneIsReadAndWrittenUnchanged() throws IOException {
         assertThat(BackupReader.check(source(GOLDEN)))
                 .isEqualTo(new BackupReader.Summary(new ClusterId(1, 2), 0, 2, 1, 20, 1, List.of()));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -103,7 +103,7 @@ final class GoldenBackupTest {
     }
 
     @Test
-    void aNewerFormatIsRefusedByName() {
+    void newerFormatIsRejectedWithTheFileName() {
         byte[] newer = GOLDEN.clone();
         newer[11] = 3;
         assertThatThrownBy(() -> BackupReader.check(source(newer)))
@@ -112,9 +112,9 @@ final class GoldenBackupTest {
                 .hasMessageContaining("newer version of Pando");
     }
 
-    /** Its checksum is right, so that nothing is damaged. */
+    /** The entry's checksum is valid, so the error must not report corruption. */
     @Test
-    void soIsAnEntryOfAKindThatOnlyNewerVersionsKnow() {
+    void unknownEntryKindIsRejectedAsWrittenByANewerVersion() {
         byte[] newer = GOLDEN.clone();
         int second = 28 + 0x35;
         newer[second + 48] = 9;

@@ -13,7 +13,7 @@ final class JsonCodecTest {
     record Order(String item, int count) {}
 
     @Test
-    void whatIsWrittenIsRead() {
+    void recordsAndListsRoundTrip() {
         JsonCodec<Order> codec = JsonCodec.of(Order.class);
         byte[] written = codec.encode(new Order("tree", 3));
         assertThat(new String(written, UTF_8)).isEqualTo("{\"item\":\"tree\",\"count\":3}");
@@ -23,7 +23,7 @@ final class JsonCodecTest {
     }
 
     @Test
-    void whatIsSomethingElseIsRefusedByName() {
+    void invalidJsonIsRejectedWithTheTargetType() {
         JsonCodec<Order> codec = JsonCodec.of(Order.class);
         for (String bad : List.of("", "{", "null", "[1]", "{\"count\":\"many\"}")) {
             assertThatIllegalArgumentException()

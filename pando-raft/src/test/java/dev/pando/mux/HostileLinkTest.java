@@ -55,7 +55,7 @@ final class HostileLinkTest {
     }
 
     @Test
-    void invalidControlMessages() {
+    void invalidControlMessagesCloseTheLink() {
         assertViolation("belongs to no channel", link -> link.send(new Packet.Leave(1)));
         assertViolation("Only a host announces", new MuxMessage.Announce("a:1"));
         assertViolation("channel number 1", new MuxMessage.Open(1, "g", HELLO));
@@ -70,7 +70,7 @@ final class HostileLinkTest {
     }
 
     @Test
-    void invalidChunks() {
+    void invalidChunksCloseTheLink() {
         Chunk first = new Chunk(1, 65_537, FULL_CHUNK);
         assertViolation("declares 2147483647", new Chunk(1, Integer.MAX_VALUE, FULL_CHUNK));
         assertViolation("declares 0", new Chunk(1, 0, ByteBuffer.allocate(0)));
@@ -88,7 +88,7 @@ final class HostileLinkTest {
     }
 
     @Test
-    void aLinkInsideChunks() {
+    void linkMessageNestedInChunksClosesTheLink() {
         byte[] inner = WireFormat.encodePacket(0, new Packet.Mux(new Chunk(1, 1, FULL_CHUNK)), MuxWorld.WELCOME);
         int rest = inner.length - MuxMessage.CHUNK_BYTES;
         assertViolation(
@@ -145,7 +145,7 @@ final class HostileLinkTest {
     }
 
     @Test
-    void sendingWithoutCredit() {
+    void sendingWithoutCreditClosesTheLink() {
         assertViolation("has no credit", link -> {
             accepted.get(0).isFull = true;
             for (int i = 0; i < 71; i++) {

@@ -154,7 +154,7 @@ final class LinkSetupTest {
     @Test
     void aRebootedHostReplacesItsOldLinkAtOnce() {
         Pair old = world.pair(a, b, "g");
-        b.loop.close(); // its connection stays open, as if the machine had lost power
+        b.loop.close(); // its connection stays open, as if the host had lost power
         world.runMs(500);
         world.pair(world.host("b2", 2, "b:1", 1_000), a, "g");
         assertThat(old.near().reason)
@@ -162,7 +162,7 @@ final class LinkSetupTest {
     }
 
     @Test
-    void aSilentLinkIsRedialledAfterTwoElectionTimeouts() {
+    void anUnresponsiveLinkIsRedialledAfterTwoElectionTimeouts() {
         Pair ofHost = world.pair(a, b, "g");
         Pair ofClient = world.pair(world.client("client"), b, "h");
         world.runMs(20_000);

@@ -34,7 +34,7 @@ final class StatusPacketsTest {
                     new Status.MemberStatus(A, "a:1", "voter", "ok", 10, 2, 30, 400, 3),
                     new Status.MemberStatus(B, "b:2", "leader", "unknown", -1, -1, -1, -1, -1)),
             Optional.of(new MachinesStatus(9, 10, "halted")),
-            "Nobody answers.",
+            "No peer replies.",
             SampleVitals.of(100),
             List.of(
                     new MemberEvent(1, 50, MemberEvent.Kind.LEADER, 7, Optional.of(B), "B leads."),
@@ -42,12 +42,12 @@ final class StatusPacketsTest {
             1);
 
     @Test
-    void aStatusComesThroughAsItWas() {
+    void statusRoundTripsThroughAPacket() {
         assertThat(StatusPackets.status(StatusPackets.packet(21, STATUS))).isEqualTo(STATUS);
     }
 
     @Test
-    void eachNumberGoesByItsName() {
+    void metricsAreKeyedByName() {
         assertThat(StatusMetrics.of(STATUS.vitals()))
                 .containsEntry("uptimeMs", 100L)
                 .containsEntry("storage.firstIndex", 101L)
@@ -56,9 +56,9 @@ final class StatusPacketsTest {
                 .hasSize(36);
     }
 
-    /** Of another version, say. */
+    /** Another version of Pando may send such a status. */
     @Test
-    void whatIsNotSaidIsNotKnownAndWhatIsNotKnownIsLeftOut() {
+    void missingMetricsAreUnknownAndUnrecognizedItemsAreIgnored() {
         Packet.StatusReply all = StatusPackets.packet(21, STATUS);
         Packet.StatusReply other = new Packet.StatusReply(
                 21,

@@ -151,7 +151,7 @@ final class MetadataMachineTest {
     }
 
     @Test
-    void newNamesAreRefusedUntilAHostThatAGroupNamesIsEnrolledOrRemoved() {
+    void newNamesAreRejectedUntilAHostThatAGroupNamesIsEnrolledOrRemoved() {
         fleet.accept(report(new ClusterId(7, 9), 1, "b:1"));
         Command creation = new Command.Submit(-1, Goal.creation(Goal.Kind.CREATE, List.of("new"), 1));
 

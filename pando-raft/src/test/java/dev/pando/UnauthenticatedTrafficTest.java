@@ -15,33 +15,36 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What {@link StrangersTiming} measures, in small: strangers cost little, and keep nobody out. */
+/**
+ * Unauthenticated connections use few threads and block no member. {@link UnauthenticatedTrafficTiming} measures their
+ * cost at a larger scale.
+ */
 @Timeout(120)
-final class StrangersTest {
-    private static final int SILENT = 500;
+final class UnauthenticatedTrafficTest {
+    private static final int IDLE_CONNECTIONS = 500;
     private static final int GARBAGE_BYTES = 32 << 20;
-    /** What a cluster of two has anyway: connections in the handshake have no threads. */
-    private static final int MOST_THREADS = 40;
+    /** The threads that two members need anyway. A connection in its handshake has no thread. */
+    private static final int MAX_THREADS = 40;
 
-    private static final TestAuthority AUTHORITY = new TestAuthority("authority");
+    private static final TestAuthority CA = new TestAuthority("authority");
 
     @TempDir
     private Path dir;
 
     private final AtomicInteger running = new AtomicInteger();
-    private final AtomicInteger mostRunning = new AtomicInteger();
+    private final AtomicInteger peakRunning = new AtomicInteger();
 
     private RaftOptions options(boolean hasTls, int number) {
         RaftOptions options = Raft.options()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("" + number))
                 .threadFactory(this::counted);
-        return hasTls ? options.tls(AUTHORITY.member().in(dir, "m" + number, AUTHORITY)) : options;
+        return hasTls ? options.tls(CA.member().in(dir, "m" + number, CA)) : options;
     }
 
     private Thread counted(Runnable task) {
         Thread thread = new Thread(() -> {
-            mostRunning.accumulateAndGet(running.incrementAndGet(), Math::max);
+            peakRunning.accumulateAndGet(running.incrementAndGet(), Math::max);
             try {
                 task.run();
             } finally {
@@ -54,12 +57,12 @@ final class StrangersTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void membersJoinAndAppendWhileStrangersSayGarbageOrNothing(boolean hasTls) throws IOException {
+    void membersJoinAndAppendDespiteGarbageAndIdleConnections(boolean hasTls) throws IOException {
         try (Member member = options(hasTls, 0).start("127.0.0.1:0")) {
-            Strangers strangers =
-                    new Strangers(Address.parse(member.self().address()).port());
-            List<Socket> silent = strangers.sayNothing(SILENT);
-            CompletableFuture<Void> garbage = CompletableFuture.runAsync(() -> strangers.sayGarbage(GARBAGE_BYTES));
+            UnauthenticatedTraffic traffic =
+                    new UnauthenticatedTraffic(Address.parse(member.self().address()).port());
+            List<Socket> idle = traffic.openIdleConnections(IDLE_CONNECTIONS);
+            CompletableFuture<Void> garbage = CompletableFuture.runAsync(() -> traffic.sendGarbage(GARBAGE_BYTES));
             try (Member second =
                     options(hasTls, 1).join("127.0.0.1:0", List.of(member.self().address()))) {
                 while (!garbage.isDone()) {
@@ -68,10 +71,10 @@ final class StrangersTest {
                 garbage.join();
                 assertThat(member.roster().voters()).hasSize(2);
             }
-            for (Socket socket : silent) {
+            for (Socket socket : idle) {
                 socket.close();
             }
         }
-        assertThat(mostRunning.get()).isBetween(1, MOST_THREADS);
+        assertThat(peakRunning.get()).isBetween(1, MAX_THREADS);
     }
 }

@@ -23,10 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members whose logs have rotted on disk resume as if nothing had been, with what the others have. */
+/** Members with corrupt logs or votes repair them from their peers when they resume. */
 @Timeout(120)
 @Tag("slow")
-final class DamagedLogTest {
+final class CorruptLogTest {
     private static final int ENTRIES = 40;
 
     @TempDir
@@ -36,7 +36,7 @@ final class DamagedLogTest {
     private final List<MemberId> ids = new ArrayList<>();
     private final List<String> lines = new ArrayList<>();
 
-    /** Three members have the same log, and are closed. */
+    /** Replicates one log to three members, and closes them. */
     @BeforeEach
     void closedCluster() {
         List<Member> members = new ArrayList<>();
@@ -76,8 +76,8 @@ final class DamagedLogTest {
         }
     }
 
-    /** A bit flips in the last copy of a line that the member has stored. */
-    private void damage(int member, String line) throws IOException {
+    /** Flips a bit in the member's last stored copy of the line. */
+    private void corrupt(int member, String line) throws IOException {
         Path log = newestSegment(member);
         byte[] bytes = Files.readAllBytes(log);
         int at = new String(bytes, java.nio.charset.StandardCharsets.ISO_8859_1).lastIndexOf(line);
@@ -87,8 +87,8 @@ final class DamagedLogTest {
     }
 
     @Test
-    void whatOneHasLostItGetsFromTheOthers() throws IOException {
-        damage(2, lines.get(20));
+    void corruptEntryIsRepairedFromPeers() throws IOException {
+        corrupt(2, lines.get(20));
         try (Member first = resume(0);
                 Member second = resume(1);
                 Member third = resume(2)) {
@@ -101,9 +101,9 @@ final class DamagedLogTest {
     }
 
     @Test
-    void twoThatHaveLostDifferentEntriesHelpEachOtherWhileTheThirdIsAway() throws IOException {
-        damage(0, lines.get(10));
-        damage(1, lines.get(30));
+    void twoMembersRepairEachOtherWhileTheThirdIsDown() throws IOException {
+        corrupt(0, lines.get(10));
+        corrupt(1, lines.get(30));
         CompletableFuture<Member> other = CompletableFuture.supplyAsync(() -> resume(1));
         try (Member first = resume(0);
                 Member second = other.join()) {
@@ -114,9 +114,9 @@ final class DamagedLogTest {
         }
     }
 
-    /** The first one has the header of its only segment made anew, since the frames are there; the second gets all of it from a leader. */
+    /** The first member rebuilds its segment's header from the frames. The second gets its whole log from a leader. */
     @Test
-    void aSegmentWithoutItsHeaderAndOneThatIsMissingAreThereAgain() throws IOException {
+    void zeroedSegmentHeaderAndMissingSegmentAreRepaired() throws IOException {
         Path first = newestSegment(0);
         byte[] bytes = Files.readAllBytes(first);
         Arrays.fill(bytes, 0, 4096, (byte) 0);
@@ -134,9 +134,9 @@ final class DamagedLogTest {
         }
     }
 
-    /** The first member was let in by nobody, and all that it knew of others was in its log. */
+    /** The first member bootstrapped the cluster, so only its log held the addresses of its peers. */
     @Test
-    void whoHasLostAllThatItKnewOfOthersIsToldThem() throws IOException {
+    void seedThatLostItsLogCannotResumeButRejoinsWithItsId() throws IOException {
         Files.delete(newestSegment(0));
         CompletableFuture<Member> other = CompletableFuture.supplyAsync(() -> resume(2));
         try (Member second = resume(1);
@@ -144,7 +144,7 @@ final class DamagedLogTest {
             assertThatThrownBy(() -> resume(0))
                     .isInstanceOf(InvalidDataException.class)
                     .hasMessageContaining("the log's files are missing")
-                    .satisfies(refusal -> assertThat(refusal.getSuppressed()[0])
+                    .satisfies(rejection -> assertThat(rejection.getSuppressed()[0])
                             .hasMessageContaining("join through one of them with this data directory"));
             try (Member first = options(0).join(addresses.get(0), List.of(addresses.get(1)))) {
                 assertThat(GrowingTest.read(first, ENTRIES)).isEqualTo(lines);
@@ -155,9 +155,9 @@ final class DamagedLogTest {
         }
     }
 
-    /** Nothing that a start does without others makes it worse: what was not mounted is as good as before. */
+    /** A failed start changes no data, so a log that was only unmounted is still usable. */
     @Test
-    void logsThatWereAwayAreThereAgain() throws IOException {
+    void membersResumeOnceTheirMissingLogDirectoriesReturn() throws IOException {
         List<Path> logs = List.of(
                 Objects.requireNonNull(newestSegment(0).getParent()),
                 Objects.requireNonNull(newestSegment(1).getParent()));
@@ -183,7 +183,7 @@ final class DamagedLogTest {
     }
 
     @Test
-    void whoHasNoOthersMendsWhatNeedsNobody() throws IOException {
+    void soleMemberRepairsItsSegmentHeaderLocally() throws IOException {
         RaftOptions alone = options(9);
         String address;
         try (Member member = alone.start(":0")) {
@@ -199,11 +199,11 @@ final class DamagedLogTest {
         }
     }
 
-    /** An entry that was acknowledged is nowhere any more: nobody goes on as if it had never been. */
+    /** No copy of an acknowledged entry is left, so no member may continue without it. */
     @Test
-    void whatAllHaveLostStopsAllByName() throws IOException {
+    void entryThatIsCorruptOnAllMembersFailsEveryStart() throws IOException {
         for (int member = 0; member < 3; member++) {
-            damage(member, lines.get(20));
+            corrupt(member, lines.get(20));
         }
         List<CompletableFuture<Member>> starts = IntStream.range(0, 3)
                 .mapToObj(i -> CompletableFuture.supplyAsync(
@@ -217,20 +217,20 @@ final class DamagedLogTest {
         }
     }
 
-    /** All copies of term and vote. */
-    private void forgetVote(int member) throws IOException {
+    /** Zeroes all copies of the term and vote. */
+    private void eraseVote(int member) throws IOException {
         Files.write(dir.resolve("member" + member).resolve("groups/0000000000000000/vote"), new byte[16 << 10]);
     }
 
     @Test
-    void whoDoesNotKnowItsVoteVotesAgain() throws IOException {
-        forgetVote(2);
-        damage(1, lines.get(20)); // and gets that from the one that has lost its vote, or from the first
-        CompletableFuture<Member> forgetful = CompletableFuture.supplyAsync(() -> resume(2));
-        CompletableFuture<Member> damaged = CompletableFuture.supplyAsync(() -> resume(1));
+    void memberThatLostItsVoteRecoversAndRejoinsTheQuorum() throws IOException {
+        eraseVote(2);
+        corrupt(1, lines.get(20)); // either peer may supply this entry
+        CompletableFuture<Member> withoutVote = CompletableFuture.supplyAsync(() -> resume(2));
+        CompletableFuture<Member> withCorruptLog = CompletableFuture.supplyAsync(() -> resume(1));
         Member first = resume(0);
-        try (Member second = damaged.join();
-                Member third = forgetful.join()) {
+        try (Member second = withCorruptLog.join();
+                Member third = withoutVote.join()) {
             assertThat(third.self().id()).isEqualTo(ids.get(2));
             first.close();
             second.log().append("without the first".getBytes(UTF_8)); // so the third has voted
@@ -240,8 +240,8 @@ final class DamagedLogTest {
     }
 
     @Test
-    void whoIsStillToBeHeardIsNamed() throws IOException {
-        forgetVote(2);
+    void voteRecoveryTimeoutNamesOnlyUnresponsiveMembers() throws IOException {
+        eraseVote(2);
         try (Member second = resume(1)) {
             RaftOptions options = options(2).joinTimeout(Duration.ofMillis(700));
             assertThatThrownBy(() -> options.resume(addresses.get(2)))
@@ -254,7 +254,7 @@ final class DamagedLogTest {
     }
 
     @Test
-    void whoIsAloneNeedsNobodyForItsVote() throws IOException {
+    void soleMemberRecoversALostVoteLocally() throws IOException {
         RaftOptions alone = options(9);
         String address;
         try (Member member = alone.start(":0")) {
@@ -268,10 +268,10 @@ final class DamagedLogTest {
         }
     }
 
-    /** Who mends its log is held to what members are held to. */
+    /** A member that repairs its log must pass the same option checks as a running member. */
     @Test
-    void whoseOptionsDoNotFitIsToldSo() throws IOException {
-        damage(2, lines.get(20));
+    void repairWithMismatchedOptionsIsRejected() throws IOException {
+        corrupt(2, lines.get(20));
         try (Member first = resume(0);
                 Member second = resume(1)) {
             assertThat(GrowingTest.read(second, ENTRIES)).isEqualTo(GrowingTest.read(first, ENTRIES));
@@ -282,8 +282,8 @@ final class DamagedLogTest {
     }
 
     @Test
-    void whereNobodyElseRunsItSaysWhatIsDamagedAndWhatToDo() throws IOException {
-        damage(0, lines.get(10));
+    void repairWithoutRunningPeersReportsTheCorruptionAndTheRemedy() throws IOException {
+        corrupt(0, lines.get(10));
         assertThatThrownBy(() -> options(0).joinTimeout(Duration.ofMillis(300)).resume(addresses.get(0)))
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageContaining(".log is corrupt at offset")

@@ -19,23 +19,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What rots in a real directory while its member runs is found, and put back by the others. */
+/** A running member detects corruption in its real data directory and repairs it from a peer. */
 @Timeout(120)
-final class DamageInUseTest {
+final class CorruptionInUseTest {
     private static final List<String> LINES =
             IntStream.range(0, 500).mapToObj(i -> "line number " + i).toList();
 
     @TempDir
     Path dir;
 
-    /** Reads all that it has several times a second. */
+    /** The scrubber reads the whole log several times a second. */
     private RaftOptions options(String name) {
         return Raft.options().dataDir(dir.resolve(name)).segmentBytes(8 << 10).scrubBytesPerSecond(1 << 30);
     }
 
-    /** Where a line stands in the oldest file of the log that has it. */
-    private record Place(Path file, int at) {
-        static Place of(Path data, String line) throws IOException {
+    /** The offset of a line in the oldest segment that contains it. */
+    private record Location(Path file, int at) {
+        static Location of(Path data, String line) throws IOException {
             List<Path> logs;
             try (Stream<Path> files = Files.walk(data)) {
                 logs = files.filter(file -> file.toString().endsWith(".log"))
@@ -45,10 +45,10 @@ final class DamageInUseTest {
             for (Path log : logs) {
                 int at = new String(Files.readAllBytes(log), ISO_8859_1).indexOf(line);
                 if (at >= 0) {
-                    return new Place(log, at);
+                    return new Location(log, at);
                 }
             }
-            throw new AssertionError(line + " is nowhere");
+            throw new AssertionError(line + " is in no segment");
         }
 
         void overwrite(String with) throws IOException {
@@ -64,7 +64,7 @@ final class DamageInUseTest {
     }
 
     @Test
-    void whatRotsIsFoundByNobodyElseAndPutBack() throws IOException {
+    void scrubberDetectsACorruptEntryAndAPeerRepairsIt() throws IOException {
         try (Member first = options("first").start(":0");
                 Member second =
                         options("second").join(":0", List.of(first.self().address()))) {
@@ -72,22 +72,22 @@ final class DamageInUseTest {
                     .appendAll(LINES.stream().map(line -> line.getBytes(UTF_8)).toList());
             assertThat(GrowingTest.read(second, LINES.size())).isEqualTo(LINES);
             List<MemberEvent.Kind> seen = new ArrayList<>();
-            CompletableFuture<Void> mended = new CompletableFuture<>();
+            CompletableFuture<Void> repaired = new CompletableFuture<>();
             try (Member.Subscription events = second.onEvent(event -> {
                 if (event.kind() == MemberEvent.Kind.DAMAGED || event.kind() == MemberEvent.Kind.MENDED) {
                     seen.add(event.kind());
                 }
                 if (event.kind() == MemberEvent.Kind.MENDED) {
-                    mended.complete(null);
+                    repaired.complete(null);
                 }
             })) {
                 assertThat(events).isNotNull();
-                Place place = Place.of(dir.resolve("second"), "line number 123");
-                place.overwrite("rot!");
+                Location location = Location.of(dir.resolve("second"), "line number 123");
+                location.overwrite("bad!");
 
-                mended.join();
+                repaired.join();
 
-                assertThat(place.read(15)).isEqualTo("line number 123");
+                assertThat(location.read(15)).isEqualTo("line number 123");
                 assertThat(seen).containsExactly(MemberEvent.Kind.DAMAGED, MemberEvent.Kind.MENDED);
             }
             assertThat(GrowingTest.read(second, LINES.size())).isEqualTo(LINES);

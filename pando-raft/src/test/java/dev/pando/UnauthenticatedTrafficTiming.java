@@ -14,11 +14,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures, when run by hand with an empty folder and perhaps {@code tls}, what strangers in another process cost a cluster of
- * three in this one: how long appends take to the member that is flooded, 200 of them each second, and how much memory is in
- * use.
+ * Measures how unauthenticated traffic from a child process affects three members in this process: the latency of 200
+ * appends per second on the flooded member, and heap use. Run it manually with an empty directory and, optionally,
+ * {@code tls}.
  */
-final class StrangersTiming {
+final class UnauthenticatedTrafficTiming {
     private static final int PER_SECOND = 200;
     private static final int SECONDS = 10;
     private static final int MIB = 1 << 20;
@@ -26,32 +26,32 @@ final class StrangersTiming {
     private final List<Member> members = new ArrayList<>();
     private final ScheduledExecutorService pace = Executors.newSingleThreadScheduledExecutor();
 
-    private StrangersTiming() {}
+    private UnauthenticatedTrafficTiming() {}
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        StrangersTiming timing = new StrangersTiming();
-        timing.grow(Path.of(arguments[0]), arguments.length > 1);
+        UnauthenticatedTrafficTiming timing = new UnauthenticatedTrafficTiming();
+        timing.startCluster(Path.of(arguments[0]), arguments.length > 1);
         timing.measure("warming up");
         int port = Address.parse(timing.members.get(0).self().address()).port();
-        Process doorman = strangers("doorman");
-        int doormansPort = Integer.parseInt(doorman.inputReader().readLine());
-        for (String[] strangers : new String[][] {{"garbage", "1024"}, {"silent", "5000"}}) {
-            timing.measure("nobody");
-            timing.against(strangers[0], port, strangers[1], "");
-            timing.measure("nobody");
-            timing.against(strangers[0], doormansPort, strangers[1], ", elsewhere");
+        Process baseline = launch("baseline");
+        int baselinePort = Integer.parseInt(baseline.inputReader().readLine());
+        for (String[] traffic : new String[][] {{"garbage", "1024"}, {"silent", "5000"}}) {
+            timing.measure("no traffic");
+            timing.measureUnderTraffic(traffic[0], port, traffic[1], "");
+            timing.measure("no traffic");
+            timing.measureUnderTraffic(traffic[0], baselinePort, traffic[1], ", elsewhere");
         }
-        doorman.destroy();
+        baseline.destroy();
         timing.pace.shutdown();
         timing.members.forEach(Member::close);
     }
 
-    private void grow(Path folder, boolean hasTls) {
-        TestAuthority authority = new TestAuthority("authority");
+    private void startCluster(Path folder, boolean hasTls) {
+        TestAuthority ca = new TestAuthority("authority");
         for (int i = 0; i < 3; i++) {
             RaftOptions options = Raft.options().dataDir(folder.resolve("" + i));
             if (hasTls) {
-                options = options.tls(authority.member().in(folder, "m" + i, authority));
+                options = options.tls(ca.member().in(folder, "m" + i, ca));
             }
             members.add(
                     i == 0
@@ -61,39 +61,39 @@ final class StrangersTiming {
         }
     }
 
-    /** @param port the flooded member's, or that of somebody else on this machine, who just closes: which costs something, too */
-    private void against(String what, int port, String amount, String where) throws IOException, InterruptedException {
-        Process strangers = strangers(what, "" + port, amount);
+    /** @param port the flooded member's port, or the baseline server's, which shows the cost of the traffic itself */
+    private void measureUnderTraffic(String what, int port, String amount, String where) throws IOException, InterruptedException {
+        Process traffic = launch(what, "" + port, amount);
         try {
-            measure("nobody yet");
-            strangers.getOutputStream().write('\n');
-            strangers.getOutputStream().flush();
+            measure("no traffic yet");
+            traffic.getOutputStream().write('\n');
+            traffic.getOutputStream().flush();
             measure(amount + (what.equals("garbage") ? " MiB of garbage" : " silent connections") + where);
         } finally {
-            strangers.getOutputStream().close();
-            if (!strangers.waitFor(60, TimeUnit.SECONDS)) {
-                strangers.destroyForcibly();
+            traffic.getOutputStream().close();
+            if (!traffic.waitFor(60, TimeUnit.SECONDS)) {
+                traffic.destroyForcibly();
             }
         }
     }
 
-    private static Process strangers(String... arguments) throws IOException {
+    private static Process launch(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx64m",
                 "-cp",
                 System.getProperty("java.class.path"),
-                Strangers.class.getName()));
+                UnauthenticatedTraffic.class.getName()));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
     }
 
-    private void measure(String meanwhile) throws InterruptedException {
+    private void measure(String label) throws InterruptedException {
         int count = PER_SECOND * SECONDS;
         long[] nanos = new long[count];
-        CountDownLatch answered = new CountDownLatch(count);
+        CountDownLatch completed = new CountDownLatch(count);
         long start = System.nanoTime();
         for (int i = 0; i < count; i++) {
             int number = i;
@@ -105,20 +105,20 @@ final class StrangersTiming {
                                 .appendAsync(new byte[256])
                                 .whenComplete((where, failure) -> {
                                     nanos[number] = failure == null ? System.nanoTime() - due : Long.MAX_VALUE;
-                                    answered.countDown();
+                                    completed.countDown();
                                 });
                     },
                     due - System.nanoTime(),
                     TimeUnit.NANOSECONDS);
         }
         boolean isOver =
-                answered.await(2, TimeUnit.SECONDS); // one collection is too short to show in the 99th percentile
+                completed.await(2, TimeUnit.SECONDS); // one collection is too short to show in the 99th percentile
         long bytes = usedAfterCollection();
-        answered.await();
+        completed.await();
         Arrays.sort(nanos);
         System.out.printf(
                 "%-40s p50 %6d us  p99 %6d us  max %7d us  heap in use %4d MiB%n",
-                meanwhile,
+                label,
                 nanos[count / 2] / 1_000,
                 nanos[count * 99 / 100] / 1_000,
                 nanos[count - 1] / 1_000,
