@@ -25,12 +25,12 @@ final class AppendCommandTest {
         assertThat(cli.run("append", "--via", "h:1", file.toString())).isZero();
 
         assertThat(cluster.payloads()).containsExactly("one", "", "three\r", "four");
-        assertThat(cli.out()).isEqualTo("7\n"); // behind config, noop and session
+        assertThat(cli.out()).isEqualTo("7\n"); // after the config, noop and session entries
         assertThat(cli.err()).isEmpty();
     }
 
     @Test
-    void aDashOrNothingIsStandardInput() {
+    void dashOrNoFileArgumentReadsStandardInput() {
         assertThat(cli.in("a\nb\n".getBytes(UTF_8)).run("append", "--via", "h:1", "-"))
                 .isZero();
         assertThat(cli.in("c\n".getBytes(UTF_8)).run("append", "--via", "h:1")).isZero();
@@ -47,7 +47,7 @@ final class AppendCommandTest {
     }
 
     @Test
-    void aLineThatTheClusterRefusesIsNamedAndWhatIsAppendedIsSaid() {
+    void rejectedLineIsReportedWithTheNumberOfLinesAppended() {
         cluster.largestPayload = 5;
 
         assertThat(cli.in("a\nb\n123456\nc\n".getBytes(UTF_8)).run("append", "--via", "h:1"))
@@ -62,7 +62,7 @@ final class AppendCommandTest {
     }
 
     @Test
-    void aLineAboveWhatAnyEntryMayHaveIsFoundWithoutReadingItAll() {
+    void lineAboveTheMaximumEntrySizeStopsTheAppend() {
         byte[] input = new byte[(64 << 20) + 10];
         input[0] = 'a';
         input[1] = '\n';
@@ -78,7 +78,7 @@ final class AppendCommandTest {
     }
 
     @Test
-    void aFileThatDoesNotExistIsNamedBeforeAnythingIsConnected() {
+    void missingFileIsReportedBeforeConnecting() {
         assertThat(cli.run("append", "--via", "h:1", folder.resolve("none").toString()))
                 .isEqualTo(1);
 
@@ -89,15 +89,15 @@ final class AppendCommandTest {
     }
 
     @Test
-    void aDirectoryIsNoFile() {
+    void directoryIsRejectedAsInput() {
         assertThat(cli.run("append", "--via", "h:1", folder.toString())).isEqualTo(1);
 
         assertThat(cli.err()).contains("is a directory");
     }
 
     @Test
-    void whereNobodyAnswersTheExitCodeSaysSo() {
-        cluster.refusal = new NoLeaderException("None of h:1 and h:2 answered;\n try others.");
+    void unreachableClusterExitsWithCode4() {
+        cluster.connectFailure = new NoLeaderException("None of h:1 and h:2 answered;\n try others.");
 
         assertThat(cli.run("append", "--via", "h:1,h:2", "--timeout", "250ms")).isEqualTo(4);
 

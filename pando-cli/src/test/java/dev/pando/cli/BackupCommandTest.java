@@ -20,7 +20,7 @@ final class BackupCommandTest {
     }
 
     @Test
-    void theFileIsThereAndNothingElse() throws Exception {
+    void writesTheBackupAndLeavesNoPartialFile() throws Exception {
         long last = cluster.log().size();
         assertThat(cli.run("backup", "--via", "a:1", file())).isZero();
         assertThat(cli.out())
@@ -44,7 +44,7 @@ final class BackupCommandTest {
     }
 
     @Test
-    void whatIsThereIsNotOverwritten() throws Exception {
+    void existingFileIsNotOverwritten() throws Exception {
         Files.writeString(dir.resolve("b"), "mine");
         assertThat(cli.run("backup", "--via", "a:1", file())).isEqualTo(1);
         assertThat(cli.err())
@@ -53,8 +53,8 @@ final class BackupCommandTest {
     }
 
     @Test
-    void whatCouldNotBeWrittenIsNoBackup() {
-        cluster.brokenBackup = new IOException("no room");
+    void failedWriteIsReportedAndLeavesNoFile() {
+        cluster.backupFailure = new IOException("no room");
         assertThat(cli.run("backup", "--via", "a:1", file())).isEqualTo(1);
         assertThat(cli.err()).isEqualTo("pando backup: The backup could not be written to " + file() + ": no room\n");
         assertThat(dir).isEmptyDirectory();
@@ -93,7 +93,7 @@ final class BackupCommandTest {
     }
 
     @Test
-    void aMemberIsStartedFromIt() {
+    void startRestoresFromABackup() {
         assertThat(cli.run(
                         "start", "--listen", ":0", "--data", dir.toString(), "--restore", file(), "--exit-with-stdin"))
                 .isZero();

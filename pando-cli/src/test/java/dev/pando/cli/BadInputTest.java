@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What people and strangers get wrong: each is told so in a line, and harms no member that runs. */
+/** Invalid arguments fail with a one-line error. Neither they nor malformed traffic harm a running member. */
 @Timeout(120)
 @SuppressWarnings("AddressSelection") // loopback has one address
 @Tag("slow")
@@ -56,27 +56,27 @@ final class BadInputTest {
     }
 
     @Test
-    void aPortInUse() {
+    void startFailsIfThePortIsInUse() {
         assertThat(start("other", seed.address())).isEqualTo(1);
-        assertSaid(seed.address());
+        assertErrorLine(seed.address());
     }
 
     @Test
-    void aDataDirectoryInUse() {
+    void startFailsIfTheDataDirectoryIsInUse() {
         assertThat(start("seed", "127.0.0.1:0")).isEqualTo(1);
-        assertSaid(folder.resolve("seed").toString());
+        assertErrorLine(folder.resolve("seed").toString());
     }
 
     @Test
-    void aDataDirectoryThatIsAFile() throws IOException {
+    void startFailsIfTheDataDirectoryIsAFile() throws IOException {
         Files.writeString(folder.resolve("file"), "not a directory");
 
         assertThat(start("file", "127.0.0.1:0")).isEqualTo(1);
-        assertSaid(folder.resolve("file").toString());
+        assertErrorLine(folder.resolve("file").toString());
     }
 
     @Test
-    void aDataDirectoryWithSomethingElseInIt() throws IOException {
+    void startFailsIfTheDataFilesAreCorrupt() throws IOException {
         Path data = Files.createDirectories(folder.resolve("damaged"));
         try (var files = Files.walk(folder.resolve("seed"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -87,11 +87,11 @@ final class BadInputTest {
         }
 
         assertThat(start("damaged", "127.0.0.1:0")).isNotZero();
-        assertSaid("damaged");
+        assertErrorLine("damaged");
     }
 
     @Test
-    void resumingAnEmptyDirectory() {
+    void resumeFailsWithoutData() {
         assertThat(cli.run(
                         "resume",
                         "--listen",
@@ -99,96 +99,96 @@ final class BadInputTest {
                         "--data",
                         folder.resolve("none").toString()))
                 .isEqualTo(1);
-        assertSaid(folder.resolve("none").toString());
+        assertErrorLine(folder.resolve("none").toString());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0:0", "[::]:0"})
-    void aPublicAddressWithoutSayingThatItIsInsecure(String address) {
+    void publicAddressWithoutTlsRequiresTheInsecureFlag(String address) {
         assertThat(start("public", address)).isEqualTo(1);
-        assertSaid("insecure");
+        assertErrorLine("insecure");
     }
 
     @Test
-    void tlsThatIsHalfSaidOrContradictedOrNotThere() {
+    void incompleteOrConflictingTlsFlagsAndMissingFilesAreRejected() {
         String none = folder.resolve("none.pem").toString();
         assertThat(cli.run("status", "--via", "127.0.0.1:1", "--tls-cert", none))
                 .isEqualTo(2);
-        assertSaid("--tls-cert, --tls-key and --tls-ca must be given together");
+        assertErrorLine("--tls-cert, --tls-key and --tls-ca must be given together");
 
         String[] files = {"--tls-cert", none, "--tls-key", none, "--tls-ca", none};
-        assertThat(cli.run(and(files, "status", "--via", "127.0.0.1:1"))).isEqualTo(2);
-        assertSaid(none + " does not exist");
+        assertThat(cli.run(withFlags(files, "status", "--via", "127.0.0.1:1"))).isEqualTo(2);
+        assertErrorLine(none + " does not exist");
 
         String data = folder.resolve("tls").toString();
-        assertThat(cli.run(and(files, "start", "--listen", ":0", "--data", data, "--insecure")))
+        assertThat(cli.run(withFlags(files, "start", "--listen", ":0", "--data", data, "--insecure")))
                 .isEqualTo(2);
-        assertSaid("insecure() (--insecure) disables TLS");
-        assertThat(cli.run(and(files, "start", "--listen", ":0", "--data", data)))
+        assertErrorLine("insecure() (--insecure) disables TLS");
+        assertThat(cli.run(withFlags(files, "start", "--listen", ":0", "--data", data)))
                 .isEqualTo(1);
-        assertSaid(none + " does not exist");
+        assertErrorLine(none + " does not exist");
     }
 
-    private static String[] and(String[] files, String... command) {
+    private static String[] withFlags(String[] files, String... command) {
         return Stream.concat(Stream.of(command), Stream.of(files)).toArray(String[]::new);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"nowhere", "127.0.0.1", "127.0.0.1:x", "127.0.0.1:70000", ":", "no-such-host.invalid:1"})
-    void anAddressToListenOnThatIsNone(String address) {
+    void invalidListenAddressIsRejected(String address) {
         assertThat(start("unlistenable", address)).isIn(1, 2);
-        assertSaid(address.replace(".invalid:1", ".invalid"));
+        assertErrorLine(address.replace(".invalid:1", ".invalid"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"nowhere", "127.0.0.1", "127.0.0.1:x", "127.0.0.1:70000", "no-such-host.invalid:1"})
-    void anAddressOfAMemberThatIsNone(String address) {
+    void invalidViaAddressIsRejected(String address) {
         assertThat(cli.run("status", "--via", address, "--timeout", "500ms")).isIn(1, 2, 4);
-        assertSaid(address.replace(".invalid:1", ".invalid"));
+        assertErrorLine(address.replace(".invalid:1", ".invalid"));
     }
 
     @Test
-    void anAddressThatIsNobodys() throws IOException {
-        String nobody = "127.0.0.1:" + freePort();
+    void viaAddressWithoutAListenerExitsWithCode4() throws IOException {
+        String unusedAddress = "127.0.0.1:" + freePort();
 
-        assertThat(cli.run("status", "--via", nobody, "--timeout", "500ms")).isEqualTo(4);
-        assertSaid(nobody);
-        assertThat(cli.in("x".getBytes(UTF_8)).run("append", "--via", nobody, "--timeout", "500ms"))
+        assertThat(cli.run("status", "--via", unusedAddress, "--timeout", "500ms")).isEqualTo(4);
+        assertErrorLine(unusedAddress);
+        assertThat(cli.in("x".getBytes(UTF_8)).run("append", "--via", unusedAddress, "--timeout", "500ms"))
                 .isEqualTo(4);
-        assertSaid(nobody);
+        assertErrorLine(unusedAddress);
     }
 
     @Test
-    void oneAddressThatWorksIsEnough() throws IOException {
+    void oneReachableViaAddressIsEnough() throws IOException {
         String both = "127.0.0.1:" + freePort() + "," + seed.address();
 
         assertThat(cli.run("status", "--via", both)).as(cli.err()).isZero();
     }
 
     @Test
-    void anAddressOfAnHttpServer() throws IOException {
+    void viaAddressOfAnHttpServerExitsWithCode4() throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.start();
         try {
             String address = "127.0.0.1:" + server.getAddress().getPort();
             assertThat(cli.run("status", "--via", address, "--timeout", "1s")).isEqualTo(4);
-            assertSaid(address);
+            assertErrorLine(address);
         } finally {
             server.stop(0);
         }
     }
 
     @Test
-    void anAddressWhereNothingIsEverSaid() throws IOException {
-        try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-            String address = "127.0.0.1:" + silent.getLocalPort();
+    void unresponsiveViaAddressExitsWithCode4() throws IOException {
+        try (ServerSocket unresponsive = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            String address = "127.0.0.1:" + unresponsive.getLocalPort();
             assertThat(cli.run("status", "--via", address, "--timeout", "1s")).isEqualTo(4);
-            assertSaid(address);
+            assertErrorLine(address);
         }
     }
 
     @Test
-    void aDataDirectoryOfAnotherCluster() throws Exception {
+    void joinFailsWithTheDataOfAnotherCluster() throws Exception {
         try (MemberInProcess other = MemberInProcess.run("start", folder.resolve("other"))) {
             assertThat(other.cluster()).isNotEqualTo(seed.cluster());
         }
@@ -204,11 +204,11 @@ final class BadInputTest {
                         "200ms",
                         "--exit-with-stdin"))
                 .isNotZero();
-        assertSaid("cluster");
+        assertErrorLine("cluster");
     }
 
     @Test
-    void joiningWithAnEntryBoundThatTheClusterDoesNotHave() {
+    void joinFailsWithADifferentMaximumEntrySize() {
         assertThat(cli.run(
                         "join",
                         "--listen",
@@ -223,44 +223,44 @@ final class BadInputTest {
                         "2MiB",
                         "--exit-with-stdin"))
                 .isNotZero();
-        assertSaid("maxEntry", "max-entry", "entry");
+        assertErrorLine("maxEntry", "max-entry", "entry");
     }
 
     @Test
-    void anEntryAboveTheBound() {
+    void appendStopsAtAnOversizedEntry() {
         String tooLong = "x".repeat((1 << 20) + 1);
         String justRight = "y".repeat(1 << 20);
 
         assertThat(cli.in(("a\n" + justRight + "\n" + tooLong + "\nb\n").getBytes(UTF_8))
                         .run("append", "--via", seed.address()))
                 .isEqualTo(1);
-        assertSaid("line 3 exceeds the maximum entry size of 1,048,576 bytes, the 2 before it were appended");
+        assertErrorLine("line 3 exceeds the maximum entry size of 1,048,576 bytes, the 2 before it were appended");
         assertThat(cli.run("tail", "--via", seed.address())).isZero();
         assertThat(cli.out()).startsWith("a\n" + justRight + "\n").doesNotContain(tooLong);
     }
 
     @Test
-    void anHttpRequestToThePort() throws IOException {
-        assertThat(refused("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(UTF_8)))
+    void memberClosesAConnectionThatSendsHttp() throws IOException {
+        assertThat(isDisconnectedAfter("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(UTF_8)))
                 .isTrue();
     }
 
     @Test
-    void garbageToThePort() throws IOException {
+    void memberClosesAConnectionThatSendsRandomBytes() throws IOException {
         byte[] garbage = new byte[1 << 20];
         new Random(1).nextBytes(garbage);
-        assertThat(refused(garbage)).isTrue();
+        assertThat(isDisconnectedAfter(garbage)).isTrue();
     }
 
     @Test
-    void anEndlessFrameToThePort() throws IOException {
+    void memberClosesAConnectionThatSendsAnEndlessFrame() throws IOException {
         byte[] frame = new byte[16 << 20];
         java.util.Arrays.fill(frame, (byte) 0x7f);
-        assertThat(refused(frame)).isTrue();
+        assertThat(isDisconnectedAfter(frame)).isTrue();
     }
 
-    /** Sends bytes to the member's port, and says whether it ended the connection. */
-    private boolean refused(byte[] bytes) throws IOException {
+    /** Sends bytes to the member's port, and returns whether the member closed the connection. */
+    private boolean isDisconnectedAfter(byte[] bytes) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), seed.port())) {
             socket.setSoTimeout(30_000);
             try {
@@ -269,12 +269,12 @@ final class BadInputTest {
                 out.flush();
                 InputStream in = socket.getInputStream();
                 while (in.read() >= 0) {
-                    // whatever it says before it hangs up
+                    // Discard any response.
                 }
             } catch (java.net.SocketTimeoutException e) {
                 return false;
             } catch (IOException e) {
-                return true; // reset: it hung up while more was coming
+                return true; // reset: the member closed the connection with input unread
             }
             return true;
         }
@@ -285,8 +285,8 @@ final class BadInputTest {
                 "start", "--listen", listen, "--data", folder.resolve(data).toString(), "--exit-with-stdin");
     }
 
-    /** One line on standard error with at least one of these, nothing on standard output. */
-    private void assertSaid(String... anyOf) {
+    /** Asserts that standard output is empty, and that standard error is one line with any of the given texts. */
+    private void assertErrorLine(String... anyOf) {
         assertThat(cli.out()).isEmpty();
         assertThat(cli.err()).hasLineCount(1).startsWith("pando ").containsAnyOf(anyOf);
     }

@@ -32,7 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The commands on real data of a {@link FileStateMachine}, whose checkpoint holds "first" and whose log holds "second". */
+/**
+ * Runs the commands on the data of a {@link FileStateMachine}, with "first" in its checkpoint and "second" in its log.
+ */
 @Tag("slow")
 @Timeout(120)
 final class CheckpointFilesTest {
@@ -165,7 +167,7 @@ final class CheckpointFilesTest {
 
     @ParameterizedTest
     @EnumSource
-    void damagedFileIsNamedAndNeitherRepairedNorRecovered(Damage damage) throws IOException {
+    void corruptFileIsNamedAndNeitherRepairedNorRecovered(Damage damage) throws IOException {
         startMember().close();
         damage.applyTo(checkpointFile());
 

@@ -46,14 +46,14 @@ public final class Cli {
         return this;
     }
 
-    /** Runs a command and gives its exit code back. */
+    /** Runs a command and returns its exit code. */
     public int run(String... args) {
         out.reset();
         err.reset();
         return Main.execute(environment(), args);
     }
 
-    /** What its commands have around them. */
+    /** Returns the context in which commands run. */
     public CliContext environment() {
         PrintStream plain = new PrintStream(out, false, UTF_8);
         return new CliContext(

@@ -71,8 +71,8 @@ final class FakeClient implements PandoClient {
         if (cluster.lostBackups-- > 0) {
             throw new NotDoneException("The member was lost.");
         }
-        if (cluster.brokenBackup != null) {
-            throw cluster.brokenBackup;
+        if (cluster.backupFailure != null) {
+            throw cluster.backupFailure;
         }
         return new Backup(cluster.status().cluster(), cluster.log().size(), 1, 8);
     }

@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A log in memory that commits at once, behind the library's interfaces. May be used by any thread. */
+/** An in-memory log that commits immediately, behind the library's interfaces. Any thread may use it. */
 public final class FakeCluster implements PandoFacade {
     static final ClusterId CLUSTER = new ClusterId(0xc1, 0xc2);
     static final MemberId MEMBER = new MemberId(0x1a2b3c4d_00000000L, 1);
@@ -44,33 +44,33 @@ public final class FakeCluster implements PandoFacade {
     int announcedMaxEntryBytes = 64 << 20;
     int left;
 
-    /** Those who were told to leave by others, and those who were handed leadership. */
+    /** The members that clients have removed. */
     final List<MemberId> removed = new ArrayList<>();
 
     final List<MemberId> transferred = new ArrayList<>();
     final List<Reconfiguration> reconfigurations = new ArrayList<>();
 
-    /** Why nobody can be connected to. */
-    public @Nullable RuntimeException refusal;
+    /** If set, connecting and recovering throw this exception. */
+    public @Nullable RuntimeException connectFailure;
 
-    /** Where a backup breaks off; null if it is made. */
-    @Nullable IOException brokenBackup;
+    /** If set, a backup throws this exception after writing its bytes. */
+    @Nullable IOException backupFailure;
 
     /** How many more backups lose their member. */
     int lostBackups;
 
-    /** Why neither membership nor leadership changes. */
+    /** If set, membership changes and leadership transfers throw this exception. */
     @Nullable RuntimeException failure;
 
-    /** A third member, where one is needed. */
+    /** An optional third member. */
     @Nullable MemberId third;
 
     @Nullable MachinesStatus machines;
 
-    /** What its status says of appends. */
+    /** The append count in the status. */
     long appends;
 
-    /** Runs each time that it is asked for its status. */
+    /** Runs on each status request. */
     Runnable onStatus = () -> {};
 
     String thirdRole = "learner";
@@ -89,7 +89,7 @@ public final class FakeCluster implements PandoFacade {
         add(Proposal.noop());
     }
 
-    /** Puts an entry at the end of the log. */
+    /** Appends an entry to the log. */
     public synchronized Entry add(Proposal proposal) {
         Entry entry = new Entry(LogEntry.encode(0, log.size() + 1L, TERM, log.size(), proposal));
         log.add(entry);
@@ -97,7 +97,7 @@ public final class FakeCluster implements PandoFacade {
         return entry;
     }
 
-    /** Opens a session, as an entry. */
+    /** Appends a session entry and returns the session id. */
     public synchronized long openSession() {
         sessions++;
         add(new Proposal(EntryKind.SESSION, sessions, 0, 0, new byte[0]));
@@ -184,7 +184,7 @@ public final class FakeCluster implements PandoFacade {
         return member.equals(leader) ? "leader" : "voter";
     }
 
-    /** Waits for an entry; null if it is not there within the time. */
+    /** Waits for an entry. Returns null on timeout. */
     synchronized @Nullable Entry await(long index, Duration limit) throws InterruptedException {
         long untilNs = System.nanoTime() + limit.toNanos();
         while (log.size() < index) {
@@ -224,8 +224,8 @@ public final class FakeCluster implements PandoFacade {
     @Override
     public PandoClient connect(List<String> via, Duration timeout, @Nullable TlsOptions tls) {
         calls.add("connect " + via + " for " + timeout);
-        if (refusal != null) {
-            throw refusal;
+        if (connectFailure != null) {
+            throw connectFailure;
         }
         return new FakeClient(this);
     }
@@ -239,8 +239,8 @@ public final class FakeCluster implements PandoFacade {
     @Override
     public Recovery recovery(Path data) {
         calls.add("recover " + data);
-        if (refusal != null) {
-            throw refusal;
+        if (connectFailure != null) {
+            throw connectFailure;
         }
         return new Recovery() {
             @Override

@@ -45,7 +45,7 @@ final class FakeMember implements Member {
         return new Roster(1, List.of(self()), List.of());
     }
 
-    /** It has synced seven times, and does nothing else. */
+    /** Returns a log that reports seven syncs and supports no other method. */
     @Override
     public Log log() {
         return (Log) Proxy.newProxyInstance(

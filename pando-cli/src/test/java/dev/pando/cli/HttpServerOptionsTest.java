@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that the program runs, over HTTP. */
+/** The HTTP flags of the commands that run a member. */
 @Timeout(120)
 final class HttpServerOptionsTest {
     private static final String TOKEN = "0123456789abcdef";
@@ -34,7 +34,7 @@ final class HttpServerOptionsTest {
     private Path folder;
 
     @Test
-    void aMemberWithAMapServesItToWhoHasTheToken() throws Exception {
+    void mapIsServedOnlyWithTheCorrectToken() throws Exception {
         Path token = Files.writeString(folder.resolve("token"), TOKEN + "\n");
         try (MemberInProcess seed = MemberInProcess.run(
                 "start", folder.resolve("1"), "--map", "m", "--http", ":0", "--http-token-file", token.toString())) {
@@ -84,9 +84,9 @@ final class HttpServerOptionsTest {
         assertThat(cluster.calls).isEmpty();
     }
 
-    /** With the same files as the member itself. */
+    /** The HTTP server uses the member's TLS files. */
     @Test
-    void aMemberThatSpeaksTlsDoesSoOverHttpToo() throws Exception {
+    void memberWithTlsServesHttps() throws Exception {
         TlsOptions files = LoopbackCertificates.in(folder);
         List<String> arguments = new ArrayList<>(List.of("--http", ":0"));
         arguments.addAll(TlsFileOptions.asArguments(files));
@@ -94,20 +94,20 @@ final class HttpServerOptionsTest {
                 MemberInProcess.run("start", folder.resolve("1"), arguments.toArray(String[]::new))) {
             assertThat(seed.http()).startsWith("https://");
             assertThatThrownBy(() -> send(seed, "GET", "status", "", ""))
-                    .as("whom nobody has told of the authority")
+                    .as("a client that does not trust the CA")
                     .isInstanceOf(SSLException.class);
         }
     }
 
     @Test
-    void whatAMemberMeasuresIsThereForPrometheus() throws Exception {
+    void metricsAreServedInPrometheusFormat() throws Exception {
         try (MemberInProcess seed = MemberInProcess.run("start", folder.resolve("1"), "--http", ":0")) {
             assertThat(send(seed, "GET", "metrics", "", "").body().lines())
                     .anyMatch(line -> line.startsWith("pando_leading{") && line.endsWith(" 1.0"));
         }
     }
 
-    /** The one that is asked stops, and still answers. */
+    /** The member responds to the request before it stops. */
     @Test
     void aMemberLeavesWhenItIsRemovedThroughItself() throws Exception {
         try (MemberInProcess seed = MemberInProcess.run("start", folder.resolve("1"));
@@ -123,7 +123,7 @@ final class HttpServerOptionsTest {
     }
 
     @Test
-    void mistakesAreFoundBeforeTheMemberStarts() {
+    void invalidTokenFlagsFailBeforeTheMemberStarts() {
         FakeCluster cluster = new FakeCluster();
         Cli cli = new Cli(cluster);
 

@@ -17,7 +17,7 @@ final class LeaveCommandTest {
     }
 
     @Test
-    void twoAddressesAreRefusedSinceEitherMightLeave() {
+    void twoAddressesAreRejectedAsAmbiguous() {
         assertThat(cli.run("leave", "--via", "h:1,h:2")).isEqualTo(2);
 
         assertThat(cluster.left).isZero();

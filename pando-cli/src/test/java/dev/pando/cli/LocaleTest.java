@@ -18,7 +18,9 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Non-ASCII paths in a JVM whose locale cannot represent them. The shell builds the names, whatever this JVM's locale. */
+/**
+ * Non-ASCII paths in a JVM whose locale cannot represent them. The shell builds the names, whatever this JVM's locale.
+ */
 @EnabledOnOs(OS.LINUX)
 @Timeout(120)
 @Tag("slow")
@@ -53,7 +55,7 @@ final class LocaleTest {
         return output.lines().filter(line -> line.startsWith("pando ")).toList();
     }
 
-    private void assertAllRefused(List<String> output) throws IOException {
+    private void assertAllRejected(List<String> output) throws IOException {
         assertThat(output).hasSize(10).allSatisfy(line -> assertThat(line).contains(CAUSE, "LC_ALL=C.UTF-8"));
         try (Stream<Path> created = Files.list(root)) {
             assertThat(created).isEmpty();
@@ -61,13 +63,13 @@ final class LocaleTest {
     }
 
     @Test
-    void aNonAsciiPathIsRefusedInTheCLocale() throws Exception {
-        assertAllRefused(attemptsIn(UTF_8_NAME, "C"));
+    void aNonAsciiPathIsRejectedInTheCLocale() throws Exception {
+        assertAllRejected(attemptsIn(UTF_8_NAME, "C"));
     }
 
     @Test
-    void aPathThatIsNotUtf8IsRefusedInAUtf8Locale() throws Exception {
-        assertAllRefused(attemptsIn(LATIN_1_NAME, "C.UTF-8"));
+    void aPathThatIsNotUtf8IsRejectedInAUtf8Locale() throws Exception {
+        assertAllRejected(attemptsIn(LATIN_1_NAME, "C.UTF-8"));
     }
 
     /** Uses relative paths, and the absolute path in its argument, through the CLI and the library. */

@@ -110,7 +110,7 @@ final class MainTest {
     }
 
     @Test
-    void theVersionSaysWhatAReportOfAFaultNeeds() {
+    void versionCommandPrintsCommitJavaVersionAndFormats() {
         assertThat(cli.run("version")).isZero();
         assertThat(cli.out().lines().map(line -> line.replaceAll(" .*", "")))
                 .containsExactly("pando", "commit", "Java", "formats");
@@ -128,7 +128,7 @@ final class MainTest {
 
     @ParameterizedTest
     @CsvSource({"strat, start", "help strat, start", "stats --via h:1, status", "tail --via h:1 --folow, --follow"})
-    void whoMistypesIsToldWhatIsSpeltLikeIt(String arguments, String meant) {
+    void mistypedCommandOrOptionGetsASuggestion(String arguments, String meant) {
         assertThat(cli.run(arguments.split(" "))).isEqualTo(2);
 
         assertThat(cli.err()).hasLineCount(1).contains(". Did you mean `", meant + "`");
@@ -183,7 +183,7 @@ final class MainTest {
                 "demo --election-timeout 1ms",
                 "demo --max-entry 1GiB",
             })
-    void wrongUsageIsSaidInOneLineThatNamesTheHelp(String arguments) {
+    void usageErrorIsOneLineThatPointsToTheHelp(String arguments) {
         assertThat(cli.run(Stream.of(arguments.split(" "))
                         .filter(a -> !a.isEmpty())
                         .toArray(String[]::new)))

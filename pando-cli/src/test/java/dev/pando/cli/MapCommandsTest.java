@@ -30,7 +30,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs {@code get}, {@code put}, {@code delete} and {@code list} against one real member. Each test has its own keys. */
+/**
+ * Runs {@code get}, {@code put}, {@code delete} and {@code list} against one real member. Each test has its own keys.
+ */
 @Timeout(120)
 @SuppressWarnings("NullAway.Init")
 final class MapCommandsTest {
@@ -78,7 +80,7 @@ final class MapCommandsTest {
     }
 
     @Test
-    void putsGetsAndDeletesWithoutBeingToldTheMapsName() {
+    void putGetAndDeleteNeedNoMapName() {
         assertThat(output("put", "colour", "dark grün")).isEqualTo(version("colour") + "\n");
         for (String consistency : List.of("linearizable", "lease", "local")) {
             assertThat(output("get", "colour", "--consistency", consistency)).isEqualTo("dark grün\n");

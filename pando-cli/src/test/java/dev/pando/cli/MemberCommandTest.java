@@ -32,7 +32,7 @@ final class MemberCommandTest {
     private final Cli cli = new Cli(cluster);
 
     @Test
-    void aMemberSaysThatItRunsAndEndsWithStandardInput() {
+    void memberReportsItsStartAndClosesAtTheEndOfStandardInput() {
         assertThat(cli.run("start", "--listen", ":10240", "--data", "/d/1", "--exit-with-stdin"))
                 .isZero();
 
@@ -73,7 +73,7 @@ final class MemberCommandTest {
     }
 
     @Test
-    void jsonSaysTheSame() {
+    void jsonReportsUpAndClosedEvents() {
         assertThat(cli.run("resume", "--listen", ":1", "--data", "/d/1", "--json", "--exit-with-stdin"))
                 .isZero();
 
@@ -84,7 +84,7 @@ final class MemberCommandTest {
     }
 
     @Test
-    void eachLineOfStandardInputIsAnsweredByWhatTheProcessHasUsed() {
+    void eachLineOfStandardInputTriggersAResourceUsageEvent() {
         cluster.opener = this::openedWith;
         cli.in("\nand now?\n".getBytes(UTF_8));
         assertThat(cli.run("start", "--listen", ":1", "--data", "/d/1", "--json", "--exit-with-stdin"))
@@ -100,7 +100,7 @@ final class MemberCommandTest {
     }
 
     @Test
-    void aJoinerGivesAllAddressesOn() {
+    void joinPassesAllViaAddressesToTheLibrary() {
         assertThat(cli.run("join", "--listen", ":1", "--data", "/d", "--via", "a:1,b:2", "--exit-with-stdin"))
                 .isZero();
 
@@ -115,7 +115,7 @@ final class MemberCommandTest {
     }
 
     @Test
-    void aReplicaJoinsAsOne() {
+    void replicaFlagJoinsAsAReadReplica() {
         cluster.opener = this::openedWith;
         assertThat(cli.run("join", "--listen", ":1", "--data", "/d", "--via", "a:1", "--replica", "--exit-with-stdin"))
                 .isZero();
@@ -125,7 +125,7 @@ final class MemberCommandTest {
     }
 
     @Test
-    void aMapAndWhatItsLogMayTakeAreGivenOn() {
+    void mapStorageAndLimitFlagsReachTheLibrary() {
         cluster.opener = this::openedWith;
         String[] args = {
             "start",
@@ -180,7 +180,7 @@ final class MemberCommandTest {
                 "--segment 1KiB       | The segment size must be 8 KiB to 1 GiB, but was 1024 bytes",
                 "--snapshot-rate 1KiB | The snapshot transfer rate must be at least 256 KiB/s"
             })
-    void whatTheLibraryRefusesIsWrongUsage(String option, String message) {
+    void invalidMemberOptionIsAUsageError(String option, String message) {
         List<String> arguments = new ArrayList<>(List.of("start", "--listen", ":1", "--data", "/d"));
         arguments.addAll(List.of(option.split(" ")));
 
@@ -190,7 +190,7 @@ final class MemberCommandTest {
     }
 
     @Test
-    void aReplacementNamesTheOneThatIsLost(@TempDir Path dir) throws IOException {
+    void replaceLooksUpTheLostMemberAndToleratesAFailedLookupOnRestart(@TempDir Path dir) throws IOException {
         cluster.opener = this::openedWith;
         String[] args = {
             "replace", "5e6f", "--listen", ":1", "--data", dir.toString(), "--via", "a:1,b:2", "--exit-with-stdin"
@@ -202,15 +202,15 @@ final class MemberCommandTest {
         Files.writeString(dir.resolve("identity"), "that knows whom it replaces");
         assertThat(cli.run(args)).isZero();
         assertThat(given.get(1).replaces()).isEqualTo(FakeCluster.OTHER);
-        args[1] = "abcd"; // who is gone by now
+        args[1] = "abcd"; // a member that was already removed
         assertThat(cli.run(args)).isZero();
-        cluster.refusal = new NoLeaderException("Nobody answers.");
+        cluster.connectFailure = new NoLeaderException("No response.");
         assertThat(cli.run(args)).isZero();
         assertThat(given.subList(2, 4)).allMatch(options -> options.replaces() == null);
     }
 
     @Test
-    void nobodyIsReplacedThatIsNotThere(@TempDir Path dir) {
+    void replacingAnUnknownMemberIsAUsageError(@TempDir Path dir) {
         assertThat(cli.run("replace", "abcd", "--listen", ":1", "--data", dir.toString(), "--via", "a:1"))
                 .isEqualTo(2);
         assertThat(cluster.calls).containsExactly("connect [a:1] for PT10S");
@@ -243,7 +243,7 @@ final class MemberCommandTest {
     }
 
     @Test
-    void aMemberThatAClientToldToLeaveSaysSo() {
+    void memberThatLeftReportsThatItCannotBeResumed() {
         cluster.opener = options -> {
             FakeMember member = new FakeMember();
             member.leave();
@@ -256,7 +256,7 @@ final class MemberCommandTest {
     }
 
     @Test
-    void aMemberThatStopsByItselfSaysWhyWithACodeOfItsOwn() {
+    void eachCauseOfAStopHasItsOwnExitCode() {
         assertThat(runStoppedBy(new RemovedException("This member was removed; join as a new one.")))
                 .isEqualTo(5);
         assertThat(cli.err()).isEqualTo("pando start: This member was removed; join as a new one.\n");
@@ -265,8 +265,8 @@ final class MemberCommandTest {
                 .isEqualTo(6);
         assertThat(cli.err()).isEqualTo("pando start: The disk failed; see to it, then resume.\n");
 
-        CorruptLogException rot = new CorruptLogException(Path.of("1.log"), 4096, 7, "it has rotted.");
-        assertThat(runStoppedBy(new StorageFailedException("It is damaged.", rot)))
+        CorruptLogException corruption = new CorruptLogException(Path.of("1.log"), 4096, 7, "it is corrupt.");
+        assertThat(runStoppedBy(new StorageFailedException("It is damaged.", corruption)))
                 .isEqualTo(7);
 
         assertThat(runStoppedBy(new IllegalStateException("invariant"))).isEqualTo(1);
@@ -276,19 +276,19 @@ final class MemberCommandTest {
     }
 
     @Test
-    void whatKeepsAMemberFromStartingIsSaidInALineWithoutAStackTrace() {
-        assertThat(runRefusedBy(new StartException("Port 10240 is in use; give another.")))
+    void startFailureIsOneLineWithoutAStackTrace() {
+        assertThat(runWithStartFailure(new StartException("Port 10240 is in use; give another.")))
                 .isEqualTo(1);
         assertThat(cli.err()).isEqualTo("pando start: Port 10240 is in use; give another.\n");
 
-        assertThat(runRefusedBy(new InvalidDataException("/d has no member in it.")))
+        assertThat(runWithStartFailure(new InvalidDataException("/d has no member in it.")))
                 .isEqualTo(1);
-        assertThat(runRefusedBy(new IllegalArgumentException("'x' is no address.")))
+        assertThat(runWithStartFailure(new IllegalArgumentException("'x' is no address.")))
                 .isEqualTo(2);
     }
 
     @Test
-    void verboseShowsWhereItComesFrom() {
+    void verbosePrintsTheStackTrace() {
         cluster.opener = options -> {
             throw new StartException("Port 10240 is in use; give another.");
         };
@@ -308,7 +308,7 @@ final class MemberCommandTest {
         return cli.run("start", "--listen", ":1", "--data", "/d");
     }
 
-    private int runRefusedBy(RuntimeException cause) {
+    private int runWithStartFailure(RuntimeException cause) {
         cluster.opener = options -> {
             throw cause;
         };

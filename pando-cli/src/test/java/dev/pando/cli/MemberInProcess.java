@@ -21,7 +21,7 @@ import java.util.concurrent.TimeoutException;
 
 /** A real member, run by its command on a thread of this process. Closing it ends its standard input. */
 final class MemberInProcess implements AutoCloseable {
-    private static final int PATIENCE_S = 60;
+    private static final int TIMEOUT_S = 60;
 
     private final CountDownLatch inputEnds = new CountDownLatch(1);
     private final CompletableFuture<String> firstLine = new CompletableFuture<>();
@@ -40,7 +40,7 @@ final class MemberInProcess implements AutoCloseable {
     /**
      * Runs {@code start}, {@code join} or {@code resume} and waits until the member is up.
      *
-     * @throws IllegalStateException if it ends instead, with what it said
+     * @throws IllegalStateException if the command exits first; the message includes its standard error
      */
     static MemberInProcess run(String command, Path data, String... more) throws Exception {
         List<String> arguments = new ArrayList<>(List.of(command, "--data", data.toString()));
@@ -56,7 +56,7 @@ final class MemberInProcess implements AutoCloseable {
             arguments.addAll(List.of("--listen", "127.0.0.1:0"));
         }
         MemberInProcess member = new MemberInProcess(arguments);
-        member.up = Json.parse(member.firstLine.get(PATIENCE_S, TimeUnit.SECONDS));
+        member.up = Json.parse(member.firstLine.get(TIMEOUT_S, TimeUnit.SECONDS));
         return member;
     }
 
@@ -64,7 +64,7 @@ final class MemberInProcess implements AutoCloseable {
         return up.path("address").asText();
     }
 
-    /** Where it answers over HTTP, if it was told to. */
+    /** Returns the HTTP server's URL, if {@code --http} was given. */
     String http() {
         return up.path("http").asText();
     }
@@ -77,15 +77,15 @@ final class MemberInProcess implements AutoCloseable {
         return up.path("cluster").asText();
     }
 
-    /** Waits until its command has ended. */
+    /** Waits for the command to exit. */
     int exitCode() throws InterruptedException, ExecutionException, TimeoutException {
-        return exitCode.get(PATIENCE_S, TimeUnit.SECONDS);
+        return exitCode.get(TIMEOUT_S, TimeUnit.SECONDS);
     }
 
     @Override
     public void close() {
         inputEnds.countDown();
-        exitCode.orTimeout(PATIENCE_S, TimeUnit.SECONDS).join();
+        exitCode.orTimeout(TIMEOUT_S, TimeUnit.SECONDS).join();
     }
 
     private void run(CliContext environment, List<String> arguments) {
@@ -95,7 +95,7 @@ final class MemberInProcess implements AutoCloseable {
                 new IllegalStateException("it ended with " + code + ": " + err.toString(UTF_8)));
     }
 
-    /** Has nothing to say until it ends. */
+    /** Returns an empty stream that blocks until {@link #close}. */
     private InputStream input() {
         return new InputStream() {
             @Override

@@ -23,7 +23,7 @@ final class MembersCommandTest {
     }
 
     @Test
-    void peopleGetATable() {
+    void textOutputIsATable() {
         cluster.third = new MemberId(0x9c000000_00000000L, 3);
 
         assertThat(cli.run("members", "--via", "h:1")).isZero();

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code verify}, {@code dump} and {@code repair} on directories that are sound, torn, rotten, in use, or none. */
+/** {@code verify}, {@code dump} and {@code repair} on directories that are intact, corrupt, in use or missing. */
 final class OfflineCommandsTest {
     private static final String LOG = "groups/0000000000000000/log/0000000000000001.log";
 
@@ -46,14 +46,14 @@ final class OfflineCommandsTest {
     private Path data;
 
     @BeforeEach
-    void aMemberHasWrittenThreeEntriesAndWasClosed() throws IOException {
+    void writeThreeEntries() throws IOException {
         data = folder.resolve("data");
         try (DataDirectory directory = DataDirectory.open(new FileDisk(), data, options())) {
-            Identity founder = new Identity(
+            Identity firstMember = new Identity(
                     new MemberId(1, 2), new ClusterId(3, 4), Identity.State.FOUNDING, "a:1", Admission.NONE);
-            directory.save(founder);
+            directory.save(firstMember);
             LogStore store = directory.openGroup(0);
-            directory.save(founder.withState(Identity.State.ESTABLISHED));
+            directory.save(firstMember.withState(Identity.State.ESTABLISHED));
             store.write(List.of(new Ready.Persist(new HardState(1, null), 0, List.of(entry(1, "a")), 0)));
             store.write(List.of(new Ready.Persist(null, 0, List.of(entry(2, "b \"quoted\"")), 1)));
             store.write(List.of(new Ready.Persist(null, 0, List.of(entry(3, "\u00ff")), 2)));
@@ -81,7 +81,7 @@ final class OfflineCommandsTest {
     }
 
     @Test
-    void aSoundDirectoryIsVerifiedFileByFile() {
+    void intactDirectoryIsVerifiedFileByFile() {
         assertThat(cli.run("verify", data.toString())).as(cli.err()).isZero();
         assertThat(cli.out().lines().map(line -> line.replaceAll(" {2,}", "  ")))
                 .containsExactly(
@@ -112,7 +112,7 @@ final class OfflineCommandsTest {
     }
 
     @Test
-    void damageIsNamedWithFileOffsetAndEntry() throws IOException {
+    void corruptionIsReportedWithFileOffsetAndEntry() throws IOException {
         corruptSecondPayload();
         assertThat(cli.run("verify", data.toString())).isEqualTo(1);
         assertThat(cli.out())
@@ -158,7 +158,7 @@ final class OfflineCommandsTest {
     }
 
     @Test
-    void aDumpGoesOnBehindWhatIsDamaged() throws IOException {
+    void dumpContinuesAfterACorruptEntry() throws IOException {
         corruptSecondPayload();
         assertThat(cli.run("dump", data.toString())).isEqualTo(1);
         assertThat(cli.out().lines()).hasSize(3).element(1).asString().startsWith("2 lost: " + data.resolve(LOG));
@@ -169,7 +169,7 @@ final class OfflineCommandsTest {
     }
 
     @Test
-    void whatWasDurableIsNotRepairedAndTheNextStepIsSaid() throws IOException {
+    void repairLeavesACorruptDurableEntryAndListsTheRemedies() throws IOException {
         corruptSecondPayload();
         byte[] before = Files.readAllBytes(data.resolve(LOG));
         assertThat(cli.run("repair", data.toString())).isEqualTo(1);
@@ -180,7 +180,7 @@ final class OfflineCommandsTest {
     }
 
     @Test
-    void whatIsLeftOverIsDeletedAfterACopyWasMade() throws IOException {
+    void repairCopiesTheDirectoryAndDeletesLeftoverFiles() throws IOException {
         Path leftOver = Files.write(data.resolve(LOG).resolveSibling("0000000000000000.log"), new byte[10]);
         assertThat(cli.run("repair", data.toString(), "--dry-run"))
                 .as(cli.err())
@@ -204,7 +204,7 @@ final class OfflineCommandsTest {
     }
 
     @Test
-    void aRunningMemberIsLeftAlone() throws IOException {
+    void directoryOfARunningMemberIsRejected() throws IOException {
         try (DataDirectory running = DataDirectory.openExisting(new FileDisk(), data, options())) {
             assertThat(running.identity()).isPresent();
             for (String command : List.of("verify", "dump", "repair")) {
@@ -217,7 +217,7 @@ final class OfflineCommandsTest {
     }
 
     @Test
-    void whatIsNoDirectoryOfAMemberIsRefused() throws IOException {
+    void invalidDirectoryOrRangeIsAUsageError() throws IOException {
         Path empty = Files.createDirectory(folder.resolve("empty"));
         for (Path wrong : List.of(empty, folder.resolve("nothing"), data.resolve("identity"))) {
             for (String command : List.of("verify", "dump", "repair")) {

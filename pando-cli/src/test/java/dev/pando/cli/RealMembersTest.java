@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands against real members: sockets, files and all. */
+/** Runs the commands against members with real sockets and files. */
 @Timeout(120)
 final class RealMembersTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
@@ -24,7 +24,7 @@ final class RealMembersTest {
     private Path folder;
 
     @Test
-    void whatIsAppendedThroughOneMemberComesOutOfAnother() throws Exception {
+    void entriesAppendedThroughOneMemberAreReadFromAnother() throws Exception {
         try (MemberInProcess seed = MemberInProcess.run("start", folder.resolve("1"));
                 MemberInProcess second = MemberInProcess.run("join", folder.resolve("2"), "--via", seed.address())) {
             byte[] input = {'a', '\n', '\n', (byte) 0xff, 0, '\r', '\n', 'z', '\n'};
@@ -72,7 +72,7 @@ final class RealMembersTest {
     }
 
     @Test
-    void aMemberThatIsToldToLeaveEndsAndCannotBeResumed() throws Exception {
+    void memberThatLeavesExitsAndCannotBeResumed() throws Exception {
         try (MemberInProcess seed = MemberInProcess.run("start", folder.resolve("1"));
                 MemberInProcess second = MemberInProcess.run("join", folder.resolve("2"), "--via", seed.address())) {
             assertThat(cli.run("leave", "--via", second.address()))
@@ -88,7 +88,7 @@ final class RealMembersTest {
     }
 
     @Test
-    void leadershipIsHandedOverAndAMemberThatIsGoneIsRemoved() throws Exception {
+    void stoppedMemberIsRemovedAndLeadershipIsTransferred() throws Exception {
         try (MemberInProcess seed = MemberInProcess.run("start", folder.resolve("1"));
                 MemberInProcess second = MemberInProcess.run("join", folder.resolve("2"), "--via", seed.address())) {
             String gone;
@@ -118,7 +118,7 @@ final class RealMembersTest {
     }
 
     @Test
-    void theLastMemberCannotLeaveAndGoesOn() throws Exception {
+    void lastMemberCannotLeaveAndKeepsServing() throws Exception {
         try (MemberInProcess seed = MemberInProcess.run("start", folder.resolve("1"))) {
             assertThat(cli.run("leave", "--via", seed.address())).isEqualTo(1);
             assertThat(cli.err()).hasLineCount(1);
@@ -129,7 +129,7 @@ final class RealMembersTest {
     }
 
     @Test
-    void aClosedMemberIsResumedWithWhatItHad() throws Exception {
+    void restartedMemberKeepsItsClusterIdAndLog() throws Exception {
         Path data = folder.resolve("1");
         String cluster;
         String address;

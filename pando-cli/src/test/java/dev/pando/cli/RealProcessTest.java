@@ -98,7 +98,7 @@ final class RealProcessTest {
         start --listen :0 --data d --http :0 --http-token-file /dev/zero | 2 | /dev/zero has no complete line in its first 64 KiB
         status --via $VIA --tls-cert /dev/zero --tls-key /dev/zero --tls-ca /dev/zero | 2 | /dev/zero is larger than 1 MiB
         """)
-    void anEndlessLineIsRefused(String command, int exitCode, String message) throws Exception {
+    void anEndlessLineIsRejected(String command, int exitCode, String message) throws Exception {
         // The file size limit stops a command that copies the input from filling the disk.
         String shown = run("sh", "-c", "ulimit -f 65536; " + definition() + "pando " + command + "; echo exit $?");
 

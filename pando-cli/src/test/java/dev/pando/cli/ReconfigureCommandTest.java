@@ -19,7 +19,7 @@ final class ReconfigureCommandTest {
     }
 
     @Test
-    void allThatIsAskedForIsOneChange() {
+    void allFlagsFormOneReconfiguration() {
         int code =
                 cli.run("reconfigure", "--via", "h:1", "--remove", "1a2b", "--promote", "7777", "--demote", ":10241");
 
@@ -37,7 +37,7 @@ final class ReconfigureCommandTest {
     }
 
     @Test
-    void severalAreSeparatedByCommasOrSaidOneByOne() {
+    void membersMayBeCommaSeparatedOrGivenInRepeatedFlags() {
         assertThat(cli.run("reconfigure", "--via", "h:1", "--remove", "1a2b,5e6f", "--remove", "7777"))
                 .isZero();
 
@@ -49,7 +49,7 @@ final class ReconfigureCommandTest {
     }
 
     @Test
-    void itMayBeBoundToARosterAndForced() {
+    void ifRosterAndForceFlagsReachTheLibrary() {
         assertThat(cli.run("reconfigure", "--via", "h:1", "--remove", "7777", "--if-roster", "12", "--force", "--json"))
                 .isZero();
 
@@ -76,7 +76,7 @@ final class ReconfigureCommandTest {
     }
 
     @Test
-    void whoIsNotThereMakesItAllFail() {
+    void unknownMemberFailsTheWholeReconfiguration() {
         assertThat(cli.run("reconfigure", "--via", "h:1", "--promote", "7777", "--remove", "abcd"))
                 .isEqualTo(2);
 
@@ -85,7 +85,7 @@ final class ReconfigureCommandTest {
     }
 
     @Test
-    void aRosterThatHasChangedIsSaidToHave() {
+    void staleRosterIsReportedAsADefiniteFailure() {
         cluster.failure = new StaleRosterException("The current configuration is at 14, not at 12.");
 
         assertThat(cli.run("reconfigure", "--via", "h:1", "--remove", "7777", "--if-roster", "12"))

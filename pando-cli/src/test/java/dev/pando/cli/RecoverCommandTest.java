@@ -10,7 +10,7 @@ final class RecoverCommandTest {
     private final Cli cli = new Cli(cluster);
 
     @Test
-    void nothingIsDoneUnlessItIsWanted() {
+    void recoverChangesNothingWithoutConfirmation() {
         assertThat(cli.run("recover", "--data", "/d")).isZero();
 
         assertThat(cluster.calls).containsExactly("recover /d", "close");
@@ -23,7 +23,7 @@ final class RecoverCommandTest {
     }
 
     @Test
-    void whatWasDoneAndWhatComesNextIsSaid() {
+    void confirmedRecoveryPrintsTheResultAndTheNextSteps() {
         assertThat(cli.run("recover", "--data", "/d", "--yes")).isZero();
 
         assertThat(cluster.calls).containsExactly("recover /d", "run", "close");
@@ -48,8 +48,8 @@ final class RecoverCommandTest {
     }
 
     @Test
-    void whatCannotBeRecoveredSaysWhy() {
-        cluster.refusal = new InvalidDataException("There is no member's data in /d.");
+    void failedRecoveryPrintsTheReason() {
+        cluster.connectFailure = new InvalidDataException("There is no member's data in /d.");
 
         assertThat(cli.run("recover", "--data", "/d", "--yes")).isEqualTo(1);
         assertThat(cli.err()).isEqualTo("pando recover: There is no member's data in /d.\n");

@@ -25,7 +25,7 @@ final class RemoveCommandTest {
                 ":10241",
                 "[::1]:10241"
             })
-    void aMemberIsNamedByItsIdByTheBeginningOfThatOrByItsAddress(String name) {
+    void memberIsSelectedByIdIdPrefixOrAddress(String name) {
         assertThat(cli.run("remove", name, "--via", "h:1")).isZero();
 
         assertThat(cluster.removed).containsExactly(FakeCluster.OTHER);
@@ -41,7 +41,7 @@ final class RemoveCommandTest {
     }
 
     @Test
-    void aWholeIdThatNobodyHasIsRemovedAlready() {
+    void removingAnUnknownFullIdSucceeds() {
         assertThat(cli.run("remove", "7777000000000000000000000000000A", "--via", "h:1", "--json"))
                 .isZero();
 
@@ -51,7 +51,7 @@ final class RemoveCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"7777", "127.0.0.1:10240000", "elsewhere:10241", "127.0.0.1:10999"})
-    void whoIsNotThereIsRefusedWithWhatThereIs(String name) {
+    void unknownMemberIsRejectedWithTheMemberList(String name) {
         assertThat(cli.run("remove", name, "--via", "h:1")).isEqualTo(2);
 
         assertThat(cluster.removed).isEmpty();
@@ -65,7 +65,7 @@ final class RemoveCommandTest {
     }
 
     @Test
-    void aBeginningThatTwoShareIsRefusedWithWhatThereIs() {
+    void ambiguousIdPrefixIsRejectedWithTheMemberList() {
         cluster.third = new MemberId(0x5e6f0000_00000000L, 3);
 
         assertThat(cli.run("remove", "5e6f", "--via", "h:1")).isEqualTo(2);
@@ -78,14 +78,14 @@ final class RemoveCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"5e6", "", "seed", "5e6f7a8b0000000000000000000000021"})
-    void whatIsNoNameIsRefused(String name) {
+    void malformedMemberNameIsRejected(String name) {
         assertThat(cli.run("remove", name, "--via", "h:1")).isEqualTo(2);
 
         assertThat(cli.err()).contains("'" + name + "' does not identify a member; give its id");
     }
 
     @Test
-    void errorsSayWhetherItMayHaveTakenEffectAndWhatToDoNext() {
+    void errorsStateWhetherTheRemovalMayHaveTakenEffect() {
         cluster.failure = new NotDoneException("The last voter can't be removed.");
         assertThat(cli.run("remove", "5e6f", "--via", "h:1,h:2")).isEqualTo(1);
         assertThat(cli.err())
@@ -93,16 +93,16 @@ final class RemoveCommandTest {
                         + " The operation did not take effect: `pando members --via"
                         + " h:1,h:2` shows the current members and their states.\n");
 
-        cluster.failure = new OutcomeUnknownException("Nobody said.");
+        cluster.failure = new OutcomeUnknownException("No response.");
         assertThat(cli.run("remove", "5e6f", "--via", "h:1")).isEqualTo(3);
         assertThat(cli.err())
-                .isEqualTo("pando remove: Nobody said."
+                .isEqualTo("pando remove: No response."
                         + " The operation may have taken effect, or may still do so: `pando members --via h:1`"
                         + " shows whether it did; if not, retry.\n");
 
-        cluster.failure = new NoLeaderException("Nobody leads.");
+        cluster.failure = new NoLeaderException("No leader.");
         assertThat(cli.run("remove", "5e6f", "--via", "h:1")).isEqualTo(4);
-        assertThat(cli.err()).contains("Nobody leads. The operation did not take effect");
+        assertThat(cli.err()).contains("No leader. The operation did not take effect");
         assertThat(cli.out()).isEmpty();
     }
 }

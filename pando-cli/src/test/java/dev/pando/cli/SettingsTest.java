@@ -132,7 +132,7 @@ final class SettingsTest {
 
     @Test
     void anUnreachablePeerWithoutAPortIsTracedToItsSetting() {
-        cluster.refusal = new NoLeaderException("No member responded at localhost:10240.");
+        cluster.connectFailure = new NoLeaderException("No member responded at localhost:10240.");
 
         assertThat(cli.variable("PANDO_PEERS", "localhost").run("status")).isEqualTo(4);
 
@@ -141,7 +141,7 @@ final class SettingsTest {
 
     @Test
     void aFailureThatOnlyMentionsAnAddressIsNotTracedToVia() {
-        cluster.refusal = new NotDoneException("The member at localhost:10240 is busy.");
+        cluster.connectFailure = new NotDoneException("The member at localhost:10240 is busy.");
 
         assertThat(cli.variable("PANDO_VIA", "localhost:10240").run("status")).isEqualTo(1);
 
@@ -288,17 +288,17 @@ final class SettingsTest {
     }
 
     @Test
-    void anUnusableFileIsRefused() throws IOException {
+    void anUnusableFileIsRejected() throws IOException {
         Path file = configure("#".repeat(65 << 10));
-        assertRefused("(from PANDO_CONFIG) exceeds 64 KiB");
+        assertRejected("(from PANDO_CONFIG) exceeds 64 KiB");
         Files.write(file, new byte[] {'P', 'K', 3, 4, 0, 0, 0, 0});
-        assertRefused("(from PANDO_CONFIG) is not text");
+        assertRejected("(from PANDO_CONFIG) is not text");
         Files.writeString(file, "data = größe", ISO_8859_1);
-        assertRefused(file + ":1: the value is not valid UTF-8");
+        assertRejected(file + ":1: the value is not valid UTF-8");
         Files.delete(file);
-        assertRefused(file + " (from PANDO_CONFIG) does not exist");
+        assertRejected(file + " (from PANDO_CONFIG) does not exist");
         Files.createDirectory(file);
-        assertRefused(file + " (from PANDO_CONFIG) cannot be read");
+        assertRejected(file + " (from PANDO_CONFIG) cannot be read");
     }
 
     @Test
@@ -348,7 +348,7 @@ final class SettingsTest {
                 .containsExactly(1 << 20, 1 << 20, 1 << 20);
     }
 
-    private void assertRefused(String message) {
+    private void assertRejected(String message) {
         assertThat(cli.run("status")).isEqualTo(2);
         assertThat(cli.err()).hasLineCount(1).contains(message);
     }

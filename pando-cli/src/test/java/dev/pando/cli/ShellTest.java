@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Lines of {@code pando shell}: on a cluster in memory, and on a real member with a map. */
+/** Runs {@code pando shell} against a fake cluster, and against a real member with a map. */
 final class ShellTest {
     private final FakeCluster cluster = new FakeCluster();
     private final Cli cli = new Cli(cluster);
@@ -25,7 +25,7 @@ final class ShellTest {
     }
 
     @Test
-    void carriesOutOneLineAfterTheOtherOnTheSameCluster() {
+    void runsLinesInOrderAgainstOneCluster() {
         assertThat(shell("append hello world\n\n# nothing\nappend 'two  spaces'\nmembers\n"))
                 .isZero();
 
@@ -57,7 +57,7 @@ final class ShellTest {
     }
 
     @Test
-    void exitEndsIt() {
+    void exitSkipsTheRemainingLines() {
         assertThat(shell("exit\nappend never\n")).isZero();
 
         assertThat(cluster.payloads()).isEmpty();
@@ -79,7 +79,7 @@ final class ShellTest {
 
     @Test
     @Timeout(60)
-    void getsPutsAndDeletesWhatTheMapHas(@TempDir Path data) throws Exception {
+    void getsPutsAndDeletesMapKeys(@TempDir Path data) throws Exception {
         try (MemberInProcess member = MemberInProcess.run("start", data.resolve("1"), "--map", "settings")) {
             Cli real = new Cli(PandoFacade.PANDO);
             String lines = "put colour 'dark green'\nget colour\ndelete colour\ndelete colour\nget colour\n";

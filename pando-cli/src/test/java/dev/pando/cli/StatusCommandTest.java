@@ -42,7 +42,7 @@ final class StatusCommandTest {
     }
 
     @Test
-    void threeVotersOfWhichOneIsGoneSpareNone() {
+    void threeVotersWithOneUnreachableHaveNoSpare() {
         cluster.third = new MemberId(1, 3);
         cluster.thirdRole = "voter";
 
@@ -52,7 +52,7 @@ final class StatusCommandTest {
     }
 
     @Test
-    void threeVotersSpareOne() {
+    void threeReachableVotersHaveOneSpare() {
         cluster.otherState = "ok";
         cluster.third = new MemberId(1, 3);
         cluster.thirdRole = "voter";
@@ -63,7 +63,7 @@ final class StatusCommandTest {
     }
 
     @Test
-    void whoeverKeepsTheProtocolLevelFromRisingIsNamed() {
+    void memberThatBlocksAProtocolUpgradeIsNamed() {
         cluster.highestLevel = 2;
 
         assertThat(cli.run("status", "--via", "h:1")).isZero();
@@ -74,14 +74,14 @@ final class StatusCommandTest {
     }
 
     @Test
-    void machinesAreShownWhereThereAreSome() {
+    void appliedIndexOfStateMachinesIsShown() {
         cluster.machines = new MachinesStatus(5, 0, "");
         assertThat(cli.run("status", "--via", "h:1")).isZero();
         assertThat(cli.out()).contains("\nmachines    of 1a2b3c4d: applied up to 5\n");
     }
 
     @Test
-    void whatHasHaltedMachinesIsSaid() {
+    void jsonIncludesTheIndexAndCauseOfAHalt() {
         cluster.machines = new MachinesStatus(5, 6, "It is too much.");
         assertThat(cli.run("status", "--via", "h:1", "--json")).isZero();
         assertThat(cli.out())
@@ -90,7 +90,7 @@ final class StatusCommandTest {
     }
 
     @Test
-    void peopleGetATable() {
+    void textOutputIsATable() {
         assertThat(cli.run("status", "--via", "h:1")).isZero();
 
         assertThat(cli.out()).isEqualTo("""
@@ -119,7 +119,7 @@ final class StatusCommandTest {
     }
 
     @Test
-    void aLearnerShowsHowFarItIs() {
+    void learnerShowsItsCatchUpProgress() {
         cluster.third = new MemberId(1, 3);
 
         assertThat(cli.run("status", "--via", "h:1")).isZero();
@@ -128,7 +128,7 @@ final class StatusCommandTest {
     }
 
     @Test
-    void watchingTellsRatesUntilItEnds() {
+    void watchPrintsRatesUntilTheClientCloses() {
         cluster.onStatus = () -> {
             cluster.appends += 250;
             if (cluster.appends > 500) {

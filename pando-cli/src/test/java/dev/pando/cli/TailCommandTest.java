@@ -20,7 +20,7 @@ final class TailCommandTest {
     private final Cli cli = new Cli(cluster);
 
     @Test
-    void whatWasAppendedComesOutAsItWentIn() {
+    void payloadsArePrintedByteForByte() {
         byte[] input = {'a', '\n', '\n', (byte) 0xff, 0, '\r', '\n', 'z', '\n'};
         assertThat(cli.in(input).run("append", "--via", "h:1")).isZero();
 
@@ -30,7 +30,7 @@ final class TailCommandTest {
     }
 
     @Test
-    void jsonShowsEntriesOfEveryKindWithBase64ForWhatIsNotText() {
+    void jsonShowsEveryEntryKindAndEncodesBinaryPayloadsAsBase64() {
         cluster.add(Proposal.data("grün \"quoted\"\n".getBytes(UTF_8)));
         cluster.add(Proposal.data(new byte[] {(byte) 0xc3, 0x28}));
         cluster.add(Proposal.data(new byte[0]));
@@ -110,7 +110,7 @@ final class TailCommandTest {
     }
 
     @Test
-    void followingWithZeroLinesShowsOnlyWhatComes() {
+    void followWithZeroLinesPrintsOnlyNewEntries() {
         cluster.add(Proposal.data("old".getBytes(UTF_8)));
         ByteArrayOutputStream seen = new ByteArrayOutputStream();
         PrintStream reader = new PrintStream(seen, false, UTF_8) {
@@ -131,9 +131,9 @@ final class TailCommandTest {
     }
 
     @Test
-    void followingShowsWhatComesAndEndsWhenNobodyReads() {
+    void followPrintsNewEntriesUntilOutputIsClosed() {
         cluster.add(Proposal.data("early".getBytes(UTF_8)));
-        ReaderThatLeaves reader = new ReaderThatLeaves();
+        ClosingPipe reader = new ClosingPipe();
         CliContext environment = new CliContext(
                 cluster, new java.io.ByteArrayInputStream(new byte[0]), reader, new PrintStream(reader), false);
 
@@ -143,11 +143,11 @@ final class TailCommandTest {
         assertThat(reader.seen.toString(UTF_8)).isEqualTo("early\nlate\n");
     }
 
-    /** Has "late" appended once it has got "early", and goes away when it has got that too. */
-    private final class ReaderThatLeaves extends PrintStream {
+    /** Appends "late" after receiving "early", and then acts as a closed pipe. */
+    private final class ClosingPipe extends PrintStream {
         private final ByteArrayOutputStream seen = new ByteArrayOutputStream();
 
-        ReaderThatLeaves() {
+        ClosingPipe() {
             super(OutputStream.nullOutputStream(), false, UTF_8);
         }
 

@@ -23,7 +23,7 @@ final class TailCompactedLogTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 
     @Test
-    void startsAtTheFirstAvailableEntryUnlessToldOtherwise(@TempDir Path data) throws Exception {
+    void startsAtTheFirstAvailableEntryByDefault(@TempDir Path data) throws Exception {
         try (Member member = Raft.options().dataDir(data).segmentBytes(1 << 16).start("127.0.0.1:0")) {
             String via = member.self().address();
             NavigableMap<Long, String> appended = new TreeMap<>();

@@ -99,8 +99,8 @@ final class TlsFileOptionsTest {
                     .isZero();
 
             // The command looks up the member to replace as a client, with the member's default id.
-            cli.run(words("replace nobody --listen :0 --data %2 --via " + member.address() + " " + own));
-            assertThat(cli.err()).contains("nobody").doesNotContain("certificate");
+            cli.run(words("replace nosuch --listen :0 --data %2 --via " + member.address() + " " + own));
+            assertThat(cli.err()).contains("nosuch").doesNotContain("certificate");
         }
     }
 

@@ -11,7 +11,7 @@ final class TransferCommandTest {
     private final Cli cli = new Cli(cluster);
 
     @Test
-    void aNamedVoterLeads() {
+    void leadershipIsTransferredToTheNamedVoter() {
         assertThat(cli.run("transfer", "5e6f", "--via", "h:1")).isZero();
 
         assertThat(cluster.transferred).containsExactly(FakeCluster.OTHER);
@@ -19,14 +19,14 @@ final class TransferCommandTest {
     }
 
     @Test
-    void withoutANameAnyOtherLeads() {
+    void withoutATargetLeadershipIsTransferredToAnotherVoter() {
         assertThat(cli.run("transfer", "--via", "h:1", "--json")).isZero();
 
         assertThat(cli.out()).isEqualTo("{\"term\":2,\"leader\":\"5e6f7a8b000000000000000000000002\"}\n");
     }
 
     @Test
-    void whoIsNotThereIsRefused() {
+    void unknownTargetIsRejected() {
         assertThat(cli.run("transfer", "7777", "--via", "h:1")).isEqualTo(2);
 
         assertThat(cluster.transferred).isEmpty();
@@ -34,7 +34,7 @@ final class TransferCommandTest {
     }
 
     @Test
-    void errorsSayWhetherItMayHaveTakenEffectAndWhatToDoNext() {
+    void errorsStateWhetherTheTransferMayHaveTakenEffect() {
         cluster.failure = new NotDoneException("Member 5e6f7a8b did not take over within 1000 ms.");
         assertThat(cli.run("transfer", "--via", "h:1")).isEqualTo(1);
         assertThat(cli.err())

@@ -156,7 +156,7 @@ final class TypedInputTest {
     }
 
     @Test
-    void aScriptLineThatIsNotUnicodeIsRefusedRatherThanAltered() {
+    void aScriptLineThatIsNotUnicodeIsRejectedRatherThanAltered() {
         byte[] script = "append a\r\nappend grün\r\nappend b\r\n".getBytes(ISO_8859_1);
 
         assertThat(cli.in(script).run("shell", "--via", "h:1")).isEqualTo(2);

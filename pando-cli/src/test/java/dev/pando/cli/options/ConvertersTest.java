@@ -35,8 +35,8 @@ final class ConvertersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "5", "s", "pt", "-1s", "1,5s", "1m30", "1s1m", "1s1s", "1y", "99999999999999999s"})
-    void anythingElseIsNoTime(String text) {
-        assertRefused(() -> new DurationConverter().convert(text), "'" + text + "' is not a duration");
+    void invalidDurationIsRejected(String text) {
+        assertRejected(() -> new DurationConverter().convert(text), "'" + text + "' is not a duration");
     }
 
     @ParameterizedTest
@@ -64,8 +64,8 @@ final class ConvertersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "k", "-1", "1.5", "1.000", "1,5m", "1ib", "1Mbit", "2GiB", "9999999999", "9999999999t"})
-    void anythingElseIsNoSize(String text) {
-        assertRefused(() -> new SizeConverter().convert(text), "'" + text + "' is ");
+    void invalidSizeIsRejected(String text) {
+        assertRejected(() -> new SizeConverter().convert(text), "'" + text + "' is ");
     }
 
     @ParameterizedTest
@@ -84,21 +84,21 @@ final class ConvertersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "x", "1.5", "1.000", "3,5", "1.0001k", "1KiB", "2147483648", "-2147483649"})
-    void anythingElseIsNoCount(String text) {
-        assertRefused(() -> Counts.toInt(text), "'" + text + "' is ");
+    void invalidCountIsRejected(String text) {
+        assertRejected(() -> Counts.toInt(text), "'" + text + "' is ");
     }
 
     @Test
-    void valuesAreRefusedRatherThanGuessedOrRounded() {
-        assertRefused(() -> new DurationConverter().convert("1,500s"), "'1,500s' is ambiguous");
-        assertRefused(() -> new SizeConverter().convert("1,500 MB"), "'1,500 MB' is ambiguous");
-        assertRefused(() -> new DurationConverter.Seconds().convert("1,500"), "'1,500' is not a number");
-        assertRefused(() -> new SizeConverter.Rate().convert("100Mb/s"), "'100Mb/s' is in bits");
-        assertRefused(() -> new SizeConverter.Mebibytes().convert("100k"), "'100k' is not a whole number of MiB");
-        assertRefused(() -> new DurationConverter.WholeSeconds().convert("1.5s"), "'1.5s' is not a whole number");
+    void valuesAreRejectedRatherThanGuessedOrRounded() {
+        assertRejected(() -> new DurationConverter().convert("1,500s"), "'1,500s' is ambiguous");
+        assertRejected(() -> new SizeConverter().convert("1,500 MB"), "'1,500 MB' is ambiguous");
+        assertRejected(() -> new DurationConverter.Seconds().convert("1,500"), "'1,500' is not a number");
+        assertRejected(() -> new SizeConverter.Rate().convert("100Mb/s"), "'100Mb/s' is in bits");
+        assertRejected(() -> new SizeConverter.Mebibytes().convert("100k"), "'100k' is not a whole number of MiB");
+        assertRejected(() -> new DurationConverter.WholeSeconds().convert("1.5s"), "'1.5s' is not a whole number");
     }
 
-    private static void assertRefused(ThrowingCallable conversion, String message) {
+    private static void assertRejected(ThrowingCallable conversion, String message) {
         assertThatThrownBy(conversion)
                 .isInstanceOf(TypeConversionException.class)
                 .hasMessageStartingWith(message);

@@ -27,7 +27,7 @@ final class GroupPatternConverterTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a|b", "a?", "[ab]", "a b"})
-    void whatCannotMatchANameIsRejected(String pattern) {
+    void patternThatCannotMatchAGroupNameIsRejected(String pattern) {
         assertThatThrownBy(() -> matching(pattern))
                 .isInstanceOf(TypeConversionException.class)
                 .hasMessageContaining("as in 'orders-*'");

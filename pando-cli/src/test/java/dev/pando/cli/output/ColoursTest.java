@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class ColoursTest {
 
     @Test
-    void wordsHaveColoursOnlyWhereTheyAreOn() {
+    void wordsAreColouredOnlyIfColoursAreOn() {
         assertThat(Colours.OFF.state("ok")).isEqualTo("ok");
         assertThat(Colours.ON.state("ok")).isEqualTo("\u001b[32mok\u001b[0m");
         assertThat(Colours.ON.state("unreachable")).isEqualTo("\u001b[31munreachable\u001b[0m");
@@ -23,7 +23,7 @@ final class ColoursTest {
     }
 
     @Test
-    void columnsAreAsWideAsWhatIsSeen() {
+    void columnWidthIgnoresColourCodes() {
         TextTable table = new TextTable(List.of("state", "lag"));
         table.row(List.of(Colours.ON.state("ok"), "0"));
         table.row(List.of("probing", "1"));

@@ -14,7 +14,7 @@ final class ProgressTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     @Test
-    void aTerminalGetsABarThatEndsWhereItGotTo() {
+    void terminalShowsABarWithTheFinalCount() {
         try (Progress progress = Progress.of(environment(true), "append", 200, " lines", 1)) {
             progress.stepTo(200);
         }
@@ -24,7 +24,7 @@ final class ProgressTest {
     }
 
     @Test
-    void anythingElseGetsNothing() {
+    void nonTerminalShowsNoBar() {
         try (Progress progress = Progress.of(environment(false), "append", 200, " lines", 1)) {
             progress.stepTo(200);
         }
@@ -32,7 +32,7 @@ final class ProgressTest {
     }
 
     @Test
-    void aNoteStandsBesideTheBar() {
+    void noteIsShownBesideTheBar() {
         try (Progress progress = Progress.withNote(environment(true), "sim", 200, " seeds")) {
             progress.stepTo(200);
             progress.note("312/min, 1,204x real, 1 bad");
@@ -41,7 +41,7 @@ final class ProgressTest {
     }
 
     @Test
-    void noneIsNothingEvenOnATerminal() {
+    void disabledProgressPrintsNothingOnATerminal() {
         try (Progress progress = Progress.none(environment(true))) {
             progress.stepTo(200);
             progress.note("nothing");

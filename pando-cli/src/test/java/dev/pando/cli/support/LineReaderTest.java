@@ -20,17 +20,17 @@ final class LineReaderTest {
     }
 
     @Test
-    void aNewlineEndsALineAndBeginsNone() throws IOException {
+    void trailingNewlineAddsNoEmptyLine() throws IOException {
         assertThat(lines("a\nb\n")).containsExactly("a", "b");
     }
 
     @Test
-    void whatFollowsTheLastNewlineIsALine() throws IOException {
+    void lastLineNeedsNoNewline() throws IOException {
         assertThat(lines("a\nb")).containsExactly("a", "b");
     }
 
     @Test
-    void emptyLinesAreLines() throws IOException {
+    void emptyLinesAreKept() throws IOException {
         assertThat(lines("\n")).containsExactly("");
         assertThat(lines("\n\na\n\n")).containsExactly("", "", "a", "");
     }
@@ -71,13 +71,13 @@ final class LineReaderTest {
     }
 
     @Test
-    void aLineOfJustTheBoundPasses() throws IOException {
+    void lineOfExactlyTheMaximumLengthIsAccepted() throws IOException {
         assertThat(lines(new LineReader(stream("12345\n1234567890\n"), 10))).containsExactly("12345", "1234567890");
         assertThat(lines(new LineReader(stream("1234567890"), 10))).containsExactly("1234567890");
     }
 
     @Test
-    void aLineAboveTheBoundIsRefusedByItsNumber() throws IOException {
+    void oversizedLineIsRejectedWithItsLineNumber() throws IOException {
         LineReader lines = new LineReader(stream("ok\n12345678901\nnever read\n"), 10);
         assertThat(lines.next()).asString().isEqualTo("ok");
         assertThatThrownBy(lines::next)
@@ -86,7 +86,7 @@ final class LineReaderTest {
     }
 
     @Test
-    void anEndlessLineCostsNoMoreThanTheBound() {
+    void endlessLineIsReadAtMostOneBufferPastTheLimit() {
         InputStream endless = new InputStream() {
             @Override
             public int read() {

@@ -14,7 +14,7 @@ final class OwnUsageTest {
     private volatile byte[] allocated = {};
 
     @Test
-    void whatAThreadHasAllocatedCountsAfterItHasEnded() throws InterruptedException {
+    void allocationsOfATerminatedThreadStillCount() throws InterruptedException {
         OwnUsage own = new OwnUsage();
         Usage before = own.now(List.of());
         CountDownLatch isAllocated = new CountDownLatch(1);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Real members, for a second or two: that all is counted, and nothing is left. How fast they are is not looked at. */
+/** Runs short benchmarks on real members. Checks the reported metrics and the clean-up, but not the speed. */
 @Timeout(180)
 @Tag("slow")
 final class BenchCommandTest {
@@ -50,7 +50,7 @@ final class BenchCommandTest {
                 .isEmpty();
     }
 
-    private static void assertSound(JsonNode interval) {
+    private static void assertValidMetrics(JsonNode interval) {
         assertThat(interval.path("failed").asInt(-1)).isZero();
         assertThat(interval.path("operations").asInt()).isPositive();
         assertThat(interval.path("seconds").asDouble()).isPositive();
@@ -65,9 +65,9 @@ final class BenchCommandTest {
     }
 
     @Test
-    void entriesAreAppendedSoManyAtATime() throws Exception {
+    void closedLoopAppendRunReportsItsSettingsAndMetrics() throws Exception {
         JsonNode run = run("bench --in-flight 16 --seconds 1 --warm-up 1");
-        assertSound(run);
+        assertValidMetrics(run);
         assertThat(run.path("syncsPerOperation").asDouble()).isPositive();
         assertThat(run.path("processes").asBoolean(true)).isFalse();
         assertThat(run.path("tls").asBoolean(true)).isFalse();
@@ -77,14 +77,14 @@ final class BenchCommandTest {
         assertThat(run.path("members").asInt()).isEqualTo(3);
         assertThat(run.path("inFlight").asInt()).isEqualTo(16);
         assertThat(run.has("rate")).isFalse();
-        assertThat(run.path("mostOnDiskBytes").asLong()).isGreaterThan(32 << 20); // a file of the log, at least
+        assertThat(run.path("mostOnDiskBytes").asLong()).isGreaterThan(32 << 20); // at least one log segment
     }
 
     @Test
-    void aMapIsReadAtAFollowerSoManyTimesASecond() throws Exception {
+    void mapIsReadAtAFollowerAtAFixedRate() throws Exception {
         JsonNode run =
                 run("bench --operation read --reads lease --at follower --rate 50 --keys 10 --seconds 1 --warm-up 0");
-        assertSound(run);
+        assertValidMetrics(run);
         assertThat(run.path("reads").asText()).isEqualTo("lease");
         assertThat(run.path("at").asText()).isEqualTo("follower");
         assertThat(run.path("rate").asInt()).isEqualTo(50);
@@ -92,29 +92,29 @@ final class BenchCommandTest {
     }
 
     @Test
-    void membersInProcessesOfTheirOwnAreLoadedByClients() throws Exception {
+    void clientsLoadMembersInSeparateProcesses() throws Exception {
         JsonNode run = run("bench --processes --tls --clients 2 --in-flight 1 --seconds 1 --warm-up 0");
-        assertSound(run);
+        assertValidMetrics(run);
         assertThat(run.path("tls").asBoolean()).isTrue();
         assertThat(run.path("processes").asBoolean()).isTrue();
         assertThat(run.path("clients").asInt()).isEqualTo(2);
         assertThat(run.path("members").asInt()).isEqualTo(3);
-        assertThat(run.path("syncsPerOperation").asDouble()).isGreaterThan(1); // of a majority, at least
+        assertThat(run.path("syncsPerOperation").asDouble()).isGreaterThan(1); // at least a majority syncs
         assertThat(run.path("mostOnDiskBytes").asLong()).isGreaterThan(32 << 20);
     }
 
     @Test
-    void aMapIsReadAtAFollowerInAProcessOfItsOwn() throws Exception {
+    void mapIsReadAtAFollowerInASeparateProcess() throws Exception {
         JsonNode run = run("bench --processes --members 2 --operation read --at follower --in-flight 4 --keys 10"
                 + " --seconds 1 --warm-up 0");
-        assertSound(run);
+        assertValidMetrics(run);
         assertThat(run.path("at").asText()).isEqualTo("follower");
     }
 
     @Test
-    void whereItFailsNothingIsLeftEither() throws Exception {
+    void failedRunLeavesNoFilesOrProcesses() throws Exception {
         FakeCluster unreachable = new FakeCluster();
-        unreachable.refusal = new ClosedException("This machine has no network.");
+        unreachable.connectFailure = new ClosedException("This machine has no network.");
         Cli failing = new Cli(unreachable);
         assertThat(failing.run("bench", "--processes", "--members", "1", "--dir", folder.toString()))
                 .isEqualTo(1);
@@ -146,21 +146,21 @@ final class BenchCommandTest {
     }
 
     @Test
-    void snapshotsAreTakenMeanwhileAndRestored() throws Exception {
+    void snapshotBenchmarkMeasuresLatencyImpactAndRestoreTime() throws Exception {
         JsonNode run = run("bench snapshots --members 2 --entries 2000 --rounds 1 --rate 200");
-        assertSound(run.path("without"));
-        assertSound(run.path("during"));
+        assertValidMetrics(run.path("without"));
+        assertValidMetrics(run.path("during"));
         assertThat(run.path("snapshotBytes").asLong()).isPositive();
         assertThat(run.path("restoreSeconds").asDouble()).isPositive();
         assertThat(run.path("p99Ratio").asDouble()).isPositive();
     }
 
     @Test
-    void aMemberThatWasKilledHalfWayGoesOnWithItsSnapshot() throws Exception {
+    void joinerKilledHalfwayResumesItsSnapshotTransfer() throws Exception {
         JsonNode run =
                 run("bench join --members 1 --snapshot 16 --snapshot-rate 8MiB --heap 64MiB --rate 100 --seconds 1");
-        assertSound(run.path("before"));
-        assertSound(run.path("during"));
+        assertValidMetrics(run.path("before"));
+        assertValidMetrics(run.path("during"));
         assertThat(run.path("snapshotBytes").asLong()).isGreaterThan(16 << 20);
         assertThat(run.path("receivedAtKill").asLong()).isGreaterThan(8 << 20);
         assertThat(run.path("leastAfterwards").asLong()).isPositive();
@@ -192,7 +192,7 @@ final class BenchCommandTest {
                 "bench join --heap 1MiB         | --heap must be 32MiB or more, not 1048576",
                 "bench join --snapshot-rate 1   | --snapshot-rate must be 256KiB or more, not 1"
             })
-    void whatMakesNoSenseIsRefusedBeforeAnythingStarts(String arguments, String message) {
+    void invalidOptionsAreUsageErrors(String arguments, String message) {
         assertThat(cli.run(arguments.split(" "))).isEqualTo(2);
         assertThat(cli.err()).contains(message);
     }

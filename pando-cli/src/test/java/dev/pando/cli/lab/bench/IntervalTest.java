@@ -19,7 +19,7 @@ final class IntervalTest {
     }
 
     @Test
-    void whatWasUsedIsToldByOperation() {
+    void resourceUsageIsReportedPerOperation() {
         assertThat(Json.line(with(new Usage(50_000, 8_000, 1)).json()))
                 .isEqualTo(
                         UP_TO_USAGE
@@ -27,14 +27,14 @@ final class IntervalTest {
     }
 
     @Test
-    void whatIsNotKnownIsLeftOut() {
+    void unknownMetricsAreOmitted() {
         Usage known = new Usage(50_000, 8_000, 1);
         Usage partly = new Usage(Double.NaN, Double.NaN, 3);
         assertThat(Json.line(with(known.and(partly)).json())).isEqualTo(UP_TO_USAGE + ",\"syncsPerOperation\":1.0}");
     }
 
     @Test
-    void peopleGetThreeDigitsOrSo() {
+    void textRoundsNumbersByMagnitude() {
         assertThat(DoubleStream.of(0, 0.0123, 12.34, 1234.5, Double.NaN).mapToObj(Interval::text))
                 .containsExactly("0", "0.012", "12.3", "1,235", "-");
     }

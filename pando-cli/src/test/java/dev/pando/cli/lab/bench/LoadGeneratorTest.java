@@ -19,9 +19,9 @@ final class LoadGeneratorTest {
     private static final long MS = 1_000_000;
     private static final LoadGenerator.Meter NOTHING_USED = () -> new Usage(0, 0, 0);
 
-    /** The first operation stalls for 10 ms, during which ten more are due: they are late, though each takes no time. */
+    /** The first operation stalls for 10 ms. Ten more become due meanwhile, and each takes no time itself. */
     @Test
-    void inAnOpenLoopWhatWasDueDuringAStallIsLate() throws Exception {
+    void openLoopLatencyIncludesTimeQueuedBehindAStall() throws Exception {
         AtomicLong clockNs = new AtomicLong();
         CountDownLatch eleven = new CountDownLatch(11);
         Operation operation = number -> {
@@ -33,7 +33,7 @@ final class LoadGeneratorTest {
         };
         LoadGenerator generator = LoadGenerator.perSecond(operation, 1_000, NOTHING_USED, clockNs::get);
         eleven.await();
-        generator.close(); // the last of them has been counted
+        generator.close(); // waits until the last operation is counted
         Interval interval = generator.interval();
         assertThat(latenciesMs(interval)).containsExactly(0L, 1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L, 10L);
         assertThat(interval.failed()).isZero();
@@ -50,7 +50,7 @@ final class LoadGeneratorTest {
     }
 
     @Test
-    void inAClosedLoopAnotherOneBeginsWhenOneHasEnded() throws Exception {
+    void closedLoopStartsAnOperationWhenAnotherCompletes() throws Exception {
         BlockingQueue<CompletableFuture<Long>> begun = new LinkedBlockingQueue<>();
         AtomicLong inFlight = new AtomicLong();
         AtomicLong most = new AtomicLong();
@@ -81,7 +81,7 @@ final class LoadGeneratorTest {
     }
 
     @Test
-    void whatFailsIsCountedApartAndTheLastIsTold() throws Exception {
+    void failuresAreCountedAndTheLastIsReported() throws Exception {
         CountDownLatch four = new CountDownLatch(4);
         Operation operation = number -> {
             four.countDown();
@@ -100,7 +100,7 @@ final class LoadGeneratorTest {
     }
 
     @Test
-    void anIntervalHasWhatEndedSinceTheOneBefore() throws Exception {
+    void intervalCoversOperationsCompletedSinceThePreviousOne() throws Exception {
         AtomicLong clockNs = new AtomicLong();
         BlockingQueue<Long> begun = new LinkedBlockingQueue<>();
         Operation operation = number -> {

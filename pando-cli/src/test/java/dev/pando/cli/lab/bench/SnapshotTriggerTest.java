@@ -15,7 +15,7 @@ final class SnapshotTriggerTest {
     }
 
     @Test
-    void oneIsTakenForEachTimeThatItIsAskedFor() {
+    void eachRequestTriggersOneSnapshot() {
         assertThat(trigger.isDue(snapshotOf(0))).isFalse();
         CompletableFuture<SnapshotTrigger.Measurement> taken = trigger.take();
         assertThat(trigger.isDue(snapshotOf(0))).isTrue();

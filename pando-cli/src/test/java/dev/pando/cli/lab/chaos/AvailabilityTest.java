@@ -39,7 +39,7 @@ final class AvailabilityTest {
     }
 
     @Test
-    void neitherIsTheSecondInWhichItBegins() {
+    void partialFirstSecondIsNotCounted() {
         majorityIs(true, 1_500);
         acknowledged(1_700);
         acknowledged(2_500);
@@ -48,7 +48,7 @@ final class AvailabilityTest {
     }
 
     @Test
-    void aMomentWithoutAMajoritySpoilsItsSecondAndNoOther() {
+    void briefLossOfTheMajorityExcludesOnlyItsOwnSecond() {
         majorityIs(true, 0);
         majorityIs(false, 1_200);
         majorityIs(true, 1_300);
@@ -59,7 +59,7 @@ final class AvailabilityTest {
     }
 
     @Test
-    void whatIsUnhealthyInTheEndIsSoUpToTheEnd() {
+    void unrecoveredMajorityExcludesTheRestOfTheRun() {
         majorityIs(true, 0);
         majorityIs(false, 1_000);
 
@@ -67,7 +67,7 @@ final class AvailabilityTest {
     }
 
     @Test
-    void readsAndWhatWasNotDoneDoNotServe() {
+    void readsAndUnacknowledgedWritesDoNotCountAsService() {
         majorityIs(true, 0);
         calls.add(new MapCall(1, Kind.READ, "k", 1, 0, 0, 0, 500_000_000, Outcome.OK));
         calls.add(new MapCall(1, Kind.CAS, "k", 1, 0, 0, 0, 500_000_000, Outcome.FAIL));
@@ -77,7 +77,7 @@ final class AvailabilityTest {
     }
 
     @Test
-    void whereNothingCouldBeServedNothingIsMissing() {
+    void availabilityIsFullIfNoSecondIsCounted() {
         assertThat(until(5_000)).isEqualTo(new Share(0, 0));
         assertThat(until(5_000).value()).isEqualTo(1);
     }

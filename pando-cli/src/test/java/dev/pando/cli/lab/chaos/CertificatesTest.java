@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With words for certificates: one is trusted by whoever has the word of its authority. */
+/** Uses fake certificates: each is the name of its CA, and is trusted if the CA file contains that name. */
 final class CertificatesTest {
     private final AtomicInteger authorities = new AtomicInteger();
 
@@ -32,13 +32,13 @@ final class CertificatesTest {
     private static void assertThatAllTrustEachOther(List<TlsOptions> all) throws IOException {
         for (TlsOptions one : all) {
             for (TlsOptions other : all) {
-                assertThat(trusts(one, other)).as("%s of %s", one, other).isTrue();
+                assertThat(trusts(one, other)).as("%s trusts %s", one, other).isTrue();
             }
         }
     }
 
     @Test
-    void allTrustEachOtherAtEachStepOfReplacingTheAuthority() throws Exception {
+    void allPeersTrustEachOtherAtEachStepOfACaRotation() throws Exception {
         Certificates certificates = new Certificates(folder, this::next);
         List<TlsOptions> all = List.of(certificates.ofClients(), certificates.ofMember(1), certificates.ofMember(2));
         AtomicInteger steps = new AtomicInteger();
@@ -51,7 +51,7 @@ final class CertificatesTest {
             assertThat(one.authorities()).hasContent("<2>");
         }
         assertThat(certificates.ofMember(3).certificate())
-                .as("of who comes later")
+                .as("the certificate of a member added after the rotation")
                 .hasContent("<2>");
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Real processes and real harm, for some seconds. */
+/** Injects faults into real processes for a few seconds. */
 @Timeout(180)
 final class ChaosCommandTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
@@ -28,14 +28,14 @@ final class ChaosCommandTest {
 
     @Test
     @Tag("slow")
-    void whatClientsAreAnsweredWhileMembersAreKilledAndGetOtherCertificatesIsLinearizable() throws Exception {
+    void mapStaysLinearizableDuringKillsAndCaRotation() throws Exception {
         Path history = folder.resolve("history");
         int exitCode = cli.run(
                 "chaos",
                 "--minutes",
                 "0.1",
                 "--seed",
-                "7", // the authority comes first
+                "7", // a CA rotation comes first
                 "--network",
                 "relay",
                 "--faults",
@@ -49,15 +49,15 @@ final class ChaosCommandTest {
         JsonNode result = Json.parse(cli.out());
         assertThat(result.path("network").asText()).isEqualTo("loopback, with a relay before each member, with TLS");
         assertThat(result.path("faults").path("authority").asInt()).isPositive();
-        assertSound(result);
+        assertPassed(result);
         assertThat(Files.readAllLines(history))
                 .hasSize(result.path("operations").asInt());
     }
 
-    /** Each on a network and a disk of its own where this machine and this user can make them. */
+    /** Each member gets its own network namespace and disk if the host and the user's privileges allow it. */
     @Test
     @Tag("slow")
-    void membersComeAndGoAndAreCutOffAndLackRoomWhereThatIsPossible() {
+    void mapSurvivesChurnPartitionsAndFullDisksWhereSupported() {
         int exitCode = cli.run(
                 "chaos",
                 "--minutes",
@@ -72,14 +72,14 @@ final class ChaosCommandTest {
 
         assertThat(exitCode).as(cli.err()).isZero();
         JsonNode result = Json.parse(cli.out());
-        assertSound(result);
+        assertPassed(result);
         assertThat(result.path("faults").path("full-disk").asInt() > 0)
                 .isEqualTo(result.path("network").asText().startsWith("network namespaces"));
     }
 
     @Test
     @Tag("slow")
-    void relaysCutMembersOffWhereNamespacesCanNot() {
+    void mapSurvivesNetworkFaultsInjectedByRelays() {
         int exitCode = cli.run(
                 "chaos",
                 "--minutes",
@@ -95,12 +95,12 @@ final class ChaosCommandTest {
         assertThat(exitCode).as(cli.err()).isZero();
         JsonNode result = Json.parse(cli.out());
         assertThat(result.path("network").asText()).isEqualTo("loopback, with a relay before each member");
-        assertSound(result);
+        assertPassed(result);
     }
 
     @Test
     @Tag("slow")
-    void whatClientsAppendWhileMembersAreKilledIsReadByAllInOrderAndOnce() throws Exception {
+    void appendsAreReadInOrderExactlyOnceDespiteKills() throws Exception {
         Path history = folder.resolve("history");
         int exitCode = cli.run(
                 "chaos",
@@ -114,7 +114,7 @@ final class ChaosCommandTest {
 
         assertThat(exitCode).as(cli.err()).isZero();
         JsonNode result = Json.parse(cli.out());
-        assertSound(result);
+        assertPassed(result);
         assertThat(result.path("faults").path("kill").asInt()).isPositive();
         assertThat(Files.readAllLines(history))
                 .map(line -> Json.parse(line).path("op").asText())
@@ -137,7 +137,7 @@ final class ChaosCommandTest {
 
         assertThat(exitCode).as(cli.err()).isZero();
         JsonNode result = Json.parse(cli.out());
-        assertSound(result);
+        assertPassed(result);
         assertThat(result.path("shards").asInt()).isEqualTo(4);
         assertThat(result.path("faults").path("replace").asInt()).isPositive();
     }
@@ -157,13 +157,13 @@ final class ChaosCommandTest {
 
         assertThat(exitCode).as(cli.err()).isZero();
         JsonNode result = Json.parse(cli.out());
-        assertSound(result);
+        assertPassed(result);
         assertThat(result.path("faults").path("controller-kill").asInt())
                 .as(cli.err())
                 .isPositive();
     }
 
-    private static void assertSound(JsonNode result) {
+    private static void assertPassed(JsonNode result) {
         assertThat(result.path("violations").asInt(-1)).isZero();
         assertThat(result.path("members").asInt()).isEqualTo(3);
         assertThat(result.path("operations").asInt())
@@ -202,7 +202,7 @@ final class ChaosCommandTest {
                 "--election-timeout 1ms | The election timeout must be 50 ms to 1 min, but was 1 ms",
                 "--network pigeons   | --network must be namespaces, relay or auto, not 'pigeons'"
             })
-    void whatMakesNoSenseIsRefusedBeforeAnythingStarts(String options, String message) {
+    void invalidOptionsAreUsageErrors(String options, String message) {
         List<String> arguments = new ArrayList<>(List.of("chaos"));
         arguments.addAll(List.of(options.split(" ")));
 
@@ -211,7 +211,7 @@ final class ChaosCommandTest {
     }
 
     @Test
-    void aHistoryThatCanNotBeWrittenIsSaidBeforeAnythingStarts() {
+    void historyFileInAMissingDirectoryIsRejected() {
         String nowhere = folder.resolve("no/such/folder").toString();
 
         assertThat(cli.run("chaos", "--network", "relay", "--history", nowhere)).isEqualTo(1);

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class LogCheckerTest {
-    /** 1 and 2 are acknowledged, 3 has failed, and nobody knows of 4, which began last. */
+    /** Appends 1 and 2 were acknowledged, and 3 failed. Append 4 started last, and its outcome is unknown. */
     private static final List<AppendCall> CALLS = List.of(
             new AppendCall(0, 1, new Appended(2, 1), 10, 20, Outcome.OK),
             new AppendCall(1, 2, new Appended(3, 1), 30, 40, Outcome.OK),
@@ -22,8 +22,8 @@ final class LogCheckerTest {
             new AppendCall(3, 4, null, 50, 60, Outcome.UNKNOWN));
 
     @Test
-    void whatIsUnknownMayBeThereOrNotYet() {
-        assertThat(judge(reading("a", "0 1 2"), reading("b", "0 1 2 0 4"))).isEmpty();
+    void appendWithAnUnknownOutcomeMayBePresentOrAbsent() {
+        assertThat(violationsOf(observed("a", "0 1 2"), observed("b", "0 1 2 0 4"))).isEmpty();
     }
 
     @ParameterizedTest
@@ -35,41 +35,41 @@ final class LogCheckerTest {
         "0 1 2 9, nothing invented",
         "4 1 2,   real-time order"
     })
-    void aLogThatTheAnswersDoNotAllowIsFound(String values, String check) {
-        assertThat(judge(reading("a", values))).singleElement(STRING).startsWith("a: " + check + ": ");
+    void logThatContradictsTheResponsesIsAViolation(String values, String check) {
+        assertThat(violationsOf(observed("a", values))).singleElement(STRING).startsWith("a: " + check + ": ");
     }
 
     @Test
-    void twoLogsThatAreRightEachByItselfHaveToBeTheSame() {
-        assertThat(judge(reading("a", "0 1 2 4"), reading("b", "0 1 2 0 4")))
+    void individuallyValidLogsThatDifferAreAViolation() {
+        assertThat(violationsOf(observed("a", "0 1 2 4"), observed("b", "0 1 2 0 4")))
                 .containsExactly("a: has 4 at index 4 of term 1, where b has 0 at index 4 of term 1");
     }
 
     @Test
-    void aListenerMissesNothingAndDoesNotEnd() {
-        List<CommittedWrite> all = reading("all", "0 1 2").entries();
+    void listenerThatSkipsAnEntryOrStopsIsAViolation() {
+        List<CommittedWrite> all = observed("all", "0 1 2").entries();
 
-        assertThat(judge(new ObservedLog("a", all.subList(1, 3), null), new ObservedLog("b", all, "it was closed")))
+        assertThat(violationsOf(new ObservedLog("a", all.subList(1, 3), null), new ObservedLog("b", all, "it was closed")))
                 .containsExactly("a: entry 2 came after 0", "b: reading stopped after entry 3: it was closed");
     }
 
     @Test
-    void theHistorySaysWhereAnAppendStandsIfThatIsKnown() {
+    void historyIncludesTheIndexAndTermOnlyIfKnown() {
         assertThat(Json.line(CALLS.get(0).json())).isEqualTo("""
                 {"client":0,"op":"append","value":1,"index":2,"term":1,"start":10,"end":20,"result":"ok"}""");
         assertThat(Json.line(CALLS.get(3).json())).isEqualTo("""
                 {"client":3,"op":"append","value":4,"start":50,"end":60,"result":"unknown"}""");
     }
 
-    private static List<String> judge(ObservedLog... readings) {
-        return LogChecker.violations(CALLS, List.of(readings));
+    private static List<String> violationsOf(ObservedLog... logs) {
+        return LogChecker.violations(CALLS, List.of(logs));
     }
 
-    private static ObservedLog reading(String who, String values) {
+    private static ObservedLog observed(String reader, String values) {
         List<String> each = List.of(values.split(" "));
         List<CommittedWrite> entries = IntStream.range(0, each.size())
                 .mapToObj(i -> new CommittedWrite(i + 1, 1, Long.parseLong(each.get(i))))
                 .toList();
-        return new ObservedLog(who, entries, null);
+        return new ObservedLog(reader, entries, null);
     }
 }

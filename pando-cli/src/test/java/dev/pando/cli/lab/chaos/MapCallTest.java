@@ -36,7 +36,7 @@ final class MapCallTest {
     }
 
     @Test
-    void timeIsSinceTheBeginningAndWritesAreNoticed() {
+    void timeIsRelativeToTheStartAndOnlyWritesCountAsAcknowledged() {
         clockNs.set(600);
         assertThat(calls.nowNs()).isEqualTo(100);
 
@@ -48,7 +48,7 @@ final class MapCallTest {
     }
 
     @Test
-    void aHistoryThatCannotBeWrittenIsSaid() {
+    void failureToWriteTheHistoryIsThrown() {
         Calls lost = new Calls(
                 new Writer() {
                     @Override

@@ -14,7 +14,7 @@ final class MapCheckerTest {
     private final List<MapCall> calls = new ArrayList<>();
 
     @Test
-    void whatACorrectMapAnswersIsRight() {
+    void historyOfACorrectMapHasNoViolations() {
         read(0, 10, NOTHING, 0);
         put(20, 30, 1, 101);
         cas(40, 50, 1, 2, 102, Outcome.OK);
@@ -22,29 +22,29 @@ final class MapCheckerTest {
         cas(80, 90, 1, 3, 102, Outcome.FAIL);
         read(100, 110, 2, 102);
 
-        assertSound();
+        assertNoViolations();
     }
 
     @Test
-    void aReadMayFindEitherOfWhatIsWrittenAtTheTime() {
+    void readMayReturnEitherConcurrentWrite() {
         put(0, 100, 1, 101);
         put(0, 100, 2, 102);
         read(50, 60, 1, 101);
         read(70, 80, 2, 102);
 
-        assertSound();
+        assertNoViolations();
     }
 
     @Test
-    void whatBeginsAtTheNanosecondOfAnAnswerMayHaveComeBefore() {
+    void callThatStartsExactlyWhenAnotherEndsIsConcurrent() {
         put(0, 10, 1, 101);
         read(10, 20, NOTHING, 0);
 
-        assertSound();
+        assertNoViolations();
     }
 
     @Test
-    void aReadThatComesTooLateForWhatItFoundIsFound() {
+    void staleReadIsAViolation() {
         put(0, 10, 1, 101);
         put(20, 30, 2, 102);
         read(40, 50, 1, 101);
@@ -53,7 +53,7 @@ final class MapCheckerTest {
     }
 
     @Test
-    void anAcknowledgedWriteThatIsLostIsFound() {
+    void lostAcknowledgedWriteIsAViolation() {
         put(0, 10, 1, 101);
         read(20, 30, NOTHING, 0);
 
@@ -61,18 +61,18 @@ final class MapCheckerTest {
     }
 
     @Test
-    void aWriteOfUnknownOutcomeMayBeDoneAtAnyLaterTimeButNotUndone() {
+    void writeWithAnUnknownOutcomeMayTakeEffectLaterButNotBeUndone() {
         unknown(Kind.PUT, 0, 10, NOTHING, 1);
         read(20, 30, NOTHING, 0);
         read(40, 50, 1, 101);
-        assertSound();
+        assertNoViolations();
 
         read(60, 70, NOTHING, 0);
         assertViolation("read k (found nothing, ");
     }
 
     @Test
-    void aWriteThatWasNotDoneAndIsFoundAllTheSameIsFound() {
+    void readingAFailedWriteIsAViolation() {
         calls.add(new MapCall(1, Kind.PUT, "k", 1, NOTHING, MapCall.UNKNOWN_VERSION, 0, 10, Outcome.FAIL));
         read(20, 30, 1, 101);
 
@@ -80,7 +80,7 @@ final class MapCheckerTest {
     }
 
     @Test
-    void twoThatReplaceTheSameValueAreFound() {
+    void twoSuccessfulCompareAndSetsFromOneValueAreAViolation() {
         put(0, 10, 1, 101);
         cas(20, 30, 1, 2, 102, Outcome.OK);
         cas(40, 50, 1, 3, 103, Outcome.OK);
@@ -89,30 +89,30 @@ final class MapCheckerTest {
     }
 
     @Test
-    void aCompareAndSetThatWasNotDoneHasSeenWhatWasThere() {
+    void failedCompareAndSetThatSawAStaleVersionIsAViolation() {
         put(0, 10, 1, 101);
         put(20, 30, 2, 102);
-        cas(40, 50, 2, 3, 101, Outcome.FAIL); // by then 1 was long gone
+        cas(40, 50, 2, 3, 101, Outcome.FAIL); // value 1 was already overwritten
 
         assertViolation("compare-and-set k from 2 to 3");
     }
 
     @Test
-    void aCompareAndSetThatSawWhatNobodyKnowsExcusesItself() {
+    void failedCompareAndSetMaySeeTheVersionOfAnUnacknowledgedWrite() {
         put(0, 10, 1, 101);
         unknown(Kind.PUT, 20, 30, NOTHING, 2);
-        cas(40, 50, 1, 3, 102, Outcome.FAIL); // 102 must be that of 2, which nobody was told
-        assertSound();
+        cas(40, 50, 1, 3, 102, Outcome.FAIL); // 102 must be the version of the unacknowledged put
+        assertNoViolations();
 
         read(60, 70, 2, 102);
-        assertSound();
+        assertNoViolations();
 
         read(80, 90, 1, 101);
         assertViolation("read k (found 1, ");
     }
 
     @Test
-    void aVersionIsOfOneValue() {
+    void oneVersionWithTwoValuesIsAViolation() {
         put(0, 10, 1, 101);
         unknown(Kind.PUT, 0, 10, NOTHING, 2);
         read(20, 30, 2, 101);
@@ -122,7 +122,7 @@ final class MapCheckerTest {
     }
 
     @Test
-    void aValueIsPutOnce() {
+    void oneValueWithTwoVersionsIsAViolation() {
         put(0, 10, 1, 101);
         read(20, 30, 1, 150); // as if it had been put again
 
@@ -131,7 +131,7 @@ final class MapCheckerTest {
     }
 
     @Test
-    void aCompareAndSetIsNotRefusedWhereItsExpectationHolds() {
+    void rejectingAMatchingCompareAndSetIsAViolation() {
         put(0, 10, 1, 101);
         cas(20, 30, 1, 2, 101, Outcome.FAIL);
 
@@ -141,7 +141,7 @@ final class MapCheckerTest {
     }
 
     @Test
-    void aCompareAndSetThatFoundNothingHasSeenThat() {
+    void failedCompareAndSetAtVersionZeroCountsAsReadingAnAbsentKey() {
         cas(0, 10, NOTHING, 1, 0, Outcome.FAIL);
         assertThat(MapChecker.of(calls).violations())
                 .containsExactly(
@@ -154,18 +154,18 @@ final class MapCheckerTest {
     }
 
     @Test
-    void aCompareAndSetThatSaysNothingProvesNothing() {
+    void failedCompareAndSetWithoutAVersionIsIgnored() {
         put(0, 10, 1, 101);
         cas(20, 30, 1, 2, MapCall.UNKNOWN_VERSION, Outcome.FAIL);
 
-        assertSound();
+        assertNoViolations();
     }
 
     @Test
-    void keysAreJudgedOneByOne() {
+    void keysAreCheckedIndependently() {
         put(0, 10, 1, 101);
         calls.add(new MapCall(1, Kind.READ, "other", NOTHING, NOTHING, 0, 20, 30, Outcome.OK));
-        assertSound();
+        assertNoViolations();
 
         read(20, 30, NOTHING, 0);
         calls.add(new MapCall(1, Kind.READ, "other", 1, NOTHING, 101, 40, 50, Outcome.OK));
@@ -188,7 +188,7 @@ final class MapCheckerTest {
         calls.add(new MapCall(4, kind, "k", value, expected, MapCall.UNKNOWN_VERSION, start, end, Outcome.UNKNOWN));
     }
 
-    private void assertSound() {
+    private void assertNoViolations() {
         assertThat(MapChecker.of(calls).violations()).isEmpty();
     }
 

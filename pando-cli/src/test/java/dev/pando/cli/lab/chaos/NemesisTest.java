@@ -35,12 +35,12 @@ final class NemesisTest {
     private Path folder;
 
     @BeforeEach
-    void aWriteIsAcknowledgedWheneverOneIsWaitedFor() {
+    void satisfyEveryWaitForAnAcknowledgedWrite() {
         calls.add(new MapCall(1, Kind.PUT, "k", 1, 0, 101, 0, Long.MAX_VALUE, Outcome.OK));
     }
 
     @Test
-    void aMemberThatEndsByItselfIsAFinding() throws Exception {
+    void unexpectedMemberExitFailsTheRun() throws Exception {
         try (Cluster cluster = cluster()) {
             cluster.grow(1);
             MemberProcess member = cluster.members().get(0);
@@ -52,7 +52,7 @@ final class NemesisTest {
     }
 
     @Test
-    void whatIsDoneIsCounted() throws Exception {
+    void injectedFaultsAreCounted() throws Exception {
         try (Cluster cluster = cluster()) {
             cluster.grow(1);
             Nemesis nemesis = nemesis(cluster, () -> {});
@@ -62,7 +62,7 @@ final class NemesisTest {
         }
     }
 
-    /** Over when the first fault is mended. */
+    /** Returns a deadline that has passed by the time the first fault is healed. */
     private long soon() {
         return calls.nowNs() + 100_000_000;
     }

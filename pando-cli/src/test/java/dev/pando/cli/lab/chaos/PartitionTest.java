@@ -34,7 +34,7 @@ final class PartitionTest {
         "RING, 4, true, 1-3 2-4 3-1 4-2",
         "RING, 5, true, 1-3 1-4 2-4 2-5 3-1 3-5 4-1 4-2 5-2 5-3"
     })
-    void theShapesCutWhatTheySay(Shape shape, int members, boolean firstIsInMajority, String expected) {
+    void eachShapeCutsTheExpectedLinks(Shape shape, int members, boolean firstIsInMajority, String expected) {
         assertThat(Partition.cuts(shape, members(members), firstIsInMajority).stream()
                         .map(cut -> cut.from().number() + "-" + cut.to().number())
                         .collect(Collectors.joining(" ")))
@@ -43,7 +43,7 @@ final class PartitionTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 4, 5})
-    void thoseThatAreNoVictimsAreAMajorityThatHearsEachOther(int members) {
+    void everyShapeButTheRingLeavesAConnectedMajority(int members) {
         List<MemberProcess> all = members(members);
         for (Shape shape : Partition.shapes(members)) {
             for (boolean first : new boolean[] {true, false}) {
@@ -63,7 +63,7 @@ final class PartitionTest {
     }
 
     @Test
-    void threeMembersMakeNoRing() {
+    void ringNeedsAtLeastFourMembers() {
         assertThat(Partition.shapes(3)).doesNotContain(Shape.RING).hasSize(5);
         assertThat(Partition.shapes(4)).containsExactly(Shape.values());
     }

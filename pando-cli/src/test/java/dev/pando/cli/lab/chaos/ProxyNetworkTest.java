@@ -18,14 +18,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two members as processes, whom relays part. */
+/** Partitions member and host processes with relays. */
 @Timeout(120)
 final class ProxyNetworkTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Test
     @Tag("slow")
-    void aLeaderThatNobodyHearsLeadsNoMoreUntilItIsHeardAgain(@TempDir Path folder) throws Exception {
+    void oneWayPartitionLeavesTwoMembersLeaderlessUntilHealed(@TempDir Path folder) throws Exception {
         try (ProxyNetwork network = new ProxyNetwork(ProgramCommand.ofThisProcess(), new Random(1), false);
                 Cluster cluster =
                         new Cluster(folder, network, List.of("--election-timeout", "200ms"), PandoFacade.PANDO)) {
@@ -36,14 +36,14 @@ final class ProxyNetworkTest {
                     .findFirst()
                     .orElseThrow();
 
-            network.cut(other, leader); // the leader is heard, and hears nothing
-            Await.until(() -> "nobody leads", LIMIT, () -> cluster.status().isEmpty());
+            network.cut(other, leader); // the leader can send but not receive
+            Await.until(() -> "no member leads", TIMEOUT, () -> cluster.status().isEmpty());
 
             network.heal();
             assertThat(cluster.leader().term()).isPositive();
 
             network.cut(leader, other);
-            Await.until(() -> "nobody leads", LIMIT, () -> cluster.status().isEmpty());
+            Await.until(() -> "no member leads", TIMEOUT, () -> cluster.status().isEmpty());
             network.heal();
             assertThat(cluster.leader().term()).isPositive();
         }
@@ -62,12 +62,12 @@ final class ProxyNetworkTest {
             try (PandoClient client = cluster.clientOf(0)) {
                 Await.until(
                         () -> "no host leads",
-                        LIMIT,
+                        TIMEOUT,
                         () -> client.groups().list().groups().get(0).leader().isEmpty());
             }
 
             network.heal();
-            assertThat(cluster.awaitHealthy(LIMIT).groups().get(0).leader()).isPresent();
+            assertThat(cluster.awaitHealthy(TIMEOUT).groups().get(0).leader()).isPresent();
         }
     }
 }

@@ -22,7 +22,7 @@ final class SupportedFaultsTest {
     }
 
     @Test
-    void whatCanNotBeDoneIsLeftOutWithItsReason() {
+    void unsupportedFaultsAreSkippedWithAReason() {
         SupportedFaults supported = ofRelays(false);
         assertThat(supported.faults())
                 .extracting(Fault::kind)
@@ -63,7 +63,7 @@ final class SupportedFaultsTest {
     }
 
     @Test
-    void aRelayCanNotPartWhoSpeaksTls() {
+    void relaysSkipPartitionsWithTls() {
         assertThat(ofRelays(true).skipped()).contains("partition (the relay cannot identify callers over TLS)");
     }
 }

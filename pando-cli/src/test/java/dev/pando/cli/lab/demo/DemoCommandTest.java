@@ -22,7 +22,7 @@ final class DemoCommandTest {
     private Path folder;
 
     @Test
-    void aLineAboveTheBoundIsNamedBeforeAnythingIsStarted() throws IOException {
+    void oversizedLineIsReportedBeforeAnyMemberStarts() throws IOException {
         Path file = Files.writeString(folder.resolve("input"), "fine\n12345678901\n");
 
         assertThat(cli.run("demo", "--input", file.toString(), "--max-entry", "10", "--json"))
@@ -43,14 +43,14 @@ final class DemoCommandTest {
     }
 
     @Test
-    void aDirectoryIsNoInput() {
+    void directoryIsRejectedAsInput() {
         assertThat(cli.run("demo", "--input", folder.toString())).isEqualTo(1);
 
         assertThat(cli.err()).contains("is a directory");
     }
 
     @Test
-    void aScenarioThatThereIsNotIsAnsweredWithTheirNames() {
+    void unknownScenarioIsRejectedWithTheValidNames() {
         assertThat(cli.run("demo", "--scenario", "grow")).isEqualTo(2);
 
         assertThat(cli.err())
@@ -60,7 +60,7 @@ final class DemoCommandTest {
     }
 
     @Test
-    void whatMakesNoSenseWithAScenarioIsNamed() {
+    void flagsThatDoNotFitTheScenarioAreRejected() {
         assertThat(cli.run("demo", "--scenario", "replace", "--members", "2")).isEqualTo(2);
         assertThat(cli.err()).startsWith("pando demo: --members must be 3 to 9 with --scenario replace, not 2;");
 

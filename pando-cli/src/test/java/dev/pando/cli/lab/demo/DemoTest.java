@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The main job itself, with real processes, small. */
+/** Runs the default demo with real processes and small inputs. */
 @Timeout(180)
 final class DemoTest {
     private static final List<String> KEYS = List.of(
@@ -43,7 +43,7 @@ final class DemoTest {
 
     @Test
     @Tag("slow")
-    void nothingIsLostRepeatedOrOutOfOrderWhileTheLeaderIsKilledAndMembersComeAndGo() {
+    void logStaysCorrectThroughALeaderKillAndMembershipChanges() {
         JsonNode result = run("demo", "--lines", "2000", "--json", "--election-timeout", "300ms");
 
         assertThat(result.path("entries").asInt()).isEqualTo(2000);
@@ -54,7 +54,7 @@ final class DemoTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "one line, no newline", "a\n\0\u00ff\r\n\n\nz"})
     @Tag("slow")
-    void anyFileWillDo(String content) throws IOException {
+    void emptyUnterminatedAndBinaryInputsPass(String content) throws IOException {
         Path file = Files.writeString(folder.resolve("input"), content, StandardCharsets.ISO_8859_1);
 
         JsonNode result = run("demo", "--input", file.toString(), "--json", "--election-timeout", "300ms");
@@ -65,7 +65,7 @@ final class DemoTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     @Tag("slow")
-    void aClusterThatCannotFailOverGoesOnWhenItsMemberIsResumed(int members) {
+    void clusterTooSmallToFailOverContinuesOnceItsMemberResumes(int members) {
         run("demo", "--lines", "100", "--members", String.valueOf(members), "--json", "--election-timeout", "300ms");
     }
 

@@ -20,7 +20,7 @@ final class InputTest {
     private Path folder;
 
     @Test
-    void linesGoRoundTheSenders() throws IOException {
+    void linesAreAssignedToSendersRoundRobin() throws IOException {
         Input input = input("0\n1\n2\n3\n\n5\n6");
 
         assertThat(input.lines()).isEqualTo(7);
@@ -31,7 +31,7 @@ final class InputTest {
     }
 
     @Test
-    void aSenderKnowsWhereItsLinesStandInTheWhole() throws IOException {
+    void senderLinesReportTheirIndexInTheInput() throws IOException {
         try (SenderLines lines = input("0\n1\n2\n3\n").linesOf(1, 2)) {
             assertThat(lines.next()).isNotNull();
             assertThat(lines.index()).isEqualTo(1);
@@ -42,7 +42,7 @@ final class InputTest {
     }
 
     @Test
-    void anEmptyFileHasNoLinesForAnybody() throws IOException {
+    void emptyFileHasNoLinesForAnySender() throws IOException {
         Input input = input("");
 
         assertThat(input.lines()).isZero();
@@ -51,7 +51,7 @@ final class InputTest {
     }
 
     @Test
-    void repeatedLinesBeginAgainWhereTheyEnd() throws IOException {
+    void repeatedInputWrapsAround() throws IOException {
         Input whole = input("0\n1\n2\n");
         assertThat(linesOf(whole.repeated(8), 0, 2)).containsExactly("0", "2", "1", "0");
         assertThat(linesOf(whole.repeated(8), 1, 2)).containsExactly("1", "0", "2", "1");
@@ -59,14 +59,14 @@ final class InputTest {
         assertThat(linesOf(whole.repeated(0), 0, 1)).isEmpty();
         assertThat(whole.repeated(8).lines()).isEqualTo(8);
 
-        Input cut = input("0\n1"); // the last line ends with the file
-        assertThat(linesOf(cut.repeated(5), 0, 1)).containsExactly("0", "1", "0", "1", "0");
+        Input unterminated = input("0\n1"); // the last line ends with the file
+        assertThat(linesOf(unterminated.repeated(5), 0, 1)).containsExactly("0", "1", "0", "1", "0");
 
         assertThat(linesOf(input("").repeated(5), 0, 1)).isEmpty();
     }
 
     @Test
-    void fewerLinesThanSendersLeaveSomeWithout() throws IOException {
+    void surplusSendersGetNoLines() throws IOException {
         Input input = input("only");
 
         assertThat(linesOf(input, 0, 3)).containsExactly("only");
@@ -74,7 +74,7 @@ final class InputTest {
     }
 
     @Test
-    void whatCanBeReadOnceIsKept() throws IOException {
+    void spooledStreamCanBeReadTwice() throws IOException {
         Input input =
                 Input.spool(new ByteArrayInputStream("a\0b\n\r\n".getBytes(ISO_8859_1)), folder.resolve("spooled"), 10);
 
@@ -83,14 +83,14 @@ final class InputTest {
     }
 
     @Test
-    void aLineAboveTheBoundIsFoundAtOnce() {
+    void oversizedLineIsRejectedWhenTheInputIsOpened() {
         assertThatThrownBy(() -> input("a\n12345678901\n"))
                 .isInstanceOf(LineTooLongException.class)
                 .hasMessage("line 2 exceeds the maximum entry size of 10 bytes");
     }
 
     @Test
-    void madeLinesAreTheSameForTheSameSeedAndOfMixedLengths() throws IOException {
+    void generatedLinesDependOnTheSeedAndVaryInLength() throws IOException {
         Path one = folder.resolve("one");
         Path two = folder.resolve("two");
         Path three = folder.resolve("three");

@@ -21,19 +21,19 @@ final class LogComparisonTest {
     private final List<MemberProcess> members = List.of(member(1), member(2), member(3));
 
     @Test
-    void equalLogsAreAlike() {
+    void equalLogsPass() {
         assertThatCode(() -> check(3, log("a"), log("a"), log("a"))).doesNotThrowAnyException();
     }
 
     @Test
-    void oneThatDiffersIsNamed() {
+    void memberWithADifferentLogIsNamed() {
         assertThatThrownBy(() -> check(3, log("a"), log("a"), log("b")))
                 .isInstanceOf(CommandException.class)
                 .hasMessage("the logs of member 1 and member 3 differ within their first 3 entries");
     }
 
     @Test
-    void whatFollowsTheLastEntryMayStillCome() {
+    void entriesAfterTheLastIndexAreIgnored() {
         assertThatCode(() -> check(3, log("a"), log("a", "b"), log("a", "c"))).doesNotThrowAnyException();
         assertThatThrownBy(() -> check(4, log("a", "d"), log("a", "b"), log("a", "d")))
                 .hasMessage("the logs of member 1 and member 2 differ within their first 4 entries");

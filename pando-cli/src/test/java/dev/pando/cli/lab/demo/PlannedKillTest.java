@@ -12,22 +12,22 @@ import org.junit.jupiter.api.Test;
 
 final class PlannedKillTest {
     @Test
-    void theSameSeedDrawsTheSame() {
-        assertThat(drawn(7)).isEqualTo(drawn(7)).isNotEqualTo(drawn(8));
+    void sameSeedGeneratesTheSameKills() {
+        assertThat(generated(7)).isEqualTo(generated(7)).isNotEqualTo(generated(8));
     }
 
     @Test
-    void everyStepIsDrawnWithEveryVictimAndLeaverGivenUpOrNot() {
-        Set<List<Object>> drawn = new HashSet<>();
-        for (PlannedKill kill : drawn(1)) {
-            drawn.add(List.of(kill.step(), kill.isOfSeed(), kill.isAbandoned(), kill.seedLeaves()));
+    void everyCombinationOfStepVictimLeaverAndAbandonmentIsGenerated() {
+        Set<List<Object>> generated = new HashSet<>();
+        for (PlannedKill kill : generated(1)) {
+            generated.add(List.of(kill.step(), kill.isOfSeed(), kill.isAbandoned(), kill.seedLeaves()));
         }
 
-        assertThat(drawn).hasSize(Step.values().length * 8);
+        assertThat(generated).hasSize(Step.values().length * 8);
     }
 
     @Test
-    void onlyAJoinerThatHasNotJoinedIsGivenUp() {
+    void joinIsAbandonedOnlyIfTheJoinerIsKilledBeforeItHasJoined() {
         assertThat(kill(Step.LAUNCHED, false, false).abandonsJoin()).isTrue();
         assertThat(kill(Step.ADDED, false, false).abandonsJoin()).isTrue();
         assertThat(kill(Step.VOTER, false, true).abandonsJoin()).isTrue();
@@ -39,7 +39,7 @@ final class PlannedKillTest {
     }
 
     @Test
-    void onlyTheOneThatLeavesIsAskedAgain() {
+    void leaveIsAbandonedOnlyIfTheLeavingMemberIsKilled() {
         assertThat(kill(Step.ASKED, false, false).abandonsLeave()).isTrue();
         assertThat(kill(Step.REMOVED, true, true).abandonsLeave()).isTrue();
         assertThat(kill(Step.ASKED, true, false).abandonsLeave()).isFalse();
@@ -48,7 +48,7 @@ final class PlannedKillTest {
     }
 
     @Test
-    void peopleAreToldWhatIsPlanned() {
+    void toStringDescribesThePlan() {
         assertThat(new PlannedKill(Step.ADDED, 12, false, true, true))
                 .hasToString("the seed leaves; the joiner is killed 12 ms after the joiner was added to the cluster,"
                         + " and its membership change is abandoned");
@@ -60,7 +60,7 @@ final class PlannedKillTest {
         return new PlannedKill(step, 0, isOfSeed, true, seedLeaves);
     }
 
-    private static List<PlannedKill> drawn(long seed) {
+    private static List<PlannedKill> generated(long seed) {
         Random random = new Random(seed);
         return Stream.generate(() -> PlannedKill.random(random)).limit(2000).toList();
     }

@@ -15,7 +15,7 @@ final class RateLimiterTest {
     private final RateLimiter rateLimiter = new RateLimiter(100, nowNs::get);
 
     @Test
-    void aLinePassesWhenItIsDueAndAtOnceWhenItIsLate() throws InterruptedException {
+    void dueAndOverdueLinesPassImmediately() throws InterruptedException {
         assertThat(rateLimiter.await(0)).isTrue();
         nowNs.addAndGet(50 * MS);
         assertThat(rateLimiter.await(1)).isTrue();
@@ -25,7 +25,7 @@ final class RateLimiterTest {
     }
 
     @Test
-    void whoeverWaitsForALineThatIsNotDueHearsThatItNeverPasses() throws Exception {
+    void endRejectsAWaitingLineThatIsNotDue() throws Exception {
         CompletableFuture<Boolean> passed = new CompletableFuture<>();
         Thread sender = new Thread(() -> {
             try {
@@ -42,7 +42,7 @@ final class RateLimiterTest {
     }
 
     @Test
-    void linesThatOthersHaveOvertakenPassAfterTheEnd() throws InterruptedException {
+    void linesBelowTheHighestAdmittedIndexPassAfterTheEnd() throws InterruptedException {
         nowNs.addAndGet(1_000 * MS);
         assertThat(rateLimiter.await(7)).isTrue();
         assertThat(rateLimiter.end()).isEqualTo(8);

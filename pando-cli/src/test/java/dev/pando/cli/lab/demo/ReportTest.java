@@ -16,7 +16,7 @@ final class ReportTest {
     }
 
     @Test
-    void peopleGetATable() {
+    void textOutputIsATable() {
         assertThat(report(Difference.NONE, true).text()).isEqualTo("""
                         entries         100,000
                         missing         0
@@ -34,7 +34,7 @@ final class ReportTest {
     }
 
     @Test
-    void aScenarioAddsWhatItDidAndHasNullForWhatItDidNot() {
+    void jsonIncludesScenarioMetricsWithNullForUnmeasuredTimes() {
         assertThat(Json.line(scenarioReport().json()))
                 .isEqualTo(
                         "{\"scenario\":\"one-two-one\",\"rounds\":50,\"seed\":7,\"kills\":2,\"closes\":1,\"joins\":1,"
@@ -45,7 +45,7 @@ final class ReportTest {
     }
 
     @Test
-    void itIsInTheTableTooBeforeTheResult() {
+    void tableListsScenarioMetricsBeforeTheResult() {
         assertThat(scenarioReport().text()).isEqualTo("""
                         entries           1,234
                         missing           0
@@ -75,7 +75,7 @@ final class ReportTest {
     }
 
     @Test
-    void whatIsWrongIsSaidInASentence() {
+    void failureSummaryCountsEachKindOfDifference() {
         assertThat(report(new Difference(1, 2, 3, 4000), false).failureSummary())
                 .isEqualTo("1 entries are missing, 4,000 out of order, 3 repeated, 2 were never sent; the members' logs"
                         + " differ from each other");
@@ -84,7 +84,7 @@ final class ReportTest {
     }
 
     @Test
-    void anythingThatIsWrongMakesItNotOk() {
+    void anyDifferenceFailsTheReport() {
         assertThat(report(Difference.NONE, true).ok()).isTrue();
         assertThat(report(Difference.NONE, false).ok()).isFalse();
         assertThat(report(new Difference(1, 0, 0, 0), true).ok()).isFalse();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each scenario with real processes, small. */
+/** Runs each scenario with real processes and small inputs. */
 @Timeout(180)
 final class ScenarioTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
@@ -62,10 +62,13 @@ final class ScenarioTest {
         assertThat(result).hasToString(expected("replace", 2, 2, 0, 2, 0, 0));
     }
 
-    /** What the seed draws: a joiner is given up when it was let in; who stays is killed as the other leaves; a joiner goes on. */
+    /**
+     * The random seed gives three rounds: a join is abandoned after the joiner was added, the remaining member is
+     * killed while the other leaves, and a killed joiner resumes.
+     */
     @Test
     @Tag("slow")
-    void oneBecomesTwoAndOneAgainWhoeverIsKilled() {
+    void clusterGrowsToTwoAndShrinksToOneDespiteKills() {
         ObjectNode result = run("one-two-one", "--rounds", "3", "--seed", "168672");
 
         takeTimes(result, "failoverMs", "failoverMaxMs", "joinMs", "joinMaxMs", "leaveMs", "leaveMaxMs");
@@ -88,7 +91,7 @@ final class ScenarioTest {
     }
 
     @Test
-    void whatDoesNotComeAboutIsNamedWithTheRound() throws Exception {
+    void timeoutNamesTheRoundAndTheAwaitedCondition() throws Exception {
         FakeCluster fake = new FakeCluster();
         Input input = Input.of(Files.writeString(folder.resolve("input"), "one line\n"), 100);
         try (Cluster cluster =
@@ -120,7 +123,7 @@ final class ScenarioTest {
         return result;
     }
 
-    /** Takes out what is different each time. */
+    /** Removes values that vary between runs, and asserts that they are positive. */
     private static void takeTimes(ObjectNode result, String... keys) {
         for (String key : keys) {
             JsonNode value = result.remove(key);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 final class SendersTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final FakeCluster cluster = new FakeCluster();
 
@@ -37,7 +37,7 @@ final class SendersTest {
         Input input = numbers(1000);
         try (Senders senders = new Senders(input, clients(3), new Gate(input.lines()), count -> {})) {
             senders.start();
-            senders.acknowledgements().awaitCount(input.lines(), LIMIT);
+            senders.acknowledgements().awaitCount(input.lines(), TIMEOUT);
 
             assertThat(senders.acknowledgements().lastIndex())
                     .isEqualTo(cluster.log().size());
@@ -55,26 +55,26 @@ final class SendersTest {
         Gate gate = new Gate(4);
         try (Senders senders = new Senders(input, clients(2), gate, count -> {})) {
             senders.start();
-            senders.acknowledgements().awaitCount(4, LIMIT);
+            senders.acknowledgements().awaitCount(4, TIMEOUT);
             assertThat(senders.acknowledgements().count()).isEqualTo(4);
 
             senders.acknowledgements().mark(System.nanoTime());
             gate.openTo(5);
-            senders.acknowledgements().awaitFirstSinceMark(LIMIT);
-            senders.acknowledgements().awaitCount(5, LIMIT);
+            senders.acknowledgements().awaitFirstSinceMark(TIMEOUT);
+            senders.acknowledgements().awaitCount(5, TIMEOUT);
             assertThat(senders.acknowledgements().count()).isEqualTo(5);
 
             gate.openTo(10);
-            senders.acknowledgements().awaitCount(10, LIMIT);
+            senders.acknowledgements().awaitCount(10, TIMEOUT);
         }
     }
 
     @Test
-    void onlyWhatIsSubmittedFromNowOnShowsThatASenderIsServed() throws Exception {
+    void awaitEachAcknowledgedIgnoresEarlierAppends() throws Exception {
         Input input = numbers(10);
         try (Senders senders = new Senders(input, clients(2), new Gate(4), count -> {})) {
             senders.start();
-            senders.acknowledgements().awaitCount(4, LIMIT);
+            senders.acknowledgements().awaitCount(4, TIMEOUT);
 
             assertThatThrownBy(() -> senders.awaitEachAcknowledged(Duration.ofMillis(5)))
                     .isInstanceOf(CommandException.class)
@@ -83,14 +83,14 @@ final class SendersTest {
         RateLimiter rateLimiter = new RateLimiter(1000, System::nanoTime);
         try (Senders senders = new Senders(input.repeated(Long.MAX_VALUE), clients(2), rateLimiter, count -> {})) {
             senders.start();
-            senders.awaitEachAcknowledged(LIMIT);
+            senders.awaitEachAcknowledged(TIMEOUT);
 
-            senders.acknowledgements().awaitCount(rateLimiter.end(), LIMIT);
+            senders.acknowledgements().awaitCount(rateLimiter.end(), TIMEOUT);
         }
     }
 
     @Test
-    void theLongestGapIsThatOfWhatWasDue() {
+    void longestGapExcludesIdleTime() {
         Acknowledgements acknowledgements = new Acknowledgements(count -> {});
         acknowledgements.submitted(100);
         acknowledgements.acknowledged(1, 100, 130);
@@ -105,27 +105,27 @@ final class SendersTest {
         Input input = Input.of(Files.writeString(folder.resolve("input"), "x".repeat((1 << 20) + 1)), 2 << 20);
         try (Senders senders = new Senders(input, clients(1), new Gate(1), count -> {})) {
             senders.start();
-            assertThatThrownBy(() -> senders.acknowledgements().awaitCount(1, LIMIT))
+            assertThatThrownBy(() -> senders.acknowledgements().awaitCount(1, TIMEOUT))
                     .isInstanceOf(CommandException.class)
                     .hasMessageStartingWith("a sender failed: The payload has 1048577 bytes");
         }
     }
 
     @Test
-    void onlyWhatWasSubmittedAfterTheMarkAnswersIt() throws Exception {
+    void awaitFirstSinceMarkIgnoresAppendsSubmittedBeforeTheMark() throws Exception {
         Acknowledgements acknowledgements = new Acknowledgements(count -> {});
         acknowledgements.acknowledged(1, 10, 11);
         acknowledgements.mark(100);
-        acknowledgements.acknowledged(2, 99, 150); // on its way when the mark was set
+        acknowledgements.acknowledged(2, 99, 150); // in flight when the mark was set
         acknowledgements.acknowledged(3, 100, 170);
         acknowledgements.acknowledged(4, 101, 160);
 
-        assertThat(acknowledgements.awaitFirstSinceMark(LIMIT)).isEqualTo(170);
+        assertThat(acknowledgements.awaitFirstSinceMark(TIMEOUT)).isEqualTo(170);
         assertThat(acknowledgements.count()).isEqualTo(4);
     }
 
     @Test
-    void nothingAcknowledgedForTooLongIsAnError() {
+    void waitTimesOutWithoutAcknowledgements() {
         Acknowledgements acknowledgements = new Acknowledgements(count -> {});
         acknowledgements.acknowledged(1, 0, 0);
         acknowledgements.mark(1);
@@ -138,12 +138,12 @@ final class SendersTest {
     }
 
     @Test
-    void theFirstFailureIsTheOneThatIsTold() {
+    void onlyTheFirstFailureIsReported() {
         Acknowledgements acknowledgements = new Acknowledgements(count -> {});
         acknowledgements.failed(new NotDoneException("first"));
         acknowledgements.failed(new NotDoneException("second"));
 
-        assertThatThrownBy(() -> acknowledgements.awaitCount(1, LIMIT)).hasMessage("a sender failed: first");
+        assertThatThrownBy(() -> acknowledgements.awaitCount(1, TIMEOUT)).hasMessage("a sender failed: first");
     }
 
     private Map<Long, Integer> sessions(Senders senders) {
@@ -159,7 +159,7 @@ final class SendersTest {
     private List<PandoClient> clients(int count) {
         List<PandoClient> clients = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            clients.add(cluster.connect(List.of("h:1"), LIMIT));
+            clients.add(cluster.connect(List.of("h:1"), TIMEOUT));
         }
         return clients;
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class TimesTest {
     @Test
-    void whatWasNeverDoneTookNoTimeThatCouldBeSaid() {
+    void emptySampleHasNoMedianOrMaximum() {
         Times none = new Times(List.of());
 
         assertThat(none.count()).isZero();

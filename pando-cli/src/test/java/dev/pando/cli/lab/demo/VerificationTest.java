@@ -34,7 +34,7 @@ final class VerificationTest {
     }
 
     @Test
-    void theSendersLinesInAnyInterleavingAreWhatWasAppended() {
+    void interleavedSendersPassVerification() {
         List<Entry> log = log("a0", "a1", "b0", "noop", "a2", "b1", "b2", "b3", "config", "a3");
 
         assertThat(verify(log, log)).isEqualTo(findings(Difference.NONE, true, log));
@@ -56,7 +56,7 @@ final class VerificationTest {
     }
 
     @Test
-    void aRepeatedLineIsFoundNextToItselfAndFarAway() {
+    void adjacentAndDistantDuplicatesAreFound() {
         assertThat(differenceOf("a0", "a0", "a1", "a2", "a3", "b0", "b1", "b2", "b3", "a0"))
                 .isEqualTo(new Difference(0, 0, 2, 0));
     }
@@ -73,13 +73,13 @@ final class VerificationTest {
     }
 
     @Test
-    void aPayloadOfNobodysSessionIsInvented() {
+    void payloadOfAnUnknownSessionIsInvented() {
         assertThat(differenceOf("a0", "a1", "a2", "a3", "b0", "b1", "b2", "b3", "x9"))
                 .isEqualTo(new Difference(0, 1, 0, 0));
     }
 
     @Test
-    void aLineInTheOtherSendersSessionIsMissingHereAndInventedThere() {
+    void lineInTheWrongSessionIsBothMissingAndInvented() {
         List<Entry> log = log("a0", "a1", "a2", "b0", "b1", "b2", "b3");
         log.add(entry(8, EntryKind.DATA, 20, "a3"));
 
@@ -143,7 +143,7 @@ final class VerificationTest {
         return new Verification.Findings(difference, identical, log.size(), Sha256.hex(digest.digest(), 32));
     }
 
-    /** The first letter says whose it is; a letter alone is an empty payload. */
+    /** Builds a log. An entry's first letter selects its sender, and a single letter means an empty payload. */
     private static List<Entry> log(String... entries) {
         List<Entry> log = new ArrayList<>();
         for (String text : entries) {
@@ -151,7 +151,7 @@ final class VerificationTest {
             log.add(
                     switch (text) {
                         case "noop" -> entry(index, EntryKind.NOOP, 0, "");
-                        case "config" -> entry(index, EntryKind.CONFIG, 0, "whoever");
+                        case "config" -> entry(index, EntryKind.CONFIG, 0, "members");
                         default -> entry(index, EntryKind.DATA, session(text), text.length() == 1 ? "" : text);
                     });
         }

@@ -12,28 +12,28 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 final class AwaitTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Test
-    void whatIsThereIsGivenAtOnceAndAfterTheLimitToo() throws InterruptedException {
+    void availableValueIsReturnedEvenWithAZeroTimeout() throws InterruptedException {
         assertThat(Await.value(() -> "", Duration.ZERO, () -> Optional.of(7))).isEqualTo(7);
     }
 
     @Test
-    void whatComesLaterIsWaitedFor() throws InterruptedException {
-        AtomicInteger looks = new AtomicInteger();
-        Await.until(() -> "", LIMIT, () -> looks.incrementAndGet() == 3);
+    void conditionIsPolledUntilItHolds() throws InterruptedException {
+        AtomicInteger polls = new AtomicInteger();
+        Await.until(() -> "", TIMEOUT, () -> polls.incrementAndGet() == 3);
 
-        assertThat(looks).hasValue(3);
+        assertThat(polls).hasValue(3);
     }
 
     @Test
-    void whatDoesNotComeIsNamed() {
-        AtomicInteger looks = new AtomicInteger();
+    void timeoutDescribesTheAwaitedCondition() {
+        AtomicInteger polls = new AtomicInteger();
         assertThatThrownBy(() -> Await.until(
-                        () -> "member 3 is a voter; it was looked for " + (looks.get() > 0),
+                        () -> "member 3 is a voter; it was looked for " + (polls.get() > 0),
                         Duration.ofMillis(1),
-                        () -> looks.incrementAndGet() == 0))
+                        () -> polls.incrementAndGet() == 0))
                 .isInstanceOf(CommandException.class)
                 .hasMessage("timed out after 0 s waiting until member 3 is a voter; it was looked for true");
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class ClusterTest {
 
     @Test
-    void whereNobodyRunsNobodyLeads() {
+    void emptyClusterHasNoLeaderOrStatus() {
         try (Cluster cluster = new Cluster(
                 Path.of("none"),
                 PlacementStrategy.onLoopback(new ProgramCommand(List.of())),

@@ -9,24 +9,24 @@ final class GapTrackerTest {
     private final GapTracker gaps = new GapTracker();
 
     @Test
-    void thereIsNoneBeforeAnythingWasSubmitted() {
+    void longestGapIsInitiallyZero() {
         assertThat(gaps.longest()).isZero();
     }
 
     @Test
-    void timeCountsFromTheLastAnswerOrFromTheFirstThatWaitsAfterIt() {
+    void gapStartsAtTheLastAcknowledgementOrAtTheEndOfIdleTime() {
         gaps.submitted(100);
         gaps.submitted(110);
-        gaps.acknowledged(130); // 30 since the first
-        gaps.acknowledged(150); // 20 since the last answer
-        gaps.submitted(1000); // nobody waited before
+        gaps.acknowledged(130); // 30 since the first submission
+        gaps.acknowledged(150); // 20 since the last acknowledgement
+        gaps.submitted(1000); // no append was in flight
         gaps.acknowledged(1025);
 
         assertThat(gaps.longest()).isEqualTo(Duration.ofNanos(30));
     }
 
     @Test
-    void whoComesLaterDoesNotMakeItShorter() {
+    void laterSubmissionDoesNotShortenTheGap() {
         gaps.submitted(100);
         gaps.submitted(190);
         gaps.acknowledged(200);

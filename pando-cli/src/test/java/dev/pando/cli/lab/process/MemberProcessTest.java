@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 final class MemberProcessTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
@@ -32,9 +32,9 @@ final class MemberProcessTest {
     }
 
     @Test
-    void itsIdentityAndAddressAreWhatItSays() throws Exception {
+    void idAndAddressComeFromTheUpEvent() throws Exception {
         launch("runs");
-        member.awaitUp(LIMIT);
+        member.awaitUp(TIMEOUT);
 
         assertThat(member.isRunning()).isTrue();
         assertThat(member.id()).isEqualTo("1a2b3c4d000000000000000000000001");
@@ -43,7 +43,7 @@ final class MemberProcessTest {
     }
 
     @Test
-    void itInheritsNoSettings() {
+    void processInheritsNoPandoVariables() {
         ProcessBuilder builder = new ProcessBuilder();
         builder.environment().putAll(Map.of("PANDO_CONFIG", "real.conf", "PANDO_MAP", "m", "OTHER", "kept"));
 
@@ -53,25 +53,25 @@ final class MemberProcessTest {
     }
 
     @Test
-    void itEndsWhenItsStandardInputDoes() throws Exception {
+    void processExitsWhenItsStandardInputCloses() throws Exception {
         launch("runs");
-        member.awaitUp(LIMIT);
+        member.awaitUp(TIMEOUT);
         member.close();
 
-        assertThat(member.awaitExit(LIMIT)).isZero();
+        assertThat(member.awaitExit(TIMEOUT)).isZero();
         assertThat(member.isRunning()).isFalse();
         assertThat(folder.resolve("member-7/stdout.log")).isNotEmptyFile();
     }
 
     @Test
-    void whatItHasUsedIsWhatItSays() throws Exception {
+    void resourceUsageComesFromTheUsageEvent() throws Exception {
         launch("runs");
         assertThat(member.usage()).isEqualTo(new Usage(5e9, Double.NaN, 7));
         assertThat(member.usage()).isEqualTo(new Usage(5e9, Double.NaN, 7));
     }
 
     @Test
-    void oneThatEndsDoesNotSayWhatItHasUsed() throws Exception {
+    void usageRequestFailsIfTheProcessExits() throws Exception {
         launch("fails");
 
         assertThatThrownBy(() -> member.usage())
@@ -81,32 +81,32 @@ final class MemberProcessTest {
     }
 
     @Test
-    void killedItIsGoneAtOnceAndCanBeLaunchedAgain() throws Exception {
+    void killedProcessStopsAndCanBeRelaunched() throws Exception {
         launch("runs");
-        member.awaitUp(LIMIT);
+        member.awaitUp(TIMEOUT);
         member.kill();
         assertThat(member.isRunning()).isFalse();
 
         member.launch("resume", List.of());
-        member.awaitUp(LIMIT);
+        member.awaitUp(TIMEOUT);
         assertThat(member.isRunning()).isTrue();
     }
 
     @Test
-    void howLongItTookToComeUpIsKnownAfterwards() throws Exception {
+    void startupTimeIsRecorded() throws Exception {
         launch("runs");
-        member.awaitUp(LIMIT);
+        member.awaitUp(TIMEOUT);
 
-        assertThat(member.startupTime()).isPositive().isLessThan(LIMIT);
+        assertThat(member.startupTime()).isPositive().isLessThan(TIMEOUT);
     }
 
     @Test
-    void itsDataCanBeLostAndWhatItSaidStays() throws Exception {
+    void deletingTheDataKeepsTheErrorOutput() throws Exception {
         launch("fails");
-        assertThat(member.awaitExit(LIMIT)).isEqualTo(1);
+        assertThat(member.awaitExit(TIMEOUT)).isEqualTo(1);
         Files.createDirectories(folder.resolve("member-7/data/groups"));
         member.deleteData();
-        member.deleteData(); // no matter if it is gone already
+        member.deleteData(); // idempotent
 
         assertThat(folder.resolve("member-7/data")).doesNotExist();
         assertThat(member.failure("left, and went on"))
@@ -114,25 +114,25 @@ final class MemberProcessTest {
     }
 
     @Test
-    void oneThatFailsIsReportedWithItsLastWords() throws Exception {
+    void startFailureIncludesTheLastErrorLine() throws Exception {
         launch("fails");
 
-        assertThatThrownBy(() -> member.awaitUp(LIMIT))
+        assertThatThrownBy(() -> member.awaitUp(TIMEOUT))
                 .isInstanceOf(CommandException.class)
                 .hasMessage("member 7 failed to start: pando start: Port 10240 is in use; give another.");
     }
 
     @Test
-    void oneThatEndsWithoutAWordIsReportedToo() throws Exception {
+    void startFailureWithoutErrorOutputIncludesTheExitCode() throws Exception {
         launch("babbles");
 
-        assertThatThrownBy(() -> member.awaitUp(LIMIT))
+        assertThatThrownBy(() -> member.awaitUp(TIMEOUT))
                 .isInstanceOf(CommandException.class)
                 .hasMessageStartingWith("member 7 failed to start: exit code ");
     }
 
     @Test
-    void oneThatSaysNothingIsGivenUp() throws Exception {
+    void startOfAnUnresponsiveProcessTimesOut() throws Exception {
         launch("hangs");
 
         assertThatThrownBy(() -> member.awaitUp(Duration.ofMillis(1)))

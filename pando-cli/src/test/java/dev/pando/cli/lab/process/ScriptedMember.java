@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Stands in for a member's process: does what its first argument says. */
+/** A fake member process whose first argument selects its behaviour. */
 public final class ScriptedMember {
     private ScriptedMember() {}
 
@@ -41,7 +41,7 @@ public final class ScriptedMember {
 
     private static void waitForEndOfInput() throws IOException {
         while (System.in.read() >= 0) {
-            // until its end
+            // Discard the input.
         }
     }
 }

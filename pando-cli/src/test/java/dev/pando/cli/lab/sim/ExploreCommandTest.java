@@ -12,22 +12,22 @@ class ExploreCommandTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 
     @Test
-    void oneBoundIsExploredToItsEnd() {
+    void namedBoundIsExploredExhaustively() {
         assertThat(cli.run("explore", "pre-votes", "--json")).isZero();
-        JsonNode said = Json.parse(cli.out());
-        assertThat(said.get("name").asText()).isEqualTo("pre-votes");
-        assertThat(said.get("states").asLong()).isGreaterThan(1_000);
-        assertThat(said.get("exhaustive").asBoolean()).isTrue();
+        JsonNode result = Json.parse(cli.out());
+        assertThat(result.get("name").asText()).isEqualTo("pre-votes");
+        assertThat(result.get("states").asLong()).isGreaterThan(1_000);
+        assertThat(result.get("exhaustive").asBoolean()).isTrue();
     }
 
     @Test
-    void theNamesAreListedWithWhatTakesMinutes() {
+    void listNamesTheBoundsAndMarksSlowOnes() {
         assertThat(cli.run("explore", "--list")).isZero();
         assertThat(cli.out().lines()).contains("pre-votes", "figure-3-7", "crash-and-loss  (takes minutes)");
     }
 
     @Test
-    void anUnknownBoundIsRefusedWithThoseThatThereAre() {
+    void unknownBoundIsRejectedWithTheValidNames() {
         assertThat(cli.run("explore", "nonsense")).isEqualTo(2);
         assertThat(cli.err()).contains("unknown bound 'nonsense'; expected one of: [repetition, pre-votes");
     }

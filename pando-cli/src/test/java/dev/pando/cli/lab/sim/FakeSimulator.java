@@ -26,28 +26,28 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In place of the simulator: a run takes no time, has ten planned faults, and 1,000 operations in 61.5 virtual seconds.
- * A seed that is to fail does so if faults 3 and 7 come about. May be used by any thread, once it is set up.
+ * A simulator whose runs return immediately, with ten planned faults and 1,000 operations in 61.5 virtual seconds. A
+ * failing seed fails only if faults 3 and 7 are injected. Any thread may use it once it is set up.
  */
 final class FakeSimulator implements PandoFacade {
     private static final int PLANNED_FAULTS = 10;
     private static final int OPERATIONS = 1_000;
     private static final int MEMBERS = 3;
 
-    final Set<SimulationOptions> asked = Collections.synchronizedSet(new LinkedHashSet<>());
+    final Set<SimulationOptions> requestedOptions = Collections.synchronizedSet(new LinkedHashSet<>());
     final Set<Long> seeds = new ConcurrentSkipListSet<>();
     Set<Long> failing = Set.of();
     Set<Long> throwing = Set.of();
     List<String> situations = List.of();
     Map<String, Integer> reached = Map.of("torn-write", 2);
-    /** Whether each run is another one. */
-    boolean unsteady;
+    /** Whether each run has a different fingerprint. */
+    boolean nondeterministic;
 
     private long hash;
 
     @Override
     public SimulationResult simulate(SimulationOptions options, long seed, Trace trace) {
-        asked.add(options);
+        requestedOptions.add(options);
         seeds.add(seed);
         if (throwing.contains(seed)) {
             throw new IllegalStateException("no such machine");
@@ -80,7 +80,7 @@ final class FakeSimulator implements PandoFacade {
                 PLANNED_FAULTS,
                 new TreeMap<>(kinds),
                 new TreeMap<>(reached),
-                unsteady ? nextHash() : seed);
+                nondeterministic ? nextHash() : seed);
     }
 
     private synchronized long nextHash() {

@@ -29,7 +29,7 @@ final class ReportTest {
     }
 
     @Test
-    void peopleGetATable() {
+    void textOutputIsATable() {
         totals.add(result(1, null));
         totals.add(result(2, null));
 
@@ -54,7 +54,7 @@ final class ReportTest {
     }
 
     @Test
-    void nothingIsDividedByNothing() {
+    void rateOverAZeroDurationIsFinite() {
         assertThat(Report.rate(60, Duration.ZERO)).isEqualTo(60_000);
         assertThat(Report.rate(0, Duration.ZERO)).isZero();
     }

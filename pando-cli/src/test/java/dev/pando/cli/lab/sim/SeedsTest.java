@@ -32,7 +32,7 @@ final class SeedsTest {
     }
 
     @Test
-    void noMoreAreBegunOnceTheyMayNot() throws InterruptedException {
+    void noSeedStartsAfterTheConditionTurnsFalse() throws InterruptedException {
         AtomicInteger left = new AtomicInteger(5);
 
         try (Seeds seeds = new Seeds(
@@ -42,14 +42,14 @@ final class SeedsTest {
     }
 
     @Test
-    void thereIsAlwaysAFirst() throws InterruptedException {
+    void firstSeedAlwaysRuns() throws InterruptedException {
         try (Seeds seeds = new Seeds(new SeedRange(-3, 9, null), 4, () -> false, SeedsTest::result)) {
             assertThat(drained(seeds)).containsExactly(-3L);
         }
     }
 
     @Test
-    void manyOnManyThreadsAreAllThere() throws InterruptedException {
+    void manyThreadsReturnEverySeedInOrder() throws InterruptedException {
         try (Seeds seeds = new Seeds(new SeedRange(1, 10_000, null), 8, () -> true, SeedsTest::result)) {
             assertThat(drained(seeds))
                     .isEqualTo(LongStream.rangeClosed(1, 10_000).boxed().toList());

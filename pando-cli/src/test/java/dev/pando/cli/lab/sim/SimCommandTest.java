@@ -43,7 +43,7 @@ final class SimCommandTest {
         assertThat(run("")).isZero();
 
         assertThat(simulator.seeds).isEqualTo(seeds(1, 100));
-        assertThat(simulator.asked).containsExactly(SimulationOptions.DEFAULT);
+        assertThat(simulator.requestedOptions).containsExactly(SimulationOptions.DEFAULT);
         assertThat(cli.out())
                 .startsWith("seeds           100, of which 100 are non-trivial\n")
                 .contains("\nvirtual time    1.71 h\n")
@@ -53,7 +53,7 @@ final class SimCommandTest {
     }
 
     @Test
-    void aSeedAloneIsTheOnlyOneAndOtherwiseTheFirst() {
+    void seedFlagSelectsOneSeedOrTheStartOfARange() {
         assertThat(run("--seed 42")).isZero();
         assertThat(simulator.seeds).containsExactly(42L);
         simulator.seeds.clear();
@@ -79,7 +79,7 @@ final class SimCommandTest {
 
     @Test
     @Tag("slow")
-    void minutesGoOnHoweverManySeeds() {
+    void minutesFlagOverridesTheSeedCount() {
         assertThat(run("--minutes 0.002 --seeds 1 --json --threads 2")).isZero();
 
         JsonNode totals = Json.parse(cli.out());
@@ -89,7 +89,7 @@ final class SimCommandTest {
     }
 
     @Test
-    void aSeedThatBreaksSomethingIsShownSmallWithTheCommandThatReplaysIt() {
+    void failingSeedIsShrunkAndPrintedWithAReplayCommand() {
         simulator.failing = Set.of(5L, 9L);
 
         assertThat(run("--threads 4")).isEqualTo(1);
@@ -114,11 +114,11 @@ final class SimCommandTest {
     }
 
     @Test
-    void theCommandThatIsShownReplaysTheRunThatIsShown() {
+    void replayCommandReproducesTheReportedRun() {
         simulator.failing = Set.of(5L);
         assertThat(run("--seeds 10 --json")).isEqualTo(1);
         JsonNode found = Json.parse(cli.out().lines().findFirst().orElseThrow());
-        simulator.asked.clear();
+        simulator.requestedOptions.clear();
         simulator.seeds.clear();
 
         assertThat(run(found.path("replay").asText().replace("./pando sim ", "") + " --json"))
@@ -126,7 +126,7 @@ final class SimCommandTest {
 
         JsonNode replayed = Json.parse(cli.out().lines().findFirst().orElseThrow());
         assertThat(simulator.seeds).containsExactly(5L);
-        assertThat(simulator.asked)
+        assertThat(simulator.requestedOptions)
                 .containsExactly(SimulationOptions.DEFAULT
                         .faultTime(Duration.ZERO)
                         .plan(new PlanLimits(1, new TreeSet<>(List.of(3, 7)), 0)));
@@ -137,7 +137,7 @@ final class SimCommandTest {
     }
 
     @Test
-    void anObjectForEachViolationComesInOrderOfSeed() {
+    void jsonListsViolationsInSeedOrder() {
         simulator.failing = Set.of(2L, 30L, 99L);
 
         assertThat(run("--json --keep-going --no-shrink --threads 8")).isEqualTo(1);
@@ -158,7 +158,7 @@ final class SimCommandTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 16})
-    void whatIsPrintedDoesNotDependOnHowManyThreadsThereAre(int threads) {
+    void outputDoesNotDependOnTheThreadCount(int threads) {
         simulator.failing = Set.of(7L, 8L, 60L);
         run("--json --threads 1");
         List<JsonNode> alone = lines();
@@ -169,7 +169,7 @@ final class SimCommandTest {
     }
 
     @Test
-    void aSimulatorThatThrowsIsFoundByItsSeed() {
+    void simulatorExceptionIsReportedWithItsSeed() {
         simulator.throwing = Set.of(4L);
 
         assertThat(run("--seeds 5 --json --no-shrink")).isEqualTo(1);
@@ -199,7 +199,7 @@ final class SimCommandTest {
                         + " --without one-way --only-members 3 --only-faults 9,3 --operations 12"))
                 .isZero();
 
-        assertThat(simulator.asked)
+        assertThat(simulator.requestedOptions)
                 .containsExactly(SimulationOptions.DEFAULT
                         .members(2, 4)
                         .faultTime(Duration.ofMillis(2500))
@@ -214,7 +214,7 @@ final class SimCommandTest {
         run("--seed 1 --faults all --without bit-rot");
         run("--seed 1 --members 3 --only-faults none");
 
-        assertThat(simulator.asked)
+        assertThat(simulator.requestedOptions)
                 .containsExactly(
                         SimulationOptions.DEFAULT.faults(Set.of()),
                         SimulationOptions.DEFAULT.faults(EnumSet.complementOf(EnumSet.of(FaultKind.BIT_ROT))),
@@ -224,25 +224,25 @@ final class SimCommandTest {
     }
 
     @Test
-    void kindsOfTheMembershipHaveAName() {
+    void membershipSelectsAllMembershipFaults() {
         run("--seed 1 --often membership,crash");
         run("--seed 1 --without membership");
 
         Set<FaultKind> often = EnumSet.copyOf(FaultKind.MEMBERSHIP);
         often.add(FaultKind.CRASH);
-        assertThat(simulator.asked)
+        assertThat(simulator.requestedOptions)
                 .containsExactly(
                         SimulationOptions.DEFAULT.often(often),
                         SimulationOptions.DEFAULT.faults(EnumSet.complementOf(EnumSet.copyOf(FaultKind.MEMBERSHIP))));
     }
 
     @Test
-    void whoseTheLogIsIsSaid() {
+    void logFlagSelectsStateMachinesOrARawLog() {
         run("--seed 1 --log machines");
         run("--seed 1 --log raw");
         run("--seed 1 --log any");
 
-        assertThat(simulator.asked)
+        assertThat(simulator.requestedOptions)
                 .containsExactly(
                         SimulationOptions.DEFAULT.logUse(LogUse.MACHINES),
                         SimulationOptions.DEFAULT.logUse(LogUse.RAW),
@@ -254,7 +254,7 @@ final class SimCommandTest {
         run("--seed 1 --groups 6");
         run("--seed 1 --groups 2 --members 1-5");
 
-        assertThat(simulator.asked)
+        assertThat(simulator.requestedOptions)
                 .containsExactly(
                         SimulationOptions.DEFAULT.members(3, 5).groups(6), SimulationOptions.DEFAULT.groups(2));
     }
@@ -279,17 +279,17 @@ final class SimCommandTest {
     }
 
     @Test
-    void optionsThatDoNotFitGroupsAreRefused() {
-        assertRefused("--standalone", "--standalone needs --groups");
-        assertRefused("--groups 0", "--groups must be 1 to 100, not 0");
-        assertRefused("--groups 101", "--groups must be 1 to 100, not 101");
-        assertRefused("--groups 2 --log raw", "--log raw cannot be combined with --groups");
-        assertRefused("--groups 2 --faults wipe,repetition", "--faults: wipe, repetition cannot occur with --groups");
-        assertRefused("--often corrupt-journal", "--often: corrupt-journal can only occur with --groups");
+    void optionsThatDoNotFitGroupsAreRejected() {
+        assertRejected("--standalone", "--standalone needs --groups");
+        assertRejected("--groups 0", "--groups must be 1 to 100, not 0");
+        assertRejected("--groups 101", "--groups must be 1 to 100, not 101");
+        assertRejected("--groups 2 --log raw", "--log raw cannot be combined with --groups");
+        assertRejected("--groups 2 --faults wipe,repetition", "--faults: wipe, repetition cannot occur with --groups");
+        assertRejected("--often corrupt-journal", "--often: corrupt-journal can only occur with --groups");
     }
 
     @Test
-    void aRunIsDrawn() throws IOException {
+    void traceFlagWritesADiagram() throws IOException {
         Path file = folder.resolve("run.html");
 
         assertThat(run("--seed 6 --json --trace " + file)).isZero();
@@ -300,7 +300,7 @@ final class SimCommandTest {
     }
 
     @Test
-    void ofASeedThatBreaksSomethingTheSmallRunIsDrawn() throws IOException {
+    void traceOfAFailingSeedShowsTheShrunkRun() throws IOException {
         simulator.failing = Set.of(6L);
         Path file = Files.writeString(folder.resolve("run.html"), "an older one");
 
@@ -312,9 +312,9 @@ final class SimCommandTest {
     }
 
     @Test
-    void aSimulatorThatDoesNotRepeatARunIsFoundOut() {
+    void nondeterministicRerunIsReported() {
         simulator.failing = Set.of(6L);
-        simulator.unsteady = true;
+        simulator.nondeterministic = true;
 
         assertThat(run("--seed 6 --trace " + folder.resolve("run.html"))).isEqualTo(1);
 
@@ -322,46 +322,46 @@ final class SimCommandTest {
     }
 
     @Test
-    void aPictureThatCannotBeWrittenIsRefusedBeforeAnythingIsRun() {
-        assertRefused("--seed 1 --trace " + folder.resolve("none/run.html"), "does not exist; create it");
-        assertRefused("--seed 1 --trace " + folder, "is a directory; specify a file");
-        assertRefused("--trace run.html", "--trace requires a single seed");
-        assertRefused("--seeds 2 --seed 1 --trace run.html", "--trace requires a single seed");
-        assertRefused("--seed 1 --minutes 1 --trace run.html", "--trace requires a single seed");
+    void invalidTraceOptionsAreRejectedBeforeAnyRun() {
+        assertRejected("--seed 1 --trace " + folder.resolve("none/run.html"), "does not exist; create it");
+        assertRejected("--seed 1 --trace " + folder, "is a directory; specify a file");
+        assertRejected("--trace run.html", "--trace requires a single seed");
+        assertRejected("--seeds 2 --seed 1 --trace run.html", "--trace requires a single seed");
+        assertRejected("--seed 1 --minutes 1 --trace run.html", "--trace requires a single seed");
     }
 
     @Test
-    void wrongOptionsAreRefusedBeforeAnythingIsRun() {
-        assertRefused("--seeds 0", "--seeds must be 1 or more, not 0");
-        assertRefused("--seeds -5", "--seeds must be 1 or more, not -5");
-        assertRefused("--seed abc", "'abc' is not a whole number");
-        assertRefused("--minutes 0", "--minutes must be more than 0");
-        assertRefused("--minutes x", "'x' is not a number such as 30 or 2.5");
-        assertRefused("--minutes 999999999", "--minutes must be more than 0 and at most one year");
-        assertRefused("--members 0", "'0' is not a member count or range from 1 to 9, such as 3 or 1-5");
-        assertRefused("--members 10", "'10' is not a member count");
-        assertRefused("--members 5-3", "'5-3' is a descending range");
-        assertRefused("--members 1-", "'1-' is not a member count");
-        assertRefused("--seconds -1", "'-1' is not a number such as 30 or 2.5");
-        assertRefused("--seconds 86401", "--seconds must be 0 to 86400, not 86401");
-        assertRefused("--operations-per-second 0", "--operations-per-second must be 1 or more, not 0");
-        assertRefused("--log mine", "'mine' is invalid; expected any, machines, raw or files");
-        assertRefused("--only-members 0", "--only-members must be 1 to 9, not 0");
-        assertRefused("--operations -1", "--operations must be 0 or more, not -1");
-        assertRefused("--threads 0", "--threads must be 1 to 1024, not 0");
-        assertRefused("--only-faults 1", "--only-faults requires a single seed");
-        assertRefused("--seed 1 --only-faults x", "--only-faults takes comma-separated numbers from 0");
-        assertRefused("--seed 1 --only-faults -1", "--only-faults takes comma-separated numbers from 0");
-        assertRefused("--faults", "--faults");
-        assertRefused("--explain", "--explain");
+    void invalidOptionsAreRejectedBeforeAnyRun() {
+        assertRejected("--seeds 0", "--seeds must be 1 or more, not 0");
+        assertRejected("--seeds -5", "--seeds must be 1 or more, not -5");
+        assertRejected("--seed abc", "'abc' is not a whole number");
+        assertRejected("--minutes 0", "--minutes must be more than 0");
+        assertRejected("--minutes x", "'x' is not a number such as 30 or 2.5");
+        assertRejected("--minutes 999999999", "--minutes must be more than 0 and at most one year");
+        assertRejected("--members 0", "'0' is not a member count or range from 1 to 9, such as 3 or 1-5");
+        assertRejected("--members 10", "'10' is not a member count");
+        assertRejected("--members 5-3", "'5-3' is a descending range");
+        assertRejected("--members 1-", "'1-' is not a member count");
+        assertRejected("--seconds -1", "'-1' is not a number such as 30 or 2.5");
+        assertRejected("--seconds 86401", "--seconds must be 0 to 86400, not 86401");
+        assertRejected("--operations-per-second 0", "--operations-per-second must be 1 or more, not 0");
+        assertRejected("--log mine", "'mine' is invalid; expected any, machines, raw or files");
+        assertRejected("--only-members 0", "--only-members must be 1 to 9, not 0");
+        assertRejected("--operations -1", "--operations must be 0 or more, not -1");
+        assertRejected("--threads 0", "--threads must be 1 to 1024, not 0");
+        assertRejected("--only-faults 1", "--only-faults requires a single seed");
+        assertRejected("--seed 1 --only-faults x", "--only-faults takes comma-separated numbers from 0");
+        assertRejected("--seed 1 --only-faults -1", "--only-faults takes comma-separated numbers from 0");
+        assertRejected("--faults", "--faults");
+        assertRejected("--explain", "--explain");
     }
 
     @Test
-    void aFaultThatDoesNotExistListsThoseThatDo() {
-        assertRefused(
+    void unknownFaultIsRejectedWithTheValidNames() {
+        assertRejected(
                 "--faults crash,crush", "--faults: unknown fault 'crush'; expected one of: crash, crash-in-write,");
-        assertRefused("--faults crash,none", "unknown fault 'none'");
-        assertRefused("--without CRASH", "--without: unknown fault 'CRASH'; expected one of: ");
+        assertRejected("--faults crash,none", "unknown fault 'none'");
+        assertRejected("--without CRASH", "--without: unknown fault 'CRASH'; expected one of: ");
         assertThat(cli.err())
                 .contains(", wipe, transfer, remove, remove-dead, reconfigure, replace, move, crash-in-install,"
                         + " bad-command, poison-command, mismatched-resume, mismatched-join, unused-machine,"
@@ -372,7 +372,7 @@ final class SimCommandTest {
                         + " group of faults (all and none cannot be combined with other names)");
     }
 
-    private void assertRefused(String arguments, String because) {
+    private void assertRejected(String arguments, String because) {
         assertThat(run(arguments)).as(arguments).isEqualTo(2);
 
         assertThat(cli.out()).isEmpty();

@@ -14,43 +14,43 @@ import org.junit.jupiter.api.Test;
 final class CallerIdentifierTest {
     private static final MemberId ANN = new MemberId(1, 2);
 
-    /** What somebody says who connects; a client if it gives no id. */
+    /** Returns the handshake of a member, or of a client if {@code sender} is null. */
     static byte[] of(@Nullable MemberId sender) {
         return Handshake.encode(new Hello(
                 Hello.LEVEL, Hello.LEVEL, new ClusterId(7, 8), sender, new MemberId(3, 4), 1 << 20, 1_000, 42));
     }
 
     @Test
-    void aMemberIsKnownAsSoonAsItsGreetingIsThereAndNotBefore() {
-        byte[] greeting = of(ANN);
-        for (int length = 0; length < greeting.length; length++) {
-            assertThat(CallerIdentifier.caller(Arrays.copyOf(greeting, length))).isEmpty();
+    void memberIsIdentifiedOnlyOnceItsHandshakeIsComplete() {
+        byte[] handshake = of(ANN);
+        for (int length = 0; length < handshake.length; length++) {
+            assertThat(CallerIdentifier.caller(Arrays.copyOf(handshake, length))).isEmpty();
         }
-        assertThat(CallerIdentifier.caller(greeting)).contains(new Caller(ANN));
-        assertThat(CallerIdentifier.caller(Arrays.copyOf(greeting, greeting.length + 9)))
+        assertThat(CallerIdentifier.caller(handshake)).contains(new Caller(ANN));
+        assertThat(CallerIdentifier.caller(Arrays.copyOf(handshake, handshake.length + 9)))
                 .contains(new Caller(ANN));
     }
 
     @Test
-    void aMemberIsNamedByItsDigits() {
+    void memberCallerIsParsedFromAndNamedByItsId() {
         assertThat(Caller.member(ANN.toString())).isEqualTo(new Caller(ANN)).hasToString("member 00000000");
         assertThat(Caller.CLIENT).hasToString("clients");
     }
 
     @Test
-    void whoGivesNoIdIsAClient() {
+    void handshakeWithoutAnIdIdentifiesAClient() {
         assertThat(CallerIdentifier.caller(of(null))).contains(Caller.CLIENT);
     }
 
     @Test
-    void whatIsNoGreetingIsAClientsAtOnce() {
+    void otherProtocolIsImmediatelyTreatedAsAClient() {
         assertThat(CallerIdentifier.caller("GET / HTTP/1.1\r\n".getBytes(US_ASCII)))
                 .contains(Caller.CLIENT);
         assertThat(CallerIdentifier.caller("P!".getBytes(US_ASCII))).contains(Caller.CLIENT);
     }
 
     @Test
-    void whatIsAGreetingOnlyAtItsBeginningIsAClients() {
+    void malformedHandshakeIsTreatedAsAClient() {
         int length = Handshake.magic().length;
         assertThat(CallerIdentifier.caller(changed(length, 0x7f))).contains(Caller.CLIENT); // far too long
         assertThat(CallerIdentifier.caller(changed(length + 3, 8))).contains(Caller.CLIENT); // too short for its header
@@ -58,8 +58,8 @@ final class CallerIdentifierTest {
     }
 
     private static byte[] changed(int offset, int value) {
-        byte[] greeting = of(ANN);
-        greeting[offset] = (byte) value;
-        return greeting;
+        byte[] handshake = of(ANN);
+        handshake[offset] = (byte) value;
+        return handshake;
     }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 final class FaultProxyTest {
-    private static final int LIMIT_MS = 30_000;
+    private static final int TIMEOUT_MS = 30_000;
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final MemberId ANN = new MemberId(1, 2);
     private static final MemberId BOB = new MemberId(3, 4);
@@ -39,7 +39,7 @@ final class FaultProxyTest {
     FaultProxyTest() throws IOException {
         proxy = new FaultProxy(new Random(1));
         member = new ServerSocket(0, 50, LOOPBACK);
-        member.setSoTimeout(LIMIT_MS);
+        member.setSoTimeout(TIMEOUT_MS);
     }
 
     @BeforeEach
@@ -59,28 +59,28 @@ final class FaultProxyTest {
     /** A connection through the relay. */
     private record Ends(Socket caller, Socket member) {
 
-        /** Fails if it does not reach the member. */
+        /** Sends text from the caller, and asserts that the member receives it. */
         void call(String text) throws IOException {
             caller.getOutputStream().write(text.getBytes(US_ASCII));
-            assertThat(hear(member, text.length())).isEqualTo(text);
+            assertThat(receive(member, text.length())).isEqualTo(text);
         }
 
-        /** Fails if it does not reach the caller. */
-        void answer(String text) throws IOException {
+        /** Sends text from the member, and asserts that the caller receives it. */
+        void respond(String text) throws IOException {
             member.getOutputStream().write(text.getBytes(US_ASCII));
-            assertThat(hear(caller, text.length())).isEqualTo(text);
+            assertThat(receive(caller, text.length())).isEqualTo(text);
         }
     }
 
-    private static String hear(Socket socket, int length) throws IOException {
+    private static String receive(Socket socket, int length) throws IOException {
         return new String(socket.getInputStream().readNBytes(length), US_ASCII);
     }
 
-    private static void print(Socket socket, String text) throws IOException {
+    private static void send(Socket socket, String text) throws IOException {
         socket.getOutputStream().write(text.getBytes(US_ASCII));
     }
 
-    private static void breakOff(Socket socket) throws IOException {
+    private static void resetConnection(Socket socket) throws IOException {
         socket.setSoLinger(true, 0);
         socket.close();
     }
@@ -95,7 +95,7 @@ final class FaultProxyTest {
                 .hasMessageContaining("reset");
     }
 
-    private static void assertNothingHeard(Socket socket) throws IOException {
+    private static void assertNothingReceived(Socket socket) throws IOException {
         assertThat(socket.getInputStream().available()).isZero();
     }
 
@@ -114,7 +114,7 @@ final class FaultProxyTest {
     private Socket tracked(Socket socket) throws IOException {
         sockets.add(socket);
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(LIMIT_MS);
+        socket.setSoTimeout(TIMEOUT_MS);
         return socket;
     }
 
@@ -122,31 +122,31 @@ final class FaultProxyTest {
         return new Ends(dial(), tracked(member.accept()));
     }
 
-    /** Connects, and says the greeting, which need not reach the member. */
-    private Ends connect(byte[] greeting) throws IOException {
+    /** Connects and sends the handshake, without waiting for the member to receive it. */
+    private Ends connect(byte[] handshake) throws IOException {
         Ends ends = connect();
-        ends.caller().getOutputStream().write(greeting);
+        ends.caller().getOutputStream().write(handshake);
         return ends;
     }
 
-    private Ends greeted(byte[] greeting) throws IOException {
-        Ends ends = connect(greeting);
-        assertThat(ends.member().getInputStream().readNBytes(greeting.length)).isEqualTo(greeting);
+    private Ends connectAndAwaitHandshake(byte[] handshake) throws IOException {
+        Ends ends = connect(handshake);
+        assertThat(ends.member().getInputStream().readNBytes(handshake.length)).isEqualTo(handshake);
         return ends;
     }
 
     private Ends ofAnn() throws IOException {
-        return greeted(CallerIdentifierTest.of(ANN));
+        return connectAndAwaitHandshake(CallerIdentifierTest.of(ANN));
     }
 
     private Ends ofClient() throws IOException {
-        return greeted(CallerIdentifierTest.of(null));
+        return connectAndAwaitHandshake(CallerIdentifierTest.of(null));
     }
 
-    /** Whatever was said before would have arrived when this returns: connections made earlier are served first. */
+    /** Waits until the relay has processed all bytes sent so far. The relay serves older connections first. */
     private void letTheRelayForward() throws IOException {
         Ends later = ofClient();
-        later.answer("later");
+        later.respond("later");
         later.caller().shutdownOutput();
         assertEnded(later.member());
         later.member().close();
@@ -171,32 +171,32 @@ final class FaultProxyTest {
     }
 
     @Test
-    void whatOneSideSaysReachesTheOther() throws Exception {
+    void bytesAreForwardedInBothDirections() throws Exception {
         Ends ends = ofClient();
         CompletableFuture<Void> echo = inBackground(() -> echo(ends.member()));
-        byte[] much = new byte[3 << 20];
-        new Random(2).nextBytes(much);
+        byte[] payload = new byte[3 << 20];
+        new Random(2).nextBytes(payload);
         CompletableFuture<Void> writing = inBackground(() -> {
             try {
-                ends.caller().getOutputStream().write(much);
+                ends.caller().getOutputStream().write(payload);
                 ends.caller().shutdownOutput();
             } catch (IOException e) {
                 throw new AssertionError(e);
             }
         });
 
-        assertThat(ends.caller().getInputStream().readAllBytes()).isEqualTo(much);
+        assertThat(ends.caller().getInputStream().readAllBytes()).isEqualTo(payload);
         writing.join();
         echo.join();
         assertThat(proxy.connections()).isZero();
     }
 
     @Test
-    void oneSideMayStillSpeakWhenTheOtherHasEnded() throws Exception {
+    void halfClosedConnectionStillForwardsTheOtherDirection() throws Exception {
         Ends ends = ofAnn();
         ends.caller().shutdownOutput();
         assertEnded(ends.member());
-        ends.answer("after that");
+        ends.respond("after that");
         ends.member().shutdownOutput();
         assertEnded(ends.caller());
         assertThat(proxy.connections()).isZero();
@@ -211,10 +211,10 @@ final class FaultProxyTest {
     }
 
     @Test
-    void itIsKnownWhoHasMadeAConnection() throws Exception {
+    void cutResetsOnlyTheConnectionsOfTheGivenCaller() throws Exception {
         Ends ann = ofAnn();
         Ends annAgain = ofAnn();
-        Ends bob = greeted(CallerIdentifierTest.of(BOB));
+        Ends bob = connectAndAwaitHandshake(CallerIdentifierTest.of(BOB));
         Ends client = ofClient();
 
         assertThat(proxy.cut(new Caller(ANN))).isEqualTo(2);
@@ -226,31 +226,31 @@ final class FaultProxyTest {
         client.call("still here");
         assertThat(proxy.cut(Caller.CLIENT)).isEqualTo(1);
         assertReset(client.caller());
-        bob.answer("still here");
+        bob.respond("still here");
         assertThat(proxy.connections()).isEqualTo(1);
         ofAnn().call("back");
     }
 
     @Test
-    void aGreetingMayComeInPieces() throws Exception {
-        byte[] greeting = CallerIdentifierTest.of(ANN);
+    void fragmentedHandshakeIdentifiesTheCaller() throws Exception {
+        byte[] handshake = CallerIdentifierTest.of(ANN);
         Ends ends = connect();
-        for (byte chunk : greeting) {
+        for (byte chunk : handshake) {
             ends.caller().getOutputStream().write(chunk);
         }
-        assertThat(ends.member().getInputStream().readNBytes(greeting.length)).isEqualTo(greeting);
+        assertThat(ends.member().getInputStream().readNBytes(handshake.length)).isEqualTo(handshake);
         assertThat(proxy.cut(new Caller(ANN))).isEqualTo(1);
     }
 
     @Test
-    void noiseIsForwardedAsAClients() throws Exception {
+    void unrecognizedBytesAreForwardedAsClientTraffic() throws Exception {
         Ends http = connect();
         http.call("GET / HTTP/1.1\r\n\r\n");
-        http.answer("HTTP/1.1 400 Bad Request\r\n\r\n");
+        http.respond("HTTP/1.1 400 Bad Request\r\n\r\n");
         assertThat(proxy.cut(Caller.CLIENT)).isEqualTo(1);
 
         Ends cutOff = connect();
-        print(cutOff.caller(), "PANDO");
+        send(cutOff.caller(), "PANDO");
         cutOff.caller().shutdownOutput();
         assertThat(new String(cutOff.member().getInputStream().readAllBytes(), US_ASCII))
                 .isEqualTo("PANDO");
@@ -258,99 +258,99 @@ final class FaultProxyTest {
     }
 
     @Test
-    void whoSaysNothingIsToldWhenTheMemberCloses() throws Exception {
-        Ends silent = connect();
-        silent.member().close();
-        assertEnded(silent.caller());
-        silent.caller().close();
+    void closeByTheMemberReachesACallerThatSentNothing() throws Exception {
+        Ends idle = connect();
+        idle.member().close();
+        assertEnded(idle.caller());
+        idle.caller().close();
     }
 
     @Test
-    void holdingOneDirectionLetsTheOtherGoOn() throws Exception {
+    void holdingOneDirectionDoesNotBlockTheOther() throws Exception {
         Ends ann = ofAnn();
         proxy.hold(new Caller(ANN), Direction.FROM_MEMBER);
-        print(ann.member(), "held ");
+        send(ann.member(), "held ");
         ann.call("one");
         letTheRelayForward();
-        assertNothingHeard(ann.caller());
+        assertNothingReceived(ann.caller());
 
         proxy.hold(new Caller(ANN), Direction.TO_MEMBER);
         proxy.release(new Caller(ANN), Direction.FROM_MEMBER);
-        print(ann.caller(), "held too ");
-        print(ann.member(), "two");
-        assertThat(hear(ann.caller(), 8)).isEqualTo("held two");
+        send(ann.caller(), "held too ");
+        send(ann.member(), "two");
+        assertThat(receive(ann.caller(), 8)).isEqualTo("held two");
         letTheRelayForward();
-        assertNothingHeard(ann.member());
+        assertNothingReceived(ann.member());
 
         proxy.release(new Caller(ANN), Direction.TO_MEMBER);
-        print(ann.caller(), "three");
-        assertThat(hear(ann.member(), 14)).isEqualTo("held too three");
+        send(ann.caller(), "three");
+        assertThat(receive(ann.member(), 14)).isEqualTo("held too three");
     }
 
     @Test
-    void onlyWhoIsHeldIsHeld() throws Exception {
-        Ends bob = greeted(CallerIdentifierTest.of(BOB));
+    void holdDoesNotAffectOtherCallers() throws Exception {
+        Ends bob = connectAndAwaitHandshake(CallerIdentifierTest.of(BOB));
         Ends client = ofClient();
         proxy.hold(new Caller(ANN), Direction.TO_MEMBER);
         proxy.hold(new Caller(ANN), Direction.FROM_MEMBER);
         proxy.hold(Caller.CLIENT, Direction.TO_MEMBER);
         bob.call("a");
-        bob.answer("b");
-        client.answer("c");
+        bob.respond("b");
+        client.respond("c");
     }
 
     @Test
-    void whatWasHeldComesInOrderAndItsEndComesLast() throws Exception {
+    void releasedBytesArriveInOrderBeforeTheEndOfStream() throws Exception {
         Ends ann = ofAnn();
         proxy.hold(new Caller(ANN), Direction.TO_MEMBER);
         StringBuilder output = new StringBuilder();
         for (int i = 0; i < 200; i++) {
             String chunk = i + " ".repeat(i);
-            print(ann.caller(), chunk);
+            send(ann.caller(), chunk);
             output.append(chunk);
         }
         ann.caller().shutdownOutput();
         letTheRelayForward();
-        assertNothingHeard(ann.member());
+        assertNothingReceived(ann.member());
 
         proxy.release(new Caller(ANN), Direction.TO_MEMBER);
         assertThat(new String(ann.member().getInputStream().readAllBytes(), US_ASCII))
                 .isEqualTo(output.toString());
-        ann.answer("heard");
+        ann.respond("heard");
     }
 
     @Test
-    void theGreetingOfOneThatIsHeldIsHeld() throws Exception {
+    void holdAppliesToTheHandshake() throws Exception {
         proxy.hold(new Caller(ANN), Direction.TO_MEMBER);
-        byte[] greeting = CallerIdentifierTest.of(ANN);
-        Ends ann = connect(greeting);
+        byte[] handshake = CallerIdentifierTest.of(ANN);
+        Ends ann = connect(handshake);
         letTheRelayForward();
-        assertNothingHeard(ann.member());
+        assertNothingReceived(ann.member());
 
         proxy.release(new Caller(ANN), Direction.TO_MEMBER);
-        assertThat(ann.member().getInputStream().readNBytes(greeting.length)).isEqualTo(greeting);
+        assertThat(ann.member().getInputStream().readNBytes(handshake.length)).isEqualTo(handshake);
     }
 
     @Test
-    void theAnswerToOneThatIsHeldIsHeldOnNewConnectionsToo() throws Exception {
+    void holdAppliesToResponsesOnNewConnections() throws Exception {
         proxy.hold(new Caller(ANN), Direction.FROM_MEMBER);
         Ends ann = ofAnn();
-        print(ann.member(), "welcome");
+        send(ann.member(), "welcome");
         letTheRelayForward();
-        assertNothingHeard(ann.caller());
+        assertNothingReceived(ann.caller());
 
         proxy.release(new Caller(ANN), Direction.FROM_MEMBER);
-        assertThat(hear(ann.caller(), 7)).isEqualTo("welcome");
+        assertThat(receive(ann.caller(), 7)).isEqualTo("welcome");
     }
 
     @Test
-    void thatTheMemberIsGoneIsHeldToo() throws Exception {
+    void resetByTheMemberIsHeldUntilRelease() throws Exception {
         Ends ann = ofAnn();
         proxy.hold(new Caller(ANN), Direction.FROM_MEMBER);
-        breakOff(ann.member());
+        resetConnection(ann.member());
         letTheRelayForward();
         assertThat(proxy.connections()).isEqualTo(1);
-        print(ann.caller(), "are you there?");
+        send(ann.caller(), "are you there?");
         letTheRelayForward();
 
         proxy.release(new Caller(ANN), Direction.FROM_MEMBER);
@@ -359,13 +359,13 @@ final class FaultProxyTest {
     }
 
     @Test
-    void thatACallerIsGoneIsPassedOnWhereOnlyWritingToItHasShownIt() throws Exception {
+    void callerResetDetectedOnlyByAWriteReachesTheMember() throws Exception {
         Ends ann = ofAnn();
         proxy.hold(new Caller(ANN), Direction.TO_MEMBER);
-        ann.caller().getOutputStream().write(new byte[Flow.MAX_BYTES + 1]); // more than is read of it
+        ann.caller().getOutputStream().write(new byte[Flow.MAX_BYTES + 1]); // more than the relay buffers
         letTheRelayForward();
-        breakOff(ann.caller());
-        print(ann.member(), "are you there?");
+        resetConnection(ann.caller());
+        send(ann.member(), "are you there?");
         letTheRelayForward();
 
         proxy.release(new Caller(ANN), Direction.TO_MEMBER);
@@ -375,44 +375,44 @@ final class FaultProxyTest {
     }
 
     @Test
-    void aSenderThatIsHeldCanSendNoMoreAtSomeTime() throws Exception {
-        long far = 64L << 20;
+    void heldSenderGetsBackPressureAndLosesNoBytes() throws Exception {
+        long maxBytes = 64L << 20;
         try (SocketChannel ann = SocketChannel.open(new InetSocketAddress(LOOPBACK, port(proxy)))) {
             Socket atMember = tracked(member.accept());
-            byte[] greeting = CallerIdentifierTest.of(ANN);
-            ann.write(ByteBuffer.wrap(greeting));
-            atMember.getInputStream().readNBytes(greeting.length);
+            byte[] handshake = CallerIdentifierTest.of(ANN);
+            ann.write(ByteBuffer.wrap(handshake));
+            atMember.getInputStream().readNBytes(handshake.length);
             proxy.hold(new Caller(ANN), Direction.TO_MEMBER);
             ann.configureBlocking(false);
 
-            byte[] much = new byte[(1 << 16) + 1];
-            new Random(3).nextBytes(much);
+            byte[] payload = new byte[(1 << 16) + 1];
+            new Random(3).nextBytes(payload);
             long sent = 0;
-            int refusals = 0;
-            while (refusals < 3 && sent < far) {
-                int position = (int) (sent % much.length);
-                int written = ann.write(ByteBuffer.wrap(much, position, much.length - position));
+            int blockedWrites = 0;
+            while (blockedWrites < 3 && sent < maxBytes) {
+                int position = (int) (sent % payload.length);
+                int written = ann.write(ByteBuffer.wrap(payload, position, payload.length - position));
                 sent += written;
-                refusals = written == 0 ? refusals + 1 : 0;
+                blockedWrites = written == 0 ? blockedWrites + 1 : 0;
                 if (written == 0) {
-                    letTheRelayForward(); // it takes what it will have
+                    letTheRelayForward(); // lets the relay fill its buffer
                 }
             }
-            assertThat(sent).isGreaterThan(Flow.MAX_BYTES).isLessThan(far);
+            assertThat(sent).isGreaterThan(Flow.MAX_BYTES).isLessThan(maxBytes);
 
             proxy.release(new Caller(ANN), Direction.TO_MEMBER);
-            for (long left = sent; left > 0; left -= much.length) {
-                byte[] heard = atMember.getInputStream().readNBytes((int) Math.min(left, much.length));
-                assertThat(heard)
-                        .isEqualTo(ByteBuffer.allocate(heard.length)
-                                .put(much, 0, heard.length)
+            for (long left = sent; left > 0; left -= payload.length) {
+                byte[] received = atMember.getInputStream().readNBytes((int) Math.min(left, payload.length));
+                assertThat(received)
+                        .isEqualTo(ByteBuffer.allocate(received.length)
+                                .put(payload, 0, received.length)
                                 .array());
             }
         }
     }
 
     @Test
-    void delayedBytesComeInOrderAndNotBefore() throws Exception {
+    void delayedBytesArriveInOrderAfterTheDelay() throws Exception {
         Ends ann = ofAnn();
         proxy.delay(Duration.ofMillis(30), Duration.ofMillis(20), 0);
         assertDelayed(ann.caller(), ann.member(), 30);
@@ -420,30 +420,30 @@ final class FaultProxyTest {
 
         proxy.delay(Duration.ZERO, Duration.ZERO, 0);
         ann.call("at once");
-        ann.answer("at once");
+        ann.respond("at once");
     }
 
     @Test
-    void whatIsLostIsSentAgain() throws Exception {
+    void packetLossAddsARetransmissionDelay() throws Exception {
         Ends ann = ofAnn();
         proxy.delay(Duration.ZERO, Duration.ZERO, 100);
         assertDelayed(ann.caller(), ann.member(), 200);
     }
 
     private static void assertDelayed(Socket from, Socket to, int delayMs) throws IOException {
-        long[] saidNs = new long[50];
-        for (int i = 0; i < saidNs.length; i++) {
-            saidNs[i] = System.nanoTime();
+        long[] sentNs = new long[50];
+        for (int i = 0; i < sentNs.length; i++) {
+            sentNs[i] = System.nanoTime();
             from.getOutputStream().write(i);
         }
-        for (int i = 0; i < saidNs.length; i++) {
+        for (int i = 0; i < sentNs.length; i++) {
             assertThat(to.getInputStream().read()).isEqualTo(i);
-            assertThat(System.nanoTime() - saidNs[i]).isGreaterThanOrEqualTo(delayMs * 1_000_000L);
+            assertThat(System.nanoTime() - sentNs[i]).isGreaterThanOrEqualTo(delayMs * 1_000_000L);
         }
     }
 
     @Test
-    void theEndIsDelayedToo() throws Exception {
+    void delayAppliesToTheEndOfStream() throws Exception {
         Ends ann = ofAnn();
         proxy.delay(Duration.ofMillis(30), Duration.ZERO, 0);
         long startNs = System.nanoTime();
@@ -453,7 +453,7 @@ final class FaultProxyTest {
     }
 
     @Test
-    void whoeverConnectsIsResetWhileTheMemberIsDown() throws Exception {
+    void newConnectionsAreResetWhileTheMemberIsDown() throws Exception {
         try (FaultProxy beforeMember = new FaultProxy(new Random(4))) {
             assertThatThrownBy(() -> dial(beforeMember).getInputStream().read()).isInstanceOf(SocketException.class);
         }
@@ -462,25 +462,25 @@ final class FaultProxyTest {
         assertThat(proxy.connections()).isZero();
 
         try (ServerSocket again = new ServerSocket(0, 50, LOOPBACK)) {
-            again.setSoTimeout(LIMIT_MS);
+            again.setSoTimeout(TIMEOUT_MS);
             proxy.forwardTo("127.0.0.1:" + again.getLocalPort());
             new Ends(dial(), tracked(again.accept())).call("You are back?");
         }
     }
 
     @Test
-    void aResetIsPassedOn() throws Exception {
+    void resetIsForwardedInBothDirections() throws Exception {
         Ends ann = ofAnn();
-        breakOff(ann.caller());
+        resetConnection(ann.caller());
         assertReset(ann.member());
         Ends again = ofAnn();
-        breakOff(again.member());
+        resetConnection(again.member());
         assertReset(again.caller());
         assertThat(proxy.connections()).isZero();
     }
 
     @Test
-    void oneThatIsHeldIsCutAllTheSame() throws Exception {
+    void cutResetsAHeldConnection() throws Exception {
         Ends ann = ofAnn();
         proxy.hold(new Caller(ANN), Direction.FROM_MEMBER);
         assertThat(proxy.cut(new Caller(ANN))).isEqualTo(1);
@@ -489,7 +489,7 @@ final class FaultProxyTest {
     }
 
     @Test
-    void nothingIsLeftOfOneThatIsClosed() throws Exception {
+    void closeResetsConnectionsAndReleasesThePortAndThread() throws Exception {
         Ends ann = ofAnn();
         Ends held = ofClient();
         proxy.hold(Caller.CLIENT, Direction.TO_MEMBER);
@@ -503,13 +503,13 @@ final class FaultProxyTest {
         assertThat(Thread.getAllStackTraces().keySet())
                 .extracting(Thread::getName)
                 .doesNotContain("relay-" + port(proxy));
-        proxy.release(Caller.CLIENT, Direction.TO_MEMBER); // no matter
+        proxy.release(Caller.CLIENT, Direction.TO_MEMBER); // harmless after close
         assertThat(proxy.cut(Caller.CLIENT)).isZero();
         proxy.close();
     }
 
     @Test
-    void aDelayIsNotNegative() {
+    void negativeDelayIsRejected() {
         assertThatThrownBy(() -> proxy.delay(Duration.ofMillis(-1), Duration.ZERO, 0))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("Invalid delay PT-0.001S, jitter PT0S or loss percentage 0.");

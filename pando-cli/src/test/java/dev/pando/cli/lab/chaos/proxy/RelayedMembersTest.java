@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real members that call each other through relays. */
 @Timeout(120)
 final class RelayedMembersTest {
-    private static final int LIMIT_S = 60;
+    private static final int TIMEOUT_S = 60;
 
     @TempDir
     private Path folder;
@@ -46,14 +46,14 @@ final class RelayedMembersTest {
                 .advertise(proxy.address());
     }
 
-    private static void awaitTerm(Member member, Predicate<Term> isIt) {
+    private static void awaitTerm(Member member, Predicate<Term> condition) {
         CompletableFuture<Term> seen = new CompletableFuture<>();
         Member.Subscription watch = member.onTerm(term -> {
-            if (isIt.test(term)) {
+            if (condition.test(term)) {
                 seen.complete(term);
             }
         });
-        seen.orTimeout(LIMIT_S, TimeUnit.SECONDS).join();
+        seen.orTimeout(TIMEOUT_S, TimeUnit.SECONDS).join();
         watch.close();
     }
 
@@ -77,31 +77,31 @@ final class RelayedMembersTest {
     }
 
     @Test
-    void aPairIsPartedAndFindsTogetherAgain() throws Exception {
-        try (FaultProxy beforeSeed = new FaultProxy(new Random(1));
-                FaultProxy beforeSecond = new FaultProxy(new Random(2))) {
+    void partitionedPairCommitsAPendingAppendAfterHealing() throws Exception {
+        try (FaultProxy seedProxy = new FaultProxy(new Random(1));
+                FaultProxy secondProxy = new FaultProxy(new Random(2))) {
             String seedAddress = freeAddress();
-            beforeSeed.forwardTo(seedAddress);
+            seedProxy.forwardTo(seedAddress);
             String secondAddress = freeAddress();
-            beforeSecond.forwardTo(secondAddress);
-            try (Member seed = options("1", beforeSeed).start(seedAddress);
-                    Member second = options("2", beforeSecond).join(secondAddress, List.of(beforeSeed.address()))) {
-                assertThat(second.self().address()).isEqualTo(beforeSecond.address());
+            secondProxy.forwardTo(secondAddress);
+            try (Member seed = options("1", seedProxy).start(seedAddress);
+                    Member second = options("2", secondProxy).join(secondAddress, List.of(seedProxy.address()))) {
+                assertThat(second.self().address()).isEqualTo(secondProxy.address());
                 seed.log().append("together".getBytes(UTF_8));
                 awaitRead(second, "together");
 
                 Caller ofSeed = new Caller(seed.self().id());
                 Caller ofSecond = new Caller(second.self().id());
-                holdBothWays(beforeSeed, ofSecond);
-                holdBothWays(beforeSecond, ofSeed);
+                holdBothWays(seedProxy, ofSecond);
+                holdBothWays(secondProxy, ofSeed);
                 awaitTerm(seed, term -> term.leader().isEmpty());
-                CompletableFuture<Appended> parted = seed.log().appendAsync("parted".getBytes(UTF_8));
+                CompletableFuture<Appended> pending = seed.log().appendAsync("parted".getBytes(UTF_8));
                 awaitTerm(second, term -> term.leader().isEmpty());
-                assertThat(parted).isNotDone();
+                assertThat(pending).isNotDone();
 
-                releaseBothWays(beforeSeed, ofSecond);
-                releaseBothWays(beforeSecond, ofSeed);
-                parted.orTimeout(LIMIT_S, TimeUnit.SECONDS).join();
+                releaseBothWays(seedProxy, ofSecond);
+                releaseBothWays(secondProxy, ofSeed);
+                pending.orTimeout(TIMEOUT_S, TimeUnit.SECONDS).join();
                 awaitRead(second, "parted");
             }
         }
