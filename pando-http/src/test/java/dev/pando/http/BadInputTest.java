@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What makes no sense is refused with the reason, and changes nothing. */
+/** Invalid requests are rejected with a reason and change nothing. */
 class BadInputTest {
     private static final String LINES = "application/x-ndjson";
     private static ServedCluster cluster;
@@ -69,15 +69,15 @@ class BadInputTest {
         GET    | /problems/none           |                             | 404 | Not found: /problems/none.
         GET    | /%ff                     |                             | 400 | UTF-8
         """)
-    void isRefusedWithAReason(String method, String path, String body, int status, String reason) {
+    void invalidRequestIsRejectedWithAReason(String method, String path, String body, int status, String reason) {
         long head = cluster.member(0).log().head();
         String sent = body == null ? "" : body;
-        Client.Answer answer = method.equals("POST") ? client.postJson(path, sent) : client.send(method, path, sent);
+        Client.Response response = method.equals("POST") ? client.postJson(path, sent) : client.send(method, path, sent);
 
-        assertThat(answer.text()).contains(reason);
-        assertThat(answer.status()).isEqualTo(status);
-        assertThat(answer.header("Content-Type")).isEqualTo("application/problem+json");
-        JsonNode problem = answer.json();
+        assertThat(response.text()).contains(reason);
+        assertThat(response.status()).isEqualTo(status);
+        assertThat(response.header("Content-Type")).isEqualTo("application/problem+json");
+        JsonNode problem = response.json();
         assertThat(problem.get("status").asInt()).isEqualTo(status);
         assertThat(problem.get("mayHaveTakenEffect").asBoolean()).isFalse();
         assertThat(client.get(problem.get("type").asText()).text())
@@ -86,44 +86,44 @@ class BadInputTest {
     }
 
     @Test
-    void aBadLineSaysWhichAndWhatWasAppendedBefore() {
-        Client.Answer answer = client.post("/log", LINES, "{\"payload\": \"a\"}\n{\"payload\": \"b\"}\nc\n");
+    void invalidLineIsReportedWithItsNumberAndTheCommittedCount() {
+        Client.Response response = client.post("/log", LINES, "{\"payload\": \"a\"}\n{\"payload\": \"b\"}\nc\n");
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.json().get("line").asInt()).isEqualTo(3);
-        assertThat(answer.json().get("committed").asInt()).isEqualTo(2);
-        assertThat(answer.json().get("mayHaveTakenEffect").asBoolean()).isTrue();
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.json().get("line").asInt()).isEqualTo(3);
+        assertThat(response.json().get("committed").asInt()).isEqualTo(2);
+        assertThat(response.json().get("mayHaveTakenEffect").asBoolean()).isTrue();
     }
 
     @Test
-    void aPayloadThatIsTooLargeIsRefusedWithTheBound() {
-        Client.Answer answer = client.post("/log", "application/octet-stream", "x".repeat((1 << 20) + 1));
+    void anOversizedPayloadIsRejectedWithTheLimit() {
+        Client.Response response = client.post("/log", "application/octet-stream", "x".repeat((1 << 20) + 1));
 
-        assertThat(answer.status()).isEqualTo(413);
-        assertThat(answer.text()).contains("exceeds the limit of 1048576 bytes");
+        assertThat(response.status()).isEqualTo(413);
+        assertThat(response.text()).contains("exceeds the limit of 1048576 bytes");
     }
 
     @Test
-    void numbersOfAnUnknownSessionSayThatItIsNotOpen() {
-        Client.Answer answer =
+    void anIdempotencyKeyFailsIfMalformedOrItsSessionIsUnknown() {
+        Client.Response response =
                 client.postJson("/log", "{\"payload\": \"x\"}", "Idempotency-Key", "00000000000000aa-1/1");
 
-        assertThat(answer.status()).isEqualTo(504);
-        assertThat(answer.text()).contains("is not open");
+        assertThat(response.status()).isEqualTo(504);
+        assertThat(response.text()).contains("is not open");
         assertThat(client.postJson("/log", "{\"payload\": \"x\"}", "Idempotency-Key", "x")
                         .status())
                 .isEqualTo(400);
     }
 
     @Test
-    void headersHaveABound() throws IOException {
+    void oversizedHeadersAndMalformedRequestsAreRejected() throws IOException {
         assertThat(raw("GET /status HTTP/1.1\r\nHost: localhost\r\nX: " + "x".repeat(20_000) + "\r\n\r\n"))
                 .startsWith("HTTP/1.1 431")
                 .contains(Exchange.PROBLEM, "\"status\":431");
         assertThat(raw("nonsense\r\n\r\n")).startsWith("HTTP/1.1 400").contains(Exchange.PROBLEM, "Malformed request");
     }
 
-    /** What the server says to these bytes before it closes the connection. */
+    /** Sends a raw request, and returns all that the server sends before it closes the connection. */
     private static String raw(String request) throws IOException {
         try (Socket socket = new Socket(
                         InetAddress.getLoopbackAddress(),

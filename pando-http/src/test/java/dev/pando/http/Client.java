@@ -17,7 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A program in whatever language: all that it knows of a member is the address. */
+/** A plain HTTP client that knows only the server's address. */
 final class Client {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final HttpClient HTTP =
@@ -35,26 +35,26 @@ final class Client {
         this.http = http;
     }
 
-    /** @param headers names and values in turn */
-    Answer get(String path, String... headers) {
+    /** @param headers alternating names and values */
+    Response get(String path, String... headers) {
         return send("GET", path, "", headers);
     }
 
-    Answer post(String path, String contentType, String body, String... headers) {
+    Response post(String path, String contentType, String body, String... headers) {
         List<String> all = new ArrayList<>(List.of(headers));
         all.add("Content-Type");
         all.add(contentType);
         return send("POST", path, body, all.toArray(String[]::new));
     }
 
-    Answer postJson(String path, String body, String... headers) {
+    Response postJson(String path, String body, String... headers) {
         return post(path, "application/json", body, headers);
     }
 
-    Answer send(String method, String path, String body, String... headers) {
+    Response send(String method, String path, String body, String... headers) {
         try {
             HttpResponse<byte[]> response = http.send(request(method, path, body, headers), BodyHandlers.ofByteArray());
-            return new Answer(response);
+            return new Response(response);
         } catch (IOException e) {
             throw new UncheckedIOException(method + " " + path, e);
         } catch (InterruptedException e) {
@@ -62,7 +62,7 @@ final class Client {
         }
     }
 
-    /** What a stream tells; to be closed. */
+    /** Opens an event stream, which the caller must close. */
     Stream follow(String path, String... headers) {
         List<String> all = new ArrayList<>(List.of(headers));
         all.add("Accept");
@@ -93,7 +93,7 @@ final class Client {
     }
 
     /** A response with all of its body. */
-    record Answer(HttpResponse<byte[]> response) {
+    record Response(HttpResponse<byte[]> response) {
         int status() {
             return response.statusCode();
         }
@@ -129,7 +129,7 @@ final class Client {
             return response.statusCode();
         }
 
-        /** Waits for the next event, comments left out. */
+        /** Waits for the next event, skipping comments. */
         Event next() {
             String id = "";
             String type = "message";
@@ -155,7 +155,7 @@ final class Client {
             return line.substring(4);
         }
 
-        /** Waits for the next line, whatever it is. */
+        /** Waits for the next raw line. */
         String line() {
             try {
                 String line = lines.readLine();

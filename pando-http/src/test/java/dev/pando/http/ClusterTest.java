@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Three members, asked through any of them while leadership goes from one to the other. */
+/** Sends requests through each of three members, also during leadership transfers. */
 class ClusterTest {
     private static ServedCluster cluster;
 
@@ -27,7 +27,7 @@ class ClusterTest {
     }
 
     @Test
-    void whatOneMemberTakesAllOfThemHave() {
+    void anAppendThroughAFollowerReachesAllMembers() {
         int follower = (cluster.leader() + 1) % 3;
         JsonNode appended = cluster.client(follower)
                 .postJson("/log", "{\"payload\": \"to all\"}")
@@ -49,9 +49,9 @@ class ClusterTest {
                 .json()
                 .get("session")
                 .asText();
-        Client.Answer first = number(cluster.client(leader), session, 1, "once");
+        Client.Response first = number(cluster.client(leader), session, 1, "once");
 
-        Client.Answer transferred = cluster.client(leader).postJson("/leadership", "{}");
+        Client.Response transferred = cluster.client(leader).postJson("/leadership", "{}");
         assertThat(transferred.status()).as(transferred.text()).isEqualTo(200);
         assertThat(transferred.json().get("leader").asText())
                 .isNotEqualTo(cluster.member(leader).self().id().toString());
@@ -64,7 +64,7 @@ class ClusterTest {
                 .containsExactly("once", "twice");
     }
 
-    private static Client.Answer number(Client client, String session, int number, String payload) {
+    private static Client.Response number(Client client, String session, int number, String payload) {
         return client.postJson("/log", "{\"payload\": \"" + payload + "\"}", "Idempotency-Key", session + "/" + number);
     }
 
@@ -76,23 +76,22 @@ class ClusterTest {
     }
 
     @Test
-    void aNumberWaitsForTheOneBeforeAtWhicheverMember() {
+    void sequenceNumbersAreCommittedInOrderAcrossMembers() {
         String session = cluster.client(0)
                 .send("POST", "/sessions", "")
                 .json()
                 .get("session")
                 .asText();
-        CompletableFuture<Client.Answer> second =
+        CompletableFuture<Client.Response> second =
                 CompletableFuture.supplyAsync(() -> number(cluster.client(1), session, 2, "b"));
-        Client.Answer first = number(cluster.client(2), session, 1, "a");
+        Client.Response first = number(cluster.client(2), session, 1, "a");
 
         long index = first.json().get("index").asLong();
         assertThat(second.join().json().get("index").asLong()).isGreaterThan(index);
     }
 
-    /** Lines go on while another member takes over, each once and in order. */
     @Test
-    void linesOfOneBodyGoOnUnderTheNextLeader() {
+    void streamedLinesAreAppendedOnceAndInOrderAcrossALeadershipTransfer() {
         int leader = cluster.leader();
         int follower = (leader + 1) % 3;
         List<String> payloads =
@@ -100,21 +99,21 @@ class ClusterTest {
         String body = payloads.stream()
                 .map(payload -> "{\"payload\": \"" + payload + "\"}")
                 .collect(Collectors.joining("\n"));
-        CompletableFuture<Client.Answer> answer = CompletableFuture.supplyAsync(
+        CompletableFuture<Client.Response> response = CompletableFuture.supplyAsync(
                 () -> cluster.client(follower).post("/log", "application/x-ndjson", body));
         List<String> seen = new ArrayList<>();
         try (Client.Stream stream = cluster.client((leader + 2) % 3).follow("/log?from=1")) {
             while (!seen.contains("line 0")) {
                 add(seen, stream.next());
             }
-            Client.Answer transferred = cluster.client(follower).postJson("/leadership", "{}");
+            Client.Response transferred = cluster.client(follower).postJson("/leadership", "{}");
             assertThat(transferred.status()).as(transferred.text()).isEqualTo(200);
             while (!seen.get(seen.size() - 1).equals("line 19999")) {
                 add(seen, stream.next());
             }
         }
 
-        assertThat(answer.join().json().get("count").asInt()).isEqualTo(20_000);
+        assertThat(response.join().json().get("count").asInt()).isEqualTo(20_000);
         assertThat(seen.stream().filter(payload -> payload.startsWith("line ")).toList())
                 .isEqualTo(payloads);
     }

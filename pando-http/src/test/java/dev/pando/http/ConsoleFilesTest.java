@@ -19,9 +19,9 @@ class ConsoleFilesTest {
     private static final Pattern PRELOADED = Pattern.compile("<link rel=\"modulepreload\" href=\"/([^\"]+)\" />");
     private static final Pattern IMPORTED = Pattern.compile("from \"\\./([^\"]+)\";");
 
-    /** A browser would find them one after the other otherwise, and show the cluster later. */
+    /** Without preloading, a browser would discover the modules one at a time and render later. */
     @Test
-    void eachPageNamesAllModulesThatItNeeds() {
+    void eachPagePreloadsAllModulesThatItImports() {
         assertThat(find(PRELOADED, "index.html")).containsExactlyElementsOf(importsOf("main.js"));
         assertThat(find(PRELOADED, "host.html")).containsExactlyElementsOf(importsOf("host.js"));
     }

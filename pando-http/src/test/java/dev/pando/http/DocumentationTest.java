@@ -35,7 +35,7 @@ class DocumentationTest {
     private static final Pattern ADDRESS = Pattern.compile("(https://)?(localhost|host1):(?:8080|8081)(/[^?' ]*)");
     private static final Pattern SESSION = Pattern.compile("[0-9a-f]{16}-[0-9]+");
 
-    /** What differs from run to run. */
+    /** Matches values that vary between runs. */
     private static final Pattern VARYING = Pattern.compile(
             "\"([0-9a-f]{32}|[0-9a-f]{16}-[0-9]+|[^\"]*:[0-9]{4,5}|[0-9-]+T[0-9:.]+Z)\"|@[0-9a-f]{8}|[0-9]+");
 
@@ -45,7 +45,7 @@ class DocumentationTest {
     private String session = "";
 
     @Test
-    void everyExampleRunsAndIsAnsweredAsItSays() throws IOException, InterruptedException {
+    void everyExampleGetsTheDocumentedResponse() throws IOException, InterruptedException {
         TestAuthority authority = new TestAuthority("authority");
         TestAuthority.Issued ann = authority.client();
         Files.writeString(dir.resolve("ca.crt"), authority.certificate());
@@ -151,7 +151,7 @@ class DocumentationTest {
                 .replace("\r\n", "\n");
     }
 
-    /** Of each object, whatever is between them. */
+    /** Returns the shape of each JSON object, ignoring the whitespace between objects. */
     private static List<String> shapes(String json) throws IOException {
         List<String> shapes = new ArrayList<>();
         try (var objects = new com.fasterxml.jackson.databind.ObjectMapper()

@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Many clients that mostly wait. */
+/** Many mostly idle clients that follow the log. */
 @Tag("slow")
 class FollowersTest {
     private static final int MANY = Integer.getInteger("pando.followers", 1_000);
 
-    /** 10,000 fit into 512 MiB. */
+    /** The heap budget per stream, at which 10,000 streams fit into 512 MiB. */
     private static final long MAX_BYTES_EACH = (512L << 20) / 10_000;
 
     private static Member member;
@@ -46,7 +46,7 @@ class FollowersTest {
 
     @Test
     @Timeout(60)
-    void thousandsWaitInLittleMemoryAndAllHearOfTheNextEntry() throws IOException {
+    void manyIdleStreamsUseLittleHeapAndAllReceiveTheNextEntry() throws IOException {
         List<SocketChannel> followers = new ArrayList<>();
         try {
             long before = usedBytes();
@@ -72,7 +72,7 @@ class FollowersTest {
         awaitNoFollowers();
     }
 
-    /** What is written to who has gone shows it. */
+    /** Appends until all streams are closed. The server detects a disconnected client when a write fails. */
     private static void awaitNoFollowers() {
         Client client = new Client(server);
         while (server.followers() > 0) {
@@ -80,11 +80,11 @@ class FollowersTest {
         }
     }
 
-    /** It hears every so often that the connection is there, by a comment, or by a blank line. */
+    /** The server periodically sends a keep-alive, which is a comment or a blank line. */
     @ParameterizedTest
     @EnumSource(Format.class)
     @Timeout(30)
-    void whoHasGoneIsNoticedThoughNothingIsAppended(Format format) throws IOException {
+    void keepAliveDetectsADisconnectedClient(Format format) throws IOException {
         try (SocketChannel follower = follow(format.contentType())) {
             readUntil(follower, "\r\n\r\n");
             readUntil(follower, "\r\n" + new String(format.keepAlive(), StandardCharsets.US_ASCII) + "\r\n");
@@ -96,7 +96,7 @@ class FollowersTest {
     }
 
     @Test
-    void thereAreNoMoreThanAllowed() {
+    void streamAboveTheLimitIsRejected() {
         try (HttpServer small = HttpServer.options().maxFollowers(1).start(member, ":0")) {
             Client client = new Client(small);
             try (Client.Stream first = client.follow("/log");
@@ -108,7 +108,7 @@ class FollowersTest {
     }
 
     @Test
-    void theEndOfTheMemberIsToldToWhoFollows() {
+    void closingTheMemberSendsAProblemEvent() {
         Member another = Raft.options().ephemeral().start(":0");
         HttpServer its = HttpServer.start(another, ":0");
         try (Client.Stream stream = new Client(its).follow("/log")) {

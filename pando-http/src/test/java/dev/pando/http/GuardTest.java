@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Who may ask what. */
+/** Access control by token, origin and host name. */
 class GuardTest {
     private static final String TOKEN = "0123456789abcdef";
     private static Member member;
@@ -42,10 +42,10 @@ class GuardTest {
     }
 
     @Test
-    void whereATokenIsSetOnlyItsOwnerIsAnswered() {
+    void configuredTokenIsRequiredExceptForProbesAndTheConsole() {
         Client client = new Client(guarded);
 
-        Client.Answer none = client.get("/status");
+        Client.Response none = client.get("/status");
         assertThat(none.status()).isEqualTo(401);
         assertThat(none.header("WWW-Authenticate")).isEqualTo("Bearer");
         assertThat(client.get("/status", "Authorization", "Bearer " + TOKEN).status())
@@ -70,7 +70,7 @@ class GuardTest {
     }
 
     @Test
-    void aMachineHasManyIpv6AddressesAndCountsOnce() throws UnknownHostException {
+    void ipv6AddressesAreGroupedByTheir64BitPrefix() throws UnknownHostException {
         assertThat(List.of("2001:db8:1:2::3", "2001:db8:1:2:ffff::", "2001:db8:1:3::3", "10.1.2.3"))
                 .extracting(address ->
                         ClientEndPoint.network(InetAddress.getByName(address)).getHostAddress())
@@ -78,7 +78,7 @@ class GuardTest {
     }
 
     @Test
-    void whoGuessesWaitsAndKeepsNobodyOutWhoHasTheToken() {
+    void wrongTokensAreThrottledWithoutBlockingTheCorrectOne() {
         try (HttpServer server = HttpServer.options().token(TOKEN).start(member, ":0")) {
             Client client = new Client(server);
             for (int i = 0; i < InvalidTokenTracker.MAX_WRONG; i++) {
@@ -88,7 +88,7 @@ class GuardTest {
             }
 
             long began = System.nanoTime();
-            CompletableFuture<Client.Answer> guess =
+            CompletableFuture<Client.Response> guess =
                     CompletableFuture.supplyAsync(() -> client.get("/status", "Authorization", "Bearer wrong"));
             assertThat(client.get("/status", "Authorization", "Bearer " + TOKEN).status())
                     .isEqualTo(200);
@@ -98,7 +98,7 @@ class GuardTest {
     }
 
     @Test
-    void pagesOfOtherOriginsCanDoNothing() {
+    void crossOriginRequestsAreRejectedExceptNavigation() {
         Client client = new Client(open);
         String own = "http://localhost:" + open.uri().getPort();
 
@@ -128,9 +128,9 @@ class GuardTest {
         assertThat(client.get("/").header("Content-Security-Policy")).contains("frame-ancestors 'none'");
     }
 
-    /** A name of another's, which the attacker has lead to loopback. */
+    /** Guards against DNS rebinding, in which an attacker's host name resolves to loopback. */
     @Test
-    void withoutATokenTheServerOnlyGoesByLocalhostAndAddresses() throws IOException {
+    void withoutATokenTheHostHeaderMustBeLocalhostOrAnIpAddress() throws IOException {
         assertThat(statusAs(open, "evil.example:8080")).isEqualTo("403");
         assertThat(statusAs(open, "localhost")).isEqualTo("200");
         assertThat(statusAs(open, "127.0.0.1:8080")).isEqualTo("200");
@@ -151,7 +151,7 @@ class GuardTest {
     }
 
     @Test
-    void offLoopbackATokenIsNeeded() {
+    void nonLoopbackAddressRequiresAToken() {
         assertThatThrownBy(() -> HttpServer.start(member, "0.0.0.0:0"))
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("requires a token or TLS");

@@ -68,10 +68,10 @@ class HealthTest {
     }
 
     private static List<String> problem(Client client) {
-        Client.Answer answer = client.get("/health/ready");
-        assertThat(answer.status()).isEqualTo(503);
+        Client.Response response = client.get("/health/ready");
+        assertThat(response.status()).isEqualTo(503);
         return List.of(
-                answer.json().get("type").asText(), answer.json().get("detail").asText());
+                response.json().get("type").asText(), response.json().get("detail").asText());
     }
 
     @Test
@@ -153,7 +153,7 @@ class HealthTest {
         }
     }
 
-    /** The wrapper also stands for an implementation of {@link Member} that predates {@link Member#readiness}. */
+    /** The wrapper also represents an implementation of {@link Member} that predates {@link Member#readiness}. */
     @Test
     void probesSendNoRequestToTheLeader() {
         AtomicInteger requests = new AtomicInteger();

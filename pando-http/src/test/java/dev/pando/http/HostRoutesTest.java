@@ -55,7 +55,7 @@ class HostRoutesTest {
                         .path("session")
                         .asText();
                 String[] once = {"Idempotency-Key", session + "/1", "If-None-Match", "*"};
-                Client.Answer first = client.send("PUT", "/groups/a/map/x/y", "of a", once);
+                Client.Response first = client.send("PUT", "/groups/a/map/x/y", "of a", once);
 
                 assertThat(first.status()).isEqualTo(200);
                 assertThat(client.send("PUT", "/groups/a/map/x/y", "of a", once).json())
@@ -348,11 +348,11 @@ class HostRoutesTest {
         return names;
     }
 
-    static String problem(Client.Answer answer) {
-        return answer.status() + " " + answer.json().path("type").asText().replace("/problems/", "");
+    static String problem(Client.Response response) {
+        return response.status() + " " + response.json().path("type").asText().replace("/problems/", "");
     }
 
-    private static String detail(Client.Answer answer) {
-        return answer.json().path("detail").asText();
+    private static String detail(Client.Response response) {
+        return response.json().path("detail").asText();
     }
 }

@@ -30,12 +30,12 @@ class HttpServerTest {
     }
 
     @Test
-    void anAppendSaysWhereItStandsAndCanBeRead() {
-        Client.Answer appended = client.postJson("/log", "{\"payload\": \"hello\"}");
+    void anAppendedEntryIsReadAtTheReturnedIndex() {
+        Client.Response appended = client.postJson("/log", "{\"payload\": \"hello\"}");
 
         assertThat(appended.status()).isEqualTo(200);
         long index = appended.json().get("index").asLong();
-        Client.Answer read = client.get("/log?limit=1&from=" + index);
+        Client.Response read = client.get("/log?limit=1&from=" + index);
         assertThat(read.header("Content-Type")).isEqualTo("application/x-ndjson");
         assertThat(read.lines()).hasSize(1);
         assertThat(read.json().get("payload").asText()).isEqualTo("hello");
@@ -43,7 +43,7 @@ class HttpServerTest {
     }
 
     @Test
-    void aFollowerHearsOfWhatComesAndGoesOnWhereItWas() {
+    void streamReceivesNewEntriesAndResumesFromLastEventId() {
         String first;
         try (Client.Stream stream = client.follow("/log")) {
             client.postJson("/log", "{\"payload\": \"one\"}");
@@ -60,7 +60,7 @@ class HttpServerTest {
     }
 
     @Test
-    void statusAndMembersSayWhoLeads() {
+    void statusAndMembersReportTheLeader() {
         String self = member.self().id().toString();
 
         assertThat(client.get("/status").json().get("leader").asText()).isEqualTo(self);
@@ -72,7 +72,7 @@ class HttpServerTest {
 
     @Test
     void theConsoleIsAtTheRoot() {
-        Client.Answer page = client.get("/");
+        Client.Response page = client.get("/");
 
         assertThat(page.status()).isEqualTo(200);
         assertThat(page.header("Content-Type")).isEqualTo("text/html; charset=utf-8");

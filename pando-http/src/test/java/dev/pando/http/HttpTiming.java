@@ -23,8 +23,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntFunction;
 
 /**
- * Appends over HTTP beside those of the program itself, in the same process on the same cluster; no test, to be run by hand with a
- * directory for the data and how many rounds there are to be. Payloads of 256 bytes.
+ * Compares the throughput of 256-byte appends over HTTP and through the Java API, on one cluster in this process. Run
+ * it manually with a data directory and the number of rounds.
  */
 final class HttpTiming {
     private static final int PAYLOAD_BYTES = 256;
@@ -72,7 +72,7 @@ final class HttpTiming {
                 batch, callers, embedded, http, http / embedded, callers * batch * 1e6 / http, syncMicros);
     }
 
-    /** Payloads a second. */
+    /** Returns the throughput in payloads per second. */
     private static double measure(int callers, int batch, IntFunction<Runnable> work) {
         ExecutorService threads = Executors.newFixedThreadPool(callers);
         LongAdder done = new LongAdder();
@@ -96,7 +96,7 @@ final class HttpTiming {
         return done.sum() / (NANOS / 1e9);
     }
 
-    /** A client that costs next to nothing itself. */
+    /** A minimal HTTP client with negligible overhead. */
     private static final class Poster implements Runnable {
         private final byte[] request;
         private final OutputStream out;

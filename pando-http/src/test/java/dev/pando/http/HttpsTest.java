@@ -38,13 +38,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same files as at the member's own port say who may ask. */
+/** HTTPS authenticates clients with the same TLS files as the member's own port. */
 @Timeout(60)
 @Tag("slow")
 class HttpsTest {
     private static final String TOKEN = "0123456789abcdef";
-    private static final TestAuthority AUTHORITY = new TestAuthority("authority");
-    private static final TestAuthority NEXT = new TestAuthority("next authority");
+    private static final TestAuthority CA = new TestAuthority("authority");
+    private static final TestAuthority NEXT_CA = new TestAuthority("next authority");
 
     private static Member member;
 
@@ -62,20 +62,20 @@ class HttpsTest {
     }
 
     private HttpOptions options() {
-        TlsOptions files = AUTHORITY.member().in(dir, "member", AUTHORITY);
+        TlsOptions files = CA.member().in(dir, "member", CA);
         return HttpServer.options().tls(files.checkInterval(Duration.ofMillis(50)));
     }
 
     @Test
     void aCertificateOrTheTokenIsNeededOnLoopbackToo() throws Exception {
         try (HttpServer server = options().token(TOKEN).start(member, ":0")) {
-            Client stranger = new Client(server, trusting(AUTHORITY, null));
-            Client client = new Client(server, trusting(AUTHORITY, AUTHORITY.client()));
+            Client anonymous = new Client(server, trusting(CA, null));
+            Client client = new Client(server, trusting(CA, CA.client()));
 
             assertThat(server.uri().getScheme()).isEqualTo("https");
-            assertThat(stranger.get("/status").status()).isEqualTo(401);
-            assertThat(stranger.get("/health/live").status()).isEqualTo(200);
-            assertThat(stranger.get("/status", "Authorization", "Bearer " + TOKEN)
+            assertThat(anonymous.get("/status").status()).isEqualTo(401);
+            assertThat(anonymous.get("/health/live").status()).isEqualTo(200);
+            assertThat(anonymous.get("/status", "Authorization", "Bearer " + TOKEN)
                             .status())
                     .isEqualTo(200);
             assertThat(client.get("/status").status()).isEqualTo(200);
@@ -86,8 +86,8 @@ class HttpsTest {
     @Test
     void theReadTokenLimitsARequestEvenWithACertificate() throws Exception {
         try (HttpServer server = options().readToken(TOKEN).start(member, ":0")) {
-            Client anonymous = new Client(server, trusting(AUTHORITY, null));
-            Client certified = new Client(server, trusting(AUTHORITY, AUTHORITY.client()));
+            Client anonymous = new Client(server, trusting(CA, null));
+            Client certified = new Client(server, trusting(CA, CA.client()));
             String[] token = {"Authorization", "Bearer " + TOKEN};
 
             assertThat(List.of(
@@ -96,7 +96,7 @@ class HttpsTest {
                             anonymous.send("POST", "/sessions", ""),
                             certified.send("POST", "/sessions", "", token),
                             certified.send("POST", "/sessions", "")))
-                    .extracting(answer -> answer.status() + " " + answer.header("Pando-Access"))
+                    .extracting(response -> response.status() + " " + response.header("Pando-Access"))
                     .containsExactly("200 read", "403 read", "401 ", "403 read", "200 full");
         }
     }
@@ -105,7 +105,7 @@ class HttpsTest {
     void waitingWorksOverTlsAndEndsOnDisconnect() throws Exception {
         try (RecipeServer served =
                 new RecipeServer(RecipeServer.OPTIONS.tls(options().tls()))) {
-            HttpClient http = trusting(AUTHORITY, AUTHORITY.client());
+            HttpClient http = trusting(CA, CA.client());
             Client client = new Client(served.server, http);
             String body = "{\"owner\": \"a\", \"leaseMs\": 600000, \"waitMs\": 600000}";
             assertThat(client.postJson("/locks/l/acquire", body).status()).isEqualTo(200);
@@ -123,18 +123,18 @@ class HttpsTest {
     @Test
     void withoutATokenOnlyCertificatesCount() throws Exception {
         try (HttpServer server = options().start(member, ":0")) {
-            Client.Answer refused =
-                    new Client(server, trusting(AUTHORITY, null)).get("/status", "Authorization", "Bearer " + TOKEN);
+            Client.Response rejected =
+                    new Client(server, trusting(CA, null)).get("/status", "Authorization", "Bearer " + TOKEN);
 
-            assertThat(refused.status()).isEqualTo(401);
-            assertThat(refused.text())
+            assertThat(rejected.status()).isEqualTo(401);
+            assertThat(rejected.text())
                     .contains("client certificate is required", "openssl pkcs12", "--http-token-file")
                     .doesNotContain("Send the token");
-            assertThat(new Client(server, trusting(AUTHORITY, AUTHORITY.member()))
+            assertThat(new Client(server, trusting(CA, CA.member()))
                             .get("/status")
                             .status())
                     .isEqualTo(200);
-            assertThatThrownBy(() -> new Client(server, trusting(AUTHORITY, NEXT.client())).get("/status"))
+            assertThatThrownBy(() -> new Client(server, trusting(CA, NEXT_CA.client())).get("/status"))
                     .hasRootCauseInstanceOf(IOException.class);
         }
     }
@@ -166,7 +166,7 @@ class HttpsTest {
                             .createSocket(
                                     InetAddress.getLoopbackAddress(),
                                     server.uri().getPort())) {
-                askForStatus(socket);
+                requestStatus(socket);
                 statuses.add(Integer.valueOf(
                         new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII).substring(9)));
             }
@@ -181,23 +181,23 @@ class HttpsTest {
     }
 
     @Test
-    @Timeout(20) // after 30 s they would end in any case
-    void headersThatDoNotEndAreBoundedHereToo() throws Exception {
+    @Timeout(20) // below the 30 s after which the server closes the connections anyway
+    void totalSizeOfIncompleteHeadersIsBoundedOverTls() throws Exception {
         try (HttpServer server = options().start(member, ":0")) {
-            SlowClientTest.assertThatTheMostHeadersEnd(
-                    server, trusting(AUTHORITY, null).sslContext().getSocketFactory());
+            SlowClientTest.assertLargestHeadersAreDisconnected(
+                    server, trusting(CA, null).sslContext().getSocketFactory());
         }
     }
 
     @Test
-    void withTlsAnyAddressWillDo() {
+    void tlsAllowsANonLoopbackAddress() {
         try (HttpServer server = options().start(member, "0.0.0.0:0")) {
             assertThat(server.uri().getHost()).isEqualTo("0.0.0.0");
         }
     }
 
     @Test
-    void plainTextIsNoTls() throws IOException {
+    void plaintextRequestGetsNoHttpResponse() throws IOException {
         try (HttpServer server = options().start(member, ":0");
                 Socket socket = new Socket(
                         InetAddress.getLoopbackAddress(), server.uri().getPort());
@@ -210,59 +210,59 @@ class HttpsTest {
         }
     }
 
-    /** Whom the new files don't trust any more is sent away in the middle of what it follows. */
+    /** The server also ends the streams of clients that the new files do not trust. */
     @Test
-    void newFilesAreInUseWithoutARestart() throws Exception {
+    void newTlsFilesTakeEffectWithoutARestart() throws Exception {
         try (HttpServer server = options().start(member, ":0");
-                Client.Stream stream = new Client(server, trusting(AUTHORITY, AUTHORITY.client())).follow("/log")) {
+                Client.Stream stream = new Client(server, trusting(CA, CA.client())).follow("/log")) {
             assertThat(stream.status()).isEqualTo(200);
 
-            NEXT.member().in(dir, "member", NEXT);
+            NEXT_CA.member().in(dir, "member", NEXT_CA);
 
             assertThat(stream.next().type()).isEqualTo("problem");
-            assertThat(new Client(server, trusting(NEXT, NEXT.client()))
+            assertThat(new Client(server, trusting(NEXT_CA, NEXT_CA.client()))
                             .get("/status")
                             .status())
                     .isEqualTo(200);
         }
     }
 
-    /** It would go on showing the old certificate otherwise, though its client may have another one by now. */
+    /** An open connection would keep presenting the old certificate, even if its client has a new one. */
     @Test
-    void aConnectionWhoseCertificateIsTrustedNoLongerEnds() throws Exception {
-        HttpClient client = trusting(AUTHORITY, AUTHORITY.client());
+    void connectionIsClosedOnceItsCertificateIsNoLongerTrusted() throws Exception {
+        HttpClient client = trusting(CA, CA.client());
         try (HttpServer server = options().start(member, ":0");
                 Socket kept = client.sslContext()
                         .getSocketFactory()
                         .createSocket(
                                 InetAddress.getLoopbackAddress(), server.uri().getPort())) {
-            askForStatus(kept);
+            requestStatus(kept);
             assertThat(new String(kept.getInputStream().readNBytes(12), StandardCharsets.US_ASCII))
                     .isEqualTo("HTTP/1.1 200");
             try (Client.Stream stream = new Client(server, client).follow("/log")) {
-                NEXT.member().in(dir, "member", NEXT);
+                NEXT_CA.member().in(dir, "member", NEXT_CA);
                 assertThat(stream.next().type()).isEqualTo("problem");
             }
 
-            askForStatus(kept);
+            requestStatus(kept);
             assertThat(new String(kept.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                    .as("the rest of the first answer, and all until the end of the connection")
+                    .as("all remaining bytes of the connection")
                     .containsOnlyOnce("HTTP/1.1 401");
         }
     }
 
-    private static void askForStatus(Socket socket) throws IOException {
+    private static void requestStatus(Socket socket) throws IOException {
         socket.getOutputStream()
                 .write("GET /status HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** No file has changed, and whoever follows was let in while it was valid. */
+    /** No file changes, and the certificate is still valid when the stream opens. */
     @Test
-    void whoFollowsIsSentAwayWhenItsCertificateExpires() throws Exception {
+    void streamEndsWhenItsClientCertificateExpires() throws Exception {
         try (HttpServer server = options().start(member, ":0")) {
             KeyPair keys = TestAuthority.keys("EC", 256);
             Instant almostOver = Instant.now().minus(Duration.ofDays(1)).plusSeconds(3);
-            HttpClient http = trusting(AUTHORITY, AUTHORITY.issue(keys, almostOver, "DNS:client.example"));
+            HttpClient http = trusting(CA, CA.issue(keys, almostOver, "DNS:client.example"));
             try (Client.Stream stream = new Client(server, http).follow("/log")) {
                 assertThat(stream.status()).isEqualTo(200);
                 assertThat(stream.next().type()).isEqualTo("problem");
@@ -279,7 +279,7 @@ class HttpsTest {
                 .hasMessageContaining(dir.resolve("a").toString());
     }
 
-    /** @param own null to show no certificate */
+    /** @param own the client's certificate, or null to present none */
     private static HttpClient trusting(TestAuthority authority, TestAuthority.@Nullable Issued own)
             throws IOException, GeneralSecurityException {
         KeyStore trusted = emptyStore();

@@ -37,9 +37,9 @@ class KeyListingTest {
     }
 
     private static String page(Client client, String query) {
-        Client.Answer answer = client.get("/keys?" + query);
-        assertThat(answer.status()).as(answer::text).isEqualTo(200);
-        return answer.json().findValuesAsText("key") + " more=" + answer.json().get("more");
+        Client.Response response = client.get("/keys?" + query);
+        assertThat(response.status()).as(response::text).isEqualTo(200);
+        return response.json().findValuesAsText("key") + " more=" + response.json().get("more");
     }
 
     @Test
@@ -141,10 +141,10 @@ class KeyListingTest {
     @Test
     void withoutAMapTheProblemIsThatOfReadingAKey() {
         try (ServedCluster ofLog = new ServedCluster(1, false)) {
-            Client.Answer answer = ofLog.client(0).get("/keys");
+            Client.Response response = ofLog.client(0).get("/keys");
 
-            assertThat(answer.status()).isEqualTo(409);
-            assertThat(answer.json()).isEqualTo(ofLog.client(0).get("/map/k").json());
+            assertThat(response.status()).isEqualTo(409);
+            assertThat(response.json()).isEqualTo(ofLog.client(0).get("/map/k").json());
         }
     }
 }

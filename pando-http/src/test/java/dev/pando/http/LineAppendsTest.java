@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lines that are read, or handed to the member, while something else happens. */
+/** NDJSON appends that overlap with a timeout or with other requests. */
 @Timeout(20)
 @Tag("slow")
 class LineAppendsTest {
@@ -47,37 +47,37 @@ class LineAppendsTest {
         member.close();
     }
 
-    /** The member has no room at first. It takes the line when it is offered again, and time runs out before it says so. */
+    /** The member is overloaded at first. It accepts the retry, but the request times out before that call returns. */
     @Test
-    void aLineThatIsTakenAsTimeRunsOutMayBeInTheLog() {
-        CompletableFuture<Client.Answer> answered = new CompletableFuture<>();
+    void lineAcceptedDuringTheTimeoutHasAnUnknownOutcome() {
+        CompletableFuture<Client.Response> responded = new CompletableFuture<>();
         AtomicInteger offers = new AtomicInteger();
         Member slow = appendingBy(payload -> {
             if (offers.getAndIncrement() == 0) {
                 return CompletableFuture.failedFuture(new OverloadedException("There is no room."));
             }
-            answered.join();
+            responded.join();
             return new CompletableFuture<>();
         });
         try (HttpServer server =
                 HttpServer.options().timeout(Duration.ofMillis(300)).start(slow, ":0")) {
-            answered.complete(new Client(server).post("/log", LINES, LINE));
+            responded.complete(new Client(server).post("/log", LINES, LINE));
         }
 
-        Client.Answer answer = answered.join();
-        assertThat(answer.json().get("type").asText()).as(answer.text()).isEqualTo("/problems/outcome-unknown");
-        assertThat(answer.json().get("mayHaveTakenEffect").asBoolean()).isTrue();
+        Client.Response response = responded.join();
+        assertThat(response.json().get("type").asText()).as(response.text()).isEqualTo("/problems/outcome-unknown");
+        assertThat(response.json().get("mayHaveTakenEffect").asBoolean()).isTrue();
     }
 
     /**
-     * A fast client's lines are read without end: here one of them is, until a probe is answered.
+     * Simulates a fast client that keeps a thread busy, by blocking the read of one line until a probe completes.
      *
-     * @param held which line it is: the first comes with the headers, the second is waited for
+     * @param held the line to block: the first arrives with the headers, and the second arrives later
      */
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void whoSendsLinesHoldsUpNobodyElse(int held) throws IOException {
-        CompletableFuture<Client.Answer> probed = new CompletableFuture<>();
+    void readingLinesDoesNotBlockOtherRequests(int held) throws IOException {
+        CompletableFuture<Client.Response> probed = new CompletableFuture<>();
         AtomicInteger received = new AtomicInteger();
         Semaphore isReceiving = new Semaphore(0);
         HttpOptions options = HttpServer.options().clock(() -> {
@@ -113,7 +113,7 @@ class LineAppendsTest {
                         && frame.getMethodName().equals("receive")));
     }
 
-    /** The member, but for what appending does. */
+    /** Returns a wrapper of the member whose log uses the given function for {@code appendAsync}. */
     private static Member appendingBy(Function<byte[], CompletableFuture<Appended>> append) {
         ClassLoader loader = LineAppendsTest.class.getClassLoader();
         Log log = (Log) Proxy.newProxyInstance(

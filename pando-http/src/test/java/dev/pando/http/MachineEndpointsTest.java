@@ -194,14 +194,14 @@ class MachineEndpointsTest {
                 }));
     }
 
-    /** Answers each query like an empty map. */
+    /** Responds to each query like an empty map. */
     private <C, R> RaftOptions withFailingCommands(MachineType<C, R> type) {
         return options.machine(
                 type,
                 () -> new Fragile<C, R>(command -> true, () -> type.results().decode(new byte[3])));
     }
 
-    private static Client.Answer retire(Client client, String name) {
+    private static Client.Response retire(Client client, String name) {
         return client.postJson("/retirement", Json.object().put("machine", name).toString());
     }
 
@@ -210,12 +210,12 @@ class MachineEndpointsTest {
                 MachineHaltedException.class, () -> member.machine(LEDGER).submit("poison"));
     }
 
-    private static void assertProblem(Client.Answer answer, Problem problem, boolean mayHaveTakenEffect) {
+    private static void assertProblem(Client.Response response, Problem problem, boolean mayHaveTakenEffect) {
         assertThat(List.of(
-                        answer.status(),
-                        answer.json().path("type").asText(),
-                        answer.json().path("mayHaveTakenEffect").asBoolean()))
-                .as(answer.text())
+                        response.status(),
+                        response.json().path("type").asText(),
+                        response.json().path("mayHaveTakenEffect").asBoolean()))
+                .as(response.text())
                 .isEqualTo(List.of(problem.status(), problem.type(), mayHaveTakenEffect));
     }
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The ready map, through two members. */
+/** The map recipe over HTTP, through two members. */
 class MapTest {
     private static ServedCluster cluster;
     private static Client one;
@@ -26,12 +26,12 @@ class MapTest {
     }
 
     @Test
-    void aValueIsReadAsItWasSetWithItsVersionAsATag() {
-        Client.Answer set = one.send("PUT", "/map/a/key%20of%2Fö?ttlMs=60000", "green");
+    void getReturnsTheValueWithItsVersionAsTheEtag() {
+        Client.Response set = one.send("PUT", "/map/a/key%20of%2Fö?ttlMs=60000", "green");
 
         String version = "\"" + set.json().get("version").asText() + "\"";
         assertThat(set.json().get("key").asText()).isEqualTo("a/key of/ö");
-        Client.Answer read = other.get("/map/a/key%20of%2Fö");
+        Client.Response read = other.get("/map/a/key%20of%2Fö");
         assertThat(read.text()).isEqualTo("green");
         assertThat(read.header("ETag")).isEqualTo(version);
         assertThat(other.get("/map/a/key%20of%2Fö", "If-None-Match", version).status())
@@ -40,10 +40,10 @@ class MapTest {
     }
 
     @Test
-    void aChangeDependsOnTheVersionWhereThatIsAsked() {
+    void conditionalWriteRequiresAMatchingVersion() {
         assertThat(one.send("PUT", "/map/seat", "ann", "If-None-Match", "*").status())
                 .isEqualTo(200);
-        Client.Answer taken = other.send("PUT", "/map/seat", "bob", "If-None-Match", "*");
+        Client.Response taken = other.send("PUT", "/map/seat", "bob", "If-None-Match", "*");
         assertThat(taken.status()).isEqualTo(412);
         String tag = "\"" + taken.json().get("version").asText() + "\"";
 
@@ -57,11 +57,11 @@ class MapTest {
     }
 
     @Test
-    void aNumberedChangeHasTheSameAnswerAgainThroughTheOtherMember() {
+    void retryThroughAnotherMemberGetsTheSameResponse() {
         String session = one.send("POST", "/sessions", "").json().get("session").asText();
-        Client.Answer first =
+        Client.Response first =
                 one.send("PUT", "/map/once", "1", "If-None-Match", "*", "Idempotency-Key", session + "/1");
-        Client.Answer again =
+        Client.Response again =
                 other.send("PUT", "/map/once", "1", "If-None-Match", "*", "Idempotency-Key", session + "/1");
 
         assertThat(first.status()).isEqualTo(200);
@@ -75,7 +75,7 @@ class MapTest {
     }
 
     @Test
-    void whoWatchesAKeyHearsOfItsValueAndOfWhatFollows() {
+    void keyWatchDeliversTheCurrentValueAndLaterChanges() {
         one.send("PUT", "/map/watched", "1");
         try (Client.Stream stream = other.follow("/map/watched")) {
             Client.Event first = stream.next();
@@ -93,7 +93,7 @@ class MapTest {
     }
 
     @Test
-    void whoWatchesAPrefixHearsOfEveryKeyThatBeginsWithIt() {
+    void prefixWatchDeliversOnlyMatchingKeys() {
         try (Client.Stream stream = one.follow("/map?prefix=p/")) {
             assertThat(stream.line()).isEqualTo(":");
             other.send("PUT", "/map/q/1", "no");
@@ -103,10 +103,10 @@ class MapTest {
     }
 
     @Test
-    void theLogBelongsToTheMap() {
-        Client.Answer refused = one.postJson("/log", "{\"payload\": \"x\"}");
+    void rawAppendToAMapClusterIsRejected() {
+        Client.Response rejected = one.postJson("/log", "{\"payload\": \"x\"}");
 
-        assertThat(refused.status()).isEqualTo(409);
-        assertThat(refused.json().get("type").asText()).isEqualTo("/problems/not-served");
+        assertThat(rejected.status()).isEqualTo(409);
+        assertThat(rejected.json().get("type").asText()).isEqualTo("/problems/not-served");
     }
 }

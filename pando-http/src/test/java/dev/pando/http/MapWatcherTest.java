@@ -18,22 +18,22 @@ import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.Fields;
 import org.junit.jupiter.api.Test;
 
-/** What a slow client takes of the memory. */
+/** The memory that a watch uses for a slow client. */
 class MapWatcherTest {
     private static final int KEYS = 10;
 
-    /** What the client has not taken yet. */
+    /** A write that the client has not consumed yet. */
     private record Chunk(String text, Callback taken) {}
 
     private final Queue<Chunk> written = new ArrayDeque<>();
 
     @Test
-    void whatHasPiledUpIsWrittenChunkByChunk() {
+    void backlogIsWrittenInChunks() {
         ServedMap map = new ServedMap("map");
         try (Member member = map.register(Raft.options().ephemeral()).start(":0")) {
             MapWatcher watcher =
                     MapWatcher.ofPrefix(new MapChanges(ReplicatedMap.of(member, map.name()), Runnable::run), "");
-            watcher.begin(outflow(watcher), null);
+            watcher.begin(streamFor(watcher), null);
             for (int i = 0; i < KEYS; i++) {
                 watcher.changed("" + i, 1, new byte[MapWatcher.CHUNK_BYTES / 4]);
             }
@@ -43,11 +43,11 @@ class MapWatcherTest {
                 changes.add(chunk.text().split("data: ", -1).length - 1);
                 chunk.taken().succeeded();
             }
-            assertThat(changes).as("in the greeting, and in each chunk").containsExactly(0, 4, 4, 2);
+            assertThat(changes).as("changes in the opening write and in each chunk").containsExactly(0, 4, 4, 2);
         }
     }
 
-    private StreamingResponse outflow(MapWatcher watcher) {
+    private StreamingResponse streamFor(MapWatcher watcher) {
         Request request = (Request) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Request.class}, (proxy, method, arguments) -> null);
         Response response = (Response) Proxy.newProxyInstance(

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where a majority is away, whoever appends lines hears in time that nothing is committed, and whether it may be yet. */
+/** Without a quorum, an NDJSON append times out and reports whether its lines may still be committed. */
 @Timeout(60)
 class NoQuorumTest {
     private static final String LINES = "application/x-ndjson";
@@ -31,13 +31,13 @@ class NoQuorumTest {
     @TempDir
     private static Path dir;
 
-    private static Member left;
+    private static Member survivor;
     private static HttpServer server;
     private static Client client;
 
     @BeforeAll
     static void start() {
-        left = Raft.options()
+        survivor = Raft.options()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("left"))
                 .maxPendingBytes(MAX_PENDING_BYTES)
@@ -45,26 +45,26 @@ class NoQuorumTest {
         Raft.options()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("away"))
-                .join(":0", List.of(left.self().address()))
+                .join(":0", List.of(survivor.self().address()))
                 .close();
-        server = HttpServer.options().timeout(Duration.ofMillis(300)).start(left, ":0");
+        server = HttpServer.options().timeout(Duration.ofMillis(300)).start(survivor, ":0");
         client = new Client(server);
     }
 
     @AfterAll
     static void stop() {
         server.close();
-        left.close();
+        survivor.close();
     }
 
     @Test
-    void whatWasSentMayBeCommittedYet() {
+    void submittedLinesGetAnUnknownOutcome() {
         assertOutcomeIsUnknown(client.post("/log", LINES, "{\"payload\": \"a\"}\n{\"payload\": \"b\"}\n"));
     }
 
-    /** The client sends lines as they come about, and has not ended. */
+    /** The client has sent only part of the body. */
     @Test
-    void whoStillSendsIsAnsweredToo() throws IOException {
+    void unfinishedRequestTimesOutWithAnUnknownOutcome() throws IOException {
         try (Socket socket = new Socket(
                         InetAddress.getLoopbackAddress(), server.uri().getPort());
                 OutputStream out = socket.getOutputStream();
@@ -79,22 +79,22 @@ class NoQuorumTest {
         }
     }
 
-    /** The lines before it are under way, and their outcome is what matters. */
+    /** The earlier line is still in flight, so its outcome takes precedence over the parse error. */
     @Test
-    void aBadLineIsNotWaitedForInVain() {
+    void invalidLineAfterAnUncommittedOneGivesAnUnknownOutcome() {
         assertOutcomeIsUnknown(client.post("/log", LINES, "{\"payload\": \"a\"}\nnonsense\n"));
     }
 
-    private static void assertOutcomeIsUnknown(Client.Answer answer) {
-        JsonNode problem = answer.json();
+    private static void assertOutcomeIsUnknown(Client.Response response) {
+        JsonNode problem = response.json();
         assertThat(problem.get("type").asText()).isEqualTo("/problems/outcome-unknown");
         assertThat(problem.get("mayHaveTakenEffect").asBoolean()).isTrue();
         assertThat(problem.get("committed").asInt()).isZero();
     }
 
     @Test
-    void whatTheMemberHasNoRoomForIsNotAppended() {
-        Log log = left.log();
+    void overloadedMemberRejectsTheAppendDefinitely() {
+        Log log = survivor.log();
         CompletableFuture<?> last = log.appendAsync(new byte[0]);
         while (!last.isCompletedExceptionally()) {
             last = log.appendAsync(new byte[64 << 10]);

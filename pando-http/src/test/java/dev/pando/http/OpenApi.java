@@ -7,7 +7,7 @@ import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import java.util.List;
 
-/** The description that a server gives of itself. */
+/** The OpenAPI document that a server publishes. */
 record OpenApi(JsonNode document) {
     private static final SchemaRegistry SCHEMAS = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
 
@@ -15,7 +15,7 @@ record OpenApi(JsonNode document) {
         return new OpenApi(client.get("/openapi.json").json());
     }
 
-    /** What is wrong with a value, by the schema of that name. */
+    /** Validates a value against the named schema. */
     List<String> violations(String schema, JsonNode value) {
         ObjectNode root = Json.object();
         root.put("$ref", "#/components/schemas/" + schema);
@@ -25,15 +25,15 @@ record OpenApi(JsonNode document) {
                 .toList();
     }
 
-    /** The schema of what an operation answers; empty if it has none of its own. */
+    /** Returns the name of an operation's response schema, or an empty string if it has no named schema. */
     String schemaOf(String method, String path, String contentType) {
         JsonNode content = document.at("/paths/" + path.replace("~", "~0").replace("/", "~1") + "/" + method)
                 .path("responses")
                 .path("200")
                 .path("content")
                 .path(contentType);
-        JsonNode told = contentType.equals(Exchange.EVENTS) ? content.path("x-data") : content.path("schema");
-        String reference = told.path("$ref").asText();
+        JsonNode declared = contentType.equals(Exchange.EVENTS) ? content.path("x-data") : content.path("schema");
+        String reference = declared.path("$ref").asText();
         return reference.substring(reference.lastIndexOf('/') + 1);
     }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The document says what the code does. */
+/** Checks that the OpenAPI document matches the server. */
 class OpenApiTest {
     private static Member member;
     private static HttpServer server;
@@ -40,9 +40,9 @@ class OpenApiTest {
         member.close();
     }
 
-    /** Each with the names that its query may have, and whether a token is needed. */
+    /** Also compares each route's query parameters and whether it needs a token. */
     @Test
-    void everyRouteIsInTheDocumentAndTheOtherWayRound() {
+    void documentListsExactlyTheServedRoutes() {
         assertDescribes(api, server.routes());
     }
 
@@ -101,7 +101,7 @@ class OpenApiTest {
     }
 
     @Test
-    void allThatItRefersToIsThere() {
+    void everyReferenceResolves() {
         assertReferencesExist(api);
     }
 
@@ -140,7 +140,7 @@ class OpenApiTest {
     }
 
     @Test
-    void itsSchemasAreSchemas() {
+    void schemasAreValidJsonSchema() {
         SchemaRegistry registry = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
         var schemaOfSchemas = registry.getSchema(SchemaLocation.of("https://json-schema.org/draft/2020-12/schema"));
 
@@ -150,7 +150,7 @@ class OpenApiTest {
     }
 
     @Test
-    void errorsAreAsItSays() {
+    void errorResponseMatchesTheProblemSchema() {
         JsonNode problem = new Client(server).get("/members/x").json();
 
         assertThat(api.violations("Problem", problem)).isEmpty();

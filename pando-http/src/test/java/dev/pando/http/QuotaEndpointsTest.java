@@ -20,7 +20,7 @@ class QuotaEndpointsTest {
         cluster.close();
     }
 
-    private Client.Answer set(String limit) {
+    private Client.Response set(String limit) {
         return client.send("PUT", "/quota", "{\"quotaBytes\": " + limit + "}", "Content-Type", "application/json");
     }
 

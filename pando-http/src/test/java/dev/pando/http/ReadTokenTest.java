@@ -41,8 +41,8 @@ class ReadTokenTest {
         member.close();
     }
 
-    private static String outcome(Client.Answer answer) {
-        return answer.status() + " " + answer.header("Pando-Access");
+    private static String outcome(Client.Response response) {
+        return response.status() + " " + response.header("Pando-Access");
     }
 
     @Test
@@ -78,7 +78,7 @@ class ReadTokenTest {
 
     @Test
     void aDeniedWriteSaysWhy() {
-        Client.Answer denied = client.send("PUT", "/map/denied", "v", AS_READER);
+        Client.Response denied = client.send("PUT", "/map/denied", "v", AS_READER);
 
         assertThat(denied.json()).isEqualTo(Client.json("""
                 {"type": "/problems/read-only", "title": "The token is read-only", "status": 403,

@@ -29,7 +29,7 @@ class RecipePathsTest {
     private static void assertNamesAreOneSegment(Client client, String prefix) {
         for (String path :
                 List.of("/locks/x/acquire", "/elections/x/resign", "/queues/jobs/take", "/counters/visits/add")) {
-            Client.Answer answer = client.get(prefix + path);
+            Client.Response answer = client.get(prefix + path);
             assertThat(answer.status()).as(path).isEqualTo(405);
             assertThat(answer.response().headers().allValues("Allow")).containsExactly("POST");
         }

@@ -33,12 +33,12 @@ class RecipeRoutesTest {
         served.close();
     }
 
-    private Client.Answer post(String path, String json, String... headers) {
+    private Client.Response post(String path, String json, String... headers) {
         return served.client.postJson(path, json.replace('\'', '"'), headers);
     }
 
     private String outcome(String path, String json, String... headers) {
-        Client.Answer answer = post(path, json, headers);
+        Client.Response answer = post(path, json, headers);
         return answer.status()
                 + (answer.status() < 400
                         ? ""

@@ -131,7 +131,7 @@ class RequestFormsTest {
             if (route.method().equals("GET")) {
                 String parameter = route.path().substring(route.prefix().length());
                 String path = route.prefix() + samples.getOrDefault(parameter, "");
-                Client.Answer get = client.get(path);
+                Client.Response get = client.get(path);
                 assertThat(raw(map, "HEAD " + path, "", ""))
                         .as(path)
                         .startsWith("HTTP/1.1 " + get.status())

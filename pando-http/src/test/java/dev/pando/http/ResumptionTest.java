@@ -146,7 +146,7 @@ class ResumptionTest {
     }
 
     @Test
-    void aPrefixWatchReceivesWhatItMissedAndNobodyElseDoes() {
+    void theMissedChangesAreReplayedOnlyToTheResumingPrefixWatch() {
         String path = "/map?prefix=svc/";
         one.send("PUT", "/map/svc/removed", "1");
         String id = firstId(one, path);

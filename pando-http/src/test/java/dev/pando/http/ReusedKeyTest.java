@@ -21,7 +21,7 @@ class ReusedKeyTest {
         return client.send("POST", "/sessions", "").json().get("session").asText();
     }
 
-    private static Client.Answer append(Client client, String key, String... payloads) {
+    private static Client.Response append(Client client, String key, String... payloads) {
         String lines = String.join(
                 "\n",
                 List.of(payloads).stream()
@@ -30,17 +30,17 @@ class ReusedKeyTest {
         return client.post("/log", Exchange.LINES, lines, KEY, key);
     }
 
-    private static void assertReused(Client.Answer... answers) {
-        assertThat(answers)
-                .extracting(answer ->
-                        answer.status() + " " + answer.json().path("type").asText() + " "
-                                + answer.json().path("mayHaveTakenEffect"))
+    private static void assertReused(Client.Response... responses) {
+        assertThat(responses)
+                .extracting(response ->
+                        response.status() + " " + response.json().path("type").asText() + " "
+                                + response.json().path("mayHaveTakenEffect"))
                 .containsOnly("422 /problems/key-reused false");
     }
 
-    private static void assertUnknown(Client.Answer answer) {
-        assertThat(answer.status()).isEqualTo(504);
-        assertThat(answer.text()).contains("Cannot tell", "compacted");
+    private static void assertUnknown(Client.Response response) {
+        assertThat(response.status()).isEqualTo(504);
+        assertThat(response.text()).contains("Cannot tell", "compacted");
     }
 
     @Test

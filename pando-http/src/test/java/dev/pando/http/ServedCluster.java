@@ -41,7 +41,7 @@ final class ServedCluster implements AutoCloseable {
         return new Client(servers.get(number));
     }
 
-    /** Who leads, once everybody says so. */
+    /** Waits until all members agree on a leader, and returns its number. */
     int leader() {
         String leader = await(() -> members.stream()
                 .map(member ->
@@ -54,15 +54,15 @@ final class ServedCluster implements AutoCloseable {
                 return i;
             }
         }
-        throw new IllegalStateException("Nobody here leads, but " + leader + ".");
+        throw new IllegalStateException("The leader " + leader + " is not a member of this cluster.");
     }
 
-    /** What it says when it is something else than a question mark: looked at whenever a term changes anywhere. */
-    private String await(Supplier<String> what) {
+    /** Waits until the supplier returns a value other than "?". Checks whenever any member's term changes. */
+    private String await(Supplier<String> supplier) {
         CompletableFuture<String> known = new CompletableFuture<>();
         List<Member.Subscription> subscriptions = members.stream()
                 .map(member -> member.onTerm(term -> {
-                    String now = what.get();
+                    String now = supplier.get();
                     if (!now.equals("?")) {
                         known.complete(now);
                     }
@@ -78,8 +78,7 @@ final class ServedCluster implements AutoCloseable {
     @Override
     public void close() {
         servers.forEach(HttpServer::close);
-        // All at once: an ephemeral member leaves when it is closed, and the last ones would wait for those that are
-        // gone.
+        // Close in parallel: an ephemeral member leaves on close, and the last ones would wait for closed peers.
         members.parallelStream().forEach(Member::close);
     }
 }

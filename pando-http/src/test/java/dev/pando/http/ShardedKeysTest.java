@@ -52,7 +52,7 @@ class ShardedKeysTest {
                             .isEqualTo("413 too-large");
                     assertThat(problem(client.get(path))).isEqualTo("404 no-value");
 
-                    Client.Answer put = client.send("PUT", path + "?ttlMs=600000", "one", "If-None-Match", "*");
+                    Client.Response put = client.send("PUT", path + "?ttlMs=600000", "one", "If-None-Match", "*");
                     assertThat(put.header("Pando-Group")).isEqualTo(group);
                     assertThat(map.get(keyIn(group)).orElseThrow().bytes())
                             .asString(UTF_8)
@@ -141,11 +141,11 @@ class ShardedKeysTest {
             hosts.create(HERE, 0, 1);
             hosts.host(1).close();
 
-            Client.Answer answer = hosts.client(0).get("/groups/" + HERE + "/map/" + keyIn(HERE));
+            Client.Response response = hosts.client(0).get("/groups/" + HERE + "/map/" + keyIn(HERE));
 
-            assertThat(problem(answer)).isEqualTo("504 outcome-unknown");
+            assertThat(problem(response)).isEqualTo("504 outcome-unknown");
             assertThat(List.of("detail", "whatToDo", "mayHaveTakenEffect"))
-                    .map(field -> answer.json().path(field).asText())
+                    .map(field -> response.json().path(field).asText())
                     .containsExactly(
                             "The request timed out after 1 s. It has changed nothing.",
                             "Retry. If the error persists, check that a majority of the voters is running.",
@@ -162,11 +162,11 @@ class ShardedKeysTest {
             String transaction = "{\"put\": [{\"key\": \"%s\", \"value\": \"v\"}, {\"key\": \"%s\", \"value\": \"v\"}]}"
                     .formatted(keyIn(HERE), keyIn(THERE));
 
-            for (Client.Answer answer : List.of(
+            for (Client.Response response : List.of(
                     client.send("PUT", keys + keyIn(THERE), "v"),
                     client.post("/groups/" + HERE + "/transaction", Exchange.JSON, transaction))) {
-                assertThat(problem(answer)).isEqualTo("400 invalid-request");
-                assertThat(answer.json().path("detail").asText())
+                assertThat(problem(response)).isEqualTo("400 invalid-request");
+                assertThat(response.json().path("detail").asText())
                         .startsWith("The key '" + keyIn(THERE) + "' belongs to shard '" + THERE + "', not to '" + HERE);
             }
             assertThat(stored.size()).isZero();
@@ -184,10 +184,10 @@ class ShardedKeysTest {
             hosts.create(THERE, 0).close();
             Client client = hosts.client(0);
 
-            Client.Answer answer = client.send("PUT", "/map/" + keyIn(THERE), "v");
+            Client.Response response = client.send("PUT", "/map/" + keyIn(THERE), "v");
 
-            assertThat(problem(answer)).isEqualTo("503 no-leader");
-            assertThat(answer.json().path("mayHaveTakenEffect").asBoolean(true)).isFalse();
+            assertThat(problem(response)).isEqualTo("503 no-leader");
+            assertThat(response.json().path("mayHaveTakenEffect").asBoolean(true)).isFalse();
             assertThat(client.send("PUT", "/map/" + keyIn(HERE), "v").status()).isEqualTo(200);
         }
     }

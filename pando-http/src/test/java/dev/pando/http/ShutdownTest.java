@@ -57,7 +57,7 @@ final class ShutdownTest {
                         .start(":0");
                 HttpServer server = OPTIONS.map(new ServedMap("settings")).start(member, ":0");
                 Client.Stream stream = new Client(server).follow("/log?from=1000")) {
-            CompletableFuture<Client.Answer> put =
+            CompletableFuture<Client.Response> put =
                     CompletableFuture.supplyAsync(() -> new Client(server).send("PUT", "/map/k", "v"), NEW_THREAD);
             CompletableFuture<Void> closed;
             try {
@@ -66,7 +66,7 @@ final class ShutdownTest {
 
                 String shuttingDown = "The server is shutting down; try another member.";
                 assertThat(stream.next().data().path("detail").asText()).isEqualTo(shuttingDown);
-                Client.Answer late = new Client(server).get("/status");
+                Client.Response late = new Client(server).get("/status");
                 assertThat(late.status()).isEqualTo(503);
                 assertThat(late.json().path("detail").asText()).isEqualTo(shuttingDown);
             } finally {

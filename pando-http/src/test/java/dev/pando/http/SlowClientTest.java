@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who is slow, on purpose or not, keeps nobody else out. */
+/** Slow or stalled clients do not block other clients. */
 @Timeout(20)
 @Tag("slow")
 class SlowClientTest {
@@ -40,8 +40,8 @@ class SlowClientTest {
         member.close();
     }
 
-    /** Whenever it looks at the time more of it has passed than a client has for anything. */
-    private static HttpServer impatient() {
+    /** Starts a server whose clock advances past every client timeout on each reading. */
+    private static HttpServer serverWithFastClock() {
         AtomicLong nanos = new AtomicLong();
         return HttpServer.options()
                 .clock(() -> nanos.addAndGet(Duration.ofSeconds(31).toNanos()))
@@ -50,25 +50,25 @@ class SlowClientTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"application/json", "application/octet-stream", "application/x-ndjson"})
-    void aBodyThatTricklesInIsRefused(String type) {
+    void slowBodyIsRejectedWith408(String type) {
         long head = member.log().head();
-        try (HttpServer server = impatient()) {
-            Client.Answer answer = new Client(server).post("/log", type, "{\"payload\": \"a\"}");
+        try (HttpServer server = serverWithFastClock()) {
+            Client.Response response = new Client(server).post("/log", type, "{\"payload\": \"a\"}");
 
-            assertThat(answer.status()).as(answer.text()).isEqualTo(408);
-            assertThat(answer.json().get("mayHaveTakenEffect").asBoolean()).isFalse();
+            assertThat(response.status()).as(response.text()).isEqualTo(408);
+            assertThat(response.json().get("mayHaveTakenEffect").asBoolean()).isFalse();
         }
         assertThat(member.log().head()).isEqualTo(head);
     }
 
-    /** Either of them waits for number 1; there is no room for both. */
+    /** Both requests must wait for sequence number 1, and the budget holds only one of their bodies. */
     @Test
-    void whatWaitsForItsTurnTakesRoomUntilItIsAnswered() {
+    void requestWaitingForItsPredecessorCountsAgainstTheBodyBudget() {
         try (HttpServer server = HttpServer.options().bodyBytes(1_000).start(member, ":0")) {
             Client client = new Client(server);
             String session =
                     client.send("POST", "/sessions", "").json().get("session").asText();
-            List<CompletableFuture<Client.Answer>> answers = IntStream.of(2, 3)
+            List<CompletableFuture<Client.Response>> responses = IntStream.of(2, 3)
                     .mapToObj(number -> CompletableFuture.supplyAsync(() -> client.post(
                             "/log",
                             "application/octet-stream",
@@ -77,15 +77,15 @@ class SlowClientTest {
                             session + "/" + number)))
                     .toList();
 
-            Object first = CompletableFuture.anyOf(answers.toArray(CompletableFuture[]::new))
+            Object first = CompletableFuture.anyOf(responses.toArray(CompletableFuture[]::new))
                     .join();
-            assertThat(((Client.Answer) first).status()).isEqualTo(503);
+            assertThat(((Client.Response) first).status()).isEqualTo(503);
         }
     }
 
     @Test
-    void headersThatDoNotEndAreNotWaitedFor() throws IOException {
-        try (HttpServer server = impatient();
+    void incompleteHeadersTimeOut() throws IOException {
+        try (HttpServer server = serverWithFastClock();
                 Socket slow = connect(server)) {
             slow.getOutputStream().write("GET /status HTTP/1.1\r\nX: ".getBytes(StandardCharsets.US_ASCII));
 
@@ -94,13 +94,13 @@ class SlowClientTest {
     }
 
     @Test
-    void whoFollowsIsNoStranger() throws IOException {
-        try (HttpServer server = impatient();
+    void streamOutlivesTheTimeoutForIdleConnections() throws IOException {
+        try (HttpServer server = serverWithFastClock();
                 Client.Stream stream = new Client(server).follow("/log")) {
             assertThat(stream.line()).isEqualTo(":");
-            try (Socket stranger = connect(server)) {
-                assertThat(stranger.getInputStream().read())
-                        .isEqualTo(-1); // so long ago did the stream begin, at least
+            try (Socket connection = connect(server)) {
+                assertThat(connection.getInputStream().read())
+                        .isEqualTo(-1); // the stream is older than this timed-out connection
             }
             long index = member.log()
                     .append("still there".getBytes(StandardCharsets.UTF_8))
@@ -109,52 +109,52 @@ class SlowClientTest {
         }
     }
 
-    /** Each of them has less time than if there were few. */
+    /** The timeout is shorter while there are many idle connections. */
     @Test
-    void strangersWhoSayNothingKeepNobodyOut() throws IOException {
-        List<Socket> strangers = new ArrayList<>();
+    void manyIdleConnectionsTimeOutEarlyAndBlockNoRequest() throws IOException {
+        List<Socket> connections = new ArrayList<>();
         AtomicLong nanos = new AtomicLong();
         try (HttpServer server = HttpServer.options().clock(nanos::get).start(member, ":0")) {
             for (int i = 0; i <= Connections.HIGH_IDLE_COUNT_PER_NETWORK; i++) {
-                strangers.add(connect(server));
+                connections.add(connect(server));
             }
             assertThat(new Client(server).get("/health/live").status()).isEqualTo(200);
 
             nanos.addAndGet(Duration.ofSeconds(11).toNanos());
-            for (Socket stranger : strangers) {
-                assertThat(stranger.getInputStream().read()).isEqualTo(-1);
+            for (Socket connection : connections) {
+                assertThat(connection.getInputStream().read()).isEqualTo(-1);
             }
         } finally {
-            for (Socket stranger : strangers) {
-                stranger.close();
+            for (Socket connection : connections) {
+                connection.close();
             }
         }
     }
 
     @Test
-    void headersThatDoNotEndAreBoundedAllTogether() throws IOException {
+    void totalSizeOfIncompleteHeadersIsBounded() throws IOException {
         try (HttpServer server = HttpServer.start(member, ":0")) {
-            assertThatTheMostHeadersEnd(server, SocketFactory.getDefault());
+            assertLargestHeadersAreDisconnected(server, SocketFactory.getDefault());
         }
     }
 
-    /** Headers of a few bytes take many times as much heap: so who has sent the most of them goes. */
-    static void assertThatTheMostHeadersEnd(HttpServer server, SocketFactory sockets) throws IOException {
-        List<Socket> strangers = new ArrayList<>();
+    /** Short headers use many times their size in heap, so the server closes the connection that sent the most. */
+    static void assertLargestHeadersAreDisconnected(HttpServer server, SocketFactory sockets) throws IOException {
+        List<Socket> connections = new ArrayList<>();
         try {
             for (int sent = 0; sent < 9 * Connections.MAX_HEAD_BYTES / 8; sent += 15_000) {
-                Socket stranger = sockets.createSocket(
+                Socket connection = sockets.createSocket(
                         InetAddress.getLoopbackAddress(), server.uri().getPort());
-                strangers.add(stranger);
+                connections.add(connection);
                 String headers = "a:b\r\n".repeat(sent == 0 ? 3_200 : 3_000);
-                stranger.getOutputStream()
+                connection.getOutputStream()
                         .write(("GET /status HTTP/1.1\r\n" + headers).getBytes(StandardCharsets.US_ASCII));
             }
 
-            assertThat(strangers.get(0).getInputStream().read()).isEqualTo(-1);
+            assertThat(connections.get(0).getInputStream().read()).isEqualTo(-1);
         } finally {
-            for (Socket stranger : strangers) {
-                stranger.close();
+            for (Socket connection : connections) {
+                connection.close();
             }
         }
     }

@@ -40,13 +40,13 @@ class TransactionTest {
         return Client.json(text.replace('\'', '"'));
     }
 
-    private static Client.Answer commit(Client client, String body, String... headers) {
+    private static Client.Response commit(Client client, String body, String... headers) {
         return client.postJson("/transaction", body.replace('\'', '"'), headers);
     }
 
-    private static String outcome(Client.Answer answer) {
-        return (answer.status() + " " + answer.json().path("type").asText() + " "
-                        + answer.json().path("key").asText())
+    private static String outcome(Client.Response response) {
+        return (response.status() + " " + response.json().path("type").asText() + " "
+                        + response.json().path("key").asText())
                 .strip();
     }
 
@@ -126,9 +126,9 @@ class TransactionTest {
         one.send("PUT", "/map/kept", "1");
 
         details.forEach((fields, detail) -> {
-            Client.Answer answer = commit(one, "{'delete': ['kept'], " + fields + "}");
-            assertThat(outcome(answer)).as(fields).isEqualTo("400 /problems/invalid-request");
-            assertThat(answer.json().get("detail").asText()).as(fields).contains(detail);
+            Client.Response response = commit(one, "{'delete': ['kept'], " + fields + "}");
+            assertThat(outcome(response)).as(fields).isEqualTo("400 /problems/invalid-request");
+            assertThat(response.json().get("detail").asText()).as(fields).contains(detail);
         });
         assertThat(List.of("", "[]", "{'delete': ['kept']", "{'delete': ['kept'"))
                 .extracting(body -> outcome(commit(one, body)))
@@ -157,8 +157,8 @@ class TransactionTest {
     void aRetryGetsTheFirstResultAndAReusedNumberIsRejected() {
         String session = openSession(one);
         String claim = "{'if': [{'key': 'seat', 'exists': false}], 'put': [{'key': 'seat', 'value': 'ann'}]}";
-        Client.Answer first = commit(one, claim, KEY, session + "/1");
-        Client.Answer failed = commit(one, claim, KEY, session + "/2");
+        Client.Response first = commit(one, claim, KEY, session + "/1");
+        Client.Response failed = commit(one, claim, KEY, session + "/2");
         one.send("DELETE", "/map/seat", "", KEY, session + "/3");
 
         assertThat(List.of(first.status(), failed.status())).containsExactly(200, 412);
@@ -196,9 +196,9 @@ class TransactionTest {
             String key = openSession(server.client) + "/1";
 
             assertThat(List.of(commit(server.client, deletes(1)), commit(server.client, deletes(1), KEY, key)))
-                    .allSatisfy(answer -> {
-                        assertThat(outcome(answer)).isEqualTo("409 /problems/not-done");
-                        assertThat(answer.json().get("detail").asText()).contains("protocol level 2");
+                    .allSatisfy(response -> {
+                        assertThat(outcome(response)).isEqualTo("409 /problems/not-done");
+                        assertThat(response.json().get("detail").asText()).contains("protocol level 2");
                     });
             assertThat(server.client.send("PUT", "/map/k", "v", KEY, key).status())
                     .isEqualTo(200);

@@ -15,33 +15,33 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-/** The system's Chromium without a window, and all that its pages complain of. To be used by one thread. */
+/** Runs the system's Chromium headless, and collects its pages' errors and warnings. Not thread-safe. */
 final class Chromium implements AutoCloseable {
     private static final List<String> NAMES = List.of("chromium", "chromium-browser", "google-chrome");
-    private static final double LIMIT_MS = 30_000;
+    private static final double TIMEOUT_MS = 30_000;
 
-    /** What it would otherwise do on the network by itself. */
+    /** Flags that disable Chromium's background network traffic. */
     private static final List<String> QUIET = List.of(
             "--disable-background-networking", "--disable-component-update", "--disable-sync", "--disable-quic");
 
     private final Playwright playwright;
     private final Browser browser;
-    private final List<String> complaints = new CopyOnWriteArrayList<>();
+    private final List<String> errors = new CopyOnWriteArrayList<>();
 
     Chromium() {
         // Assertions have their own timeout, of 5 s. Some wait for several of the console's polls, a second apart.
-        PlaywrightAssertions.setDefaultAssertionTimeout(LIMIT_MS);
-        Path program = find();
+        PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MS);
+        Path executable = find();
         playwright = Playwright.create(
                 new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
         browser = playwright
                 .chromium()
                 .launch(new BrowserType.LaunchOptions()
-                        .setExecutablePath(program)
+                        .setExecutablePath(executable)
                         .setArgs(QUIET));
     }
 
-    /** What {@code -Dpando.chromium} names, or else the first on the path. */
+    /** Returns the executable named by {@code -Dpando.chromium}, or else the first one on the path. */
     private static Path find() {
         String given = System.getProperty("pando.chromium");
         if (given != null) {
@@ -69,25 +69,25 @@ final class Chromium implements AutoCloseable {
 
     Page blank(Browser.NewContextOptions options) {
         BrowserContext context = browser.newContext(options);
-        context.setDefaultTimeout(LIMIT_MS);
+        context.setDefaultTimeout(TIMEOUT_MS);
         Page page = context.newPage();
         page.onConsoleMessage(message -> {
             if (message.type().equals("error") || message.type().equals("warning")) {
-                complaints.add(message.text());
+                errors.add(message.text());
             }
         });
-        page.onPageError(complaints::add);
+        page.onPageError(errors::add);
         return page;
     }
 
-    /** Errors and warnings on the console of any page, exceptions, and breaches of the content security policy. */
-    List<String> complaints() {
-        return List.copyOf(complaints);
+    /** Returns all pages' console errors and warnings, exceptions, and content security policy violations. */
+    List<String> errors() {
+        return List.copyOf(errors);
     }
 
-    /** Forgets complaints that a test has provoked. */
-    void forgive(String part) {
-        complaints.removeIf(complaint -> complaint.contains(part));
+    /** Discards the errors that contain the given text, which a test has caused on purpose. */
+    void discardErrors(String part) {
+        errors.removeIf(error -> error.contains(part));
     }
 
     @Override

@@ -11,8 +11,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Measures, when run by hand with an empty folder for its data: how long it takes until a page shows a cluster at rest, and what the page
- * costs the member that serves it while 100,000 entries of 256 bytes are appended a second. All members are in this process.
+ * Measures the console's time to first render on an idle cluster, and its CPU cost to the serving member at 100,000
+ * appends of 256 bytes per second. All members run in this process. Run it manually with an empty data directory.
  */
 final class ConsoleCost {
     private static final int PAGES = 5;
@@ -34,7 +34,7 @@ final class ConsoleCost {
     public static void main(String[] arguments) throws Exception {
         try (ServedCluster cluster = new ServedCluster(Path.of(arguments[0]));
                 Chromium chromium = new Chromium()) {
-            cluster.rest();
+            cluster.stopAppending();
             String console = cluster.console(cluster.followers().get(0));
             for (int i = 0; i < PAGES; i++) {
                 Page page = chromium.blank(1280, 900, ColorScheme.LIGHT);
@@ -49,13 +49,13 @@ final class ConsoleCost {
             Page page = chromium.open(console, 1280, 900, ColorScheme.LIGHT);
             print("with a page:");
             load(cluster);
-            print("the page: %s committed, %s", Objects.requireNonNull(page.textContent("[data-fact=committed]")), chromium.complaints());
+            print("the page: %s committed, %s", Objects.requireNonNull(page.textContent("[data-fact=committed]")), chromium.errors());
         }
     }
 
     private static void load(ServedCluster cluster) throws InterruptedException {
         byte[] payload = new byte[256];
-        Semaphore room = new Semaphore(IN_FLIGHT);
+        Semaphore permits = new Semaphore(IN_FLIGHT);
         long start = System.nanoTime();
         long http = httpNanos();
         long appended = 0;
@@ -64,8 +64,8 @@ final class ConsoleCost {
                 LockSupport.parkNanos(200_000);
                 continue;
             }
-            room.acquire();
-            cluster.leader().log().appendAsync(payload).whenComplete((done, failure) -> room.release());
+            permits.acquire();
+            cluster.leader().log().appendAsync(payload).whenComplete((done, failure) -> permits.release());
             appended++;
         }
         double seconds = (System.nanoTime() - start) / 1e9;
@@ -75,7 +75,7 @@ final class ConsoleCost {
                 (httpNanos() - http) / 1e7 / seconds);
     }
 
-    /** What the threads of HTTP servers have used of processors so far. */
+    /** Returns the total CPU time of the HTTP servers' threads. */
     private static long httpNanos() {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long nanos = 0;
@@ -88,7 +88,7 @@ final class ConsoleCost {
         return nanos;
     }
 
-    private static void print(String format, Object... figures) {
-        System.out.printf(Locale.ROOT, format + "%n", figures);
+    private static void print(String format, Object... values) {
+        System.out.printf(Locale.ROOT, format + "%n", values);
     }
 }

@@ -59,7 +59,7 @@ final class ConsoleKeysTest {
         page.context().close();
         server.close();
         member.close();
-        assertThat(chromium.complaints()).isEmpty();
+        assertThat(chromium.errors()).isEmpty();
     }
 
     @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console of a live cluster that loses its leader while somebody looks. */
+/** The console of a live cluster that loses its leader while the page is open. */
 @Timeout(180)
 @Tag("browser")
 final class ConsoleOfClusterTest {
@@ -31,7 +31,7 @@ final class ConsoleOfClusterTest {
     Path dir;
 
     @Test
-    void theLeaderIsKilledWhileThePageWatchesAndItGoesOnAndGivesAnOrder() throws IOException {
+    void pageShowsAFailoverAndThenTransfersLeadership() throws IOException {
         try (SeedProcess seed = new SeedProcess(dir);
                 ServedCluster cluster = new ServedCluster(dir, seed);
                 Chromium chromium = new Chromium()) {
@@ -41,20 +41,20 @@ final class ConsoleOfClusterTest {
             Page page = chromium.blank(1280, 900, ColorScheme.LIGHT);
             page.addInitScript(COUNT_SHIFTS);
             Response response = Objects.requireNonNull(page.navigate(cluster.console(watched)));
-            assertThat(response.headerValue("Content-Security-Policy")).isEqualTo(MadeUpMember.POLICY);
+            assertThat(response.headerValue("Content-Security-Policy")).isEqualTo(FakeMember.POLICY);
 
-            assertThat(page.locator("#verdict h1")).hasText(WELL);
+            assertThat(page.locator("#verdict h1")).hasText(HEALTHY);
             assertThat(condition(page, former)).hasText("leading");
             assertThat(page.locator("#entries .payload").last()).containsText(Pattern.compile("^order \\d+$"));
-            chartsGoOn(page);
+            awaitChartUpdates(page);
 
             seed.kill();
 
             assertThat(page.locator("#verdict h1")).hasText(former + " is unresponsive");
             assertThat(condition(page, former)).hasText(Pattern.compile("^(unresponsive|no reply)"));
             assertThat(page.locator("#grove [data-role=leader]")).hasCount(1);
-            assertThat(succession(page, watched, other)).isVisible();
-            chartsGoOn(page);
+            assertThat(latestLeaderEvent(page, watched, other)).isVisible();
+            awaitChartUpdates(page);
 
             Member next = ServedCluster.leads(watched) ? other : watched;
             page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("Make leader: " + name(next)))
@@ -66,7 +66,7 @@ final class ConsoleOfClusterTest {
             assertThat(next.term().leader()).contains(next.self());
             assertThat((double) Objects.requireNonNull(page.evaluate("window.shifted")))
                     .isLessThan(0.01);
-            assertThat(chromium.complaints()).isEmpty();
+            assertThat(chromium.errors()).isEmpty();
         }
     }
 
@@ -81,7 +81,7 @@ final class ConsoleOfClusterTest {
             try (Member other = second.join(":0", List.of(watched.self().address()))) {
                 address = other.self().address();
                 page.navigate(server.uri().toString());
-                assertThat(page.locator("#verdict h1")).hasText(WELL);
+                assertThat(page.locator("#verdict h1")).hasText(HEALTHY);
             }
 
             assertThat(page.locator("#verdict h1")).hasText("No leader: appends are blocked");
@@ -93,16 +93,16 @@ final class ConsoleOfClusterTest {
             try (Member resumed = second.resume(address)) {
                 resumed.log().append(new byte[1]);
                 assertThat(page.locator("#history [data-kind=available]")).containsText("The cluster can commit again");
-                assertThat(page.locator("#verdict h1")).hasText(WELL);
+                assertThat(page.locator("#verdict h1")).hasText(HEALTHY);
             }
         }
     }
 
-    /** The disk that this runs on may be slow now and then, and the console is right to say so. */
-    private static final Pattern WELL = Pattern.compile("The cluster is healthy|The disk of this member is slow");
+    /** Also accepts the slow-disk warning, because the test host's disk may really be slow. */
+    private static final Pattern HEALTHY = Pattern.compile("The cluster is healthy|The disk of this member is slow");
 
     /**
-     * How much of the page has moved by itself, as browsers measure it; from 0.1 on people notice. Movement within the
+     * Sums the page's cumulative layout shift, which users notice from 0.1 upward. Movement within the
      * history does not count, because each new event is meant to push the earlier ones down.
      */
     private static final String COUNT_SHIFTS = """
@@ -113,8 +113,8 @@ final class ConsoleOfClusterTest {
               .forEach((shift) => (window.shifted += shift.value)))
               .observe({ type: "layout-shift", buffered: true });""";
 
-    /** The latest line of the history by which one of them leads: others, such as who is silent, may come before it and after. */
-    private static Locator succession(Page page, Member one, Member other) {
+    /** Returns the latest history line that names either member as leader. Other events may precede or follow it. */
+    private static Locator latestLeaderEvent(Page page, Member one, Member other) {
         Pattern leads = Pattern.compile("(" + name(one) + "|" + name(other) + ") is the leader in term \\d+\\.$");
         return page.locator("#history li")
                 .filter(new Locator.FilterOptions().setHasText(leads))
@@ -127,8 +127,8 @@ final class ConsoleOfClusterTest {
                 .locator(".condition");
     }
 
-    /** Each of them is drawn anew, with figures in its legend, and entries go on being committed. */
-    private static void chartsGoOn(Page page) {
+    /** Waits until every chart has been redrawn and the commit index has changed. */
+    private static void awaitChartUpdates(Page page) {
         page.waitForFunction("""
                 () => {
                   const drawn = [...document.querySelectorAll("#charts canvas")].map((canvas) => canvas.toDataURL());

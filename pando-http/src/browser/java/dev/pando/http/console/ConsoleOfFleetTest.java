@@ -38,7 +38,7 @@ final class ConsoleOfFleetTest {
 
             page.setViewportSize(390, 800);
             assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(390);
-            assertThat(chromium.complaints()).isEmpty();
+            assertThat(chromium.errors()).isEmpty();
         }
     }
 

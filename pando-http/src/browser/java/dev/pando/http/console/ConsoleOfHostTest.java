@@ -46,7 +46,7 @@ final class ConsoleOfHostTest {
             page.getByRole(AriaRole.DIALOG).locator("input").fill(TOKEN);
             page.keyboard().press("Enter");
             assertThat(headline).hasText("This host has no groups");
-            chromium.forgive("401");
+            chromium.discardErrors("401");
 
             List<CompletableFuture<Member>> started = IntStream.range(0, GROUPS)
                     .mapToObj(i -> host.startAsync(name(i)))
@@ -77,7 +77,7 @@ final class ConsoleOfHostTest {
             assertThat(page.locator("#group")).hasText("Groups / " + name(1_999));
             assertThat(page.locator("#keys .key")).hasText("colour");
             assertThat(page.locator("#add-member")).isHidden();
-            assertThat(chromium.complaints()).isEmpty();
+            assertThat(chromium.errors()).isEmpty();
 
             chosen.close();
             assertThat(headline).hasText("The group's replica is not running");
@@ -87,7 +87,7 @@ final class ConsoleOfHostTest {
     }
 
     @Test
-    void aLostHostIsToldFromALostReplica() {
+    void lostHostIsDistinguishedFromALostReplica() {
         try (Host a = host("a");
                 Host b = host("b");
                 HttpServer server = HttpServer.start(a, ":0");
@@ -112,7 +112,7 @@ final class ConsoleOfHostTest {
             assertThat(page.locator("#verdict .detail")).hasText("Unreachable: " + lost + ".");
             assertThat(page.locator("#hosts .trouble")).hasText("unreachable");
             assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(390);
-            assertThat(chromium.complaints()).isEmpty();
+            assertThat(chromium.errors()).isEmpty();
         }
     }
 

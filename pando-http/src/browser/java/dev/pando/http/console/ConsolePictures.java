@@ -21,9 +21,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Takes the pictures of the console that the documentation shows, when run by hand with an empty folder for data and one for pictures: of three
- * members on ports 10240 to 10242 to which orders are appended, now more and now fewer, of the same without one of them,
- * of the keys of a map, of the other recipes, and of a host.
+ * Takes the documentation's screenshots of the console: three members on ports 10240 to 10242 under varying load, the
+ * same cluster with one member down, a map's keys, the other recipes, and a host. Run it manually with an empty data
+ * directory and an output directory.
  */
 final class ConsolePictures {
     private static final int WIDTH = 1280;
@@ -111,7 +111,7 @@ final class ConsolePictures {
     }
 
     private static void append(Member member, int seconds) {
-        Semaphore room = new Semaphore(IN_FLIGHT);
+        Semaphore permits = new Semaphore(IN_FLIGHT);
         long start = System.nanoTime();
         double due = 0;
         for (long number = 1; System.nanoTime() - start < seconds * 1_000_000_000L; number++) {
@@ -120,14 +120,14 @@ final class ConsolePictures {
             if (due > now) {
                 LockSupport.parkNanos((long) ((due - now) * 1e9));
             }
-            room.acquireUninterruptibly();
+            permits.acquireUninterruptibly();
             member.log()
                     .appendAsync("order %d: %d boxes of apples"
                             .formatted(number, 1 + number % 17)
                             .getBytes(UTF_8))
-                    .whenComplete((where, failure) -> room.release());
+                    .whenComplete((where, failure) -> permits.release());
         }
-        room.acquireUninterruptibly(IN_FLIGHT);
+        permits.acquireUninterruptibly(IN_FLIGHT);
     }
 
     private static void take(Page page, Path file) {

@@ -40,8 +40,8 @@ final class ConsoleRecipesTest {
     void stop() {
         page.context().close();
         served.close();
-        chromium.forgive("status of 401");
-        assertThat(chromium.complaints()).isEmpty();
+        chromium.discardErrors("status of 401");
+        assertThat(chromium.errors()).isEmpty();
     }
 
     private void assertCells(String selector, String... texts) {

@@ -1,7 +1,7 @@
 package dev.pando.http.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
-import static dev.pando.http.console.MadeUpMember.member;
+import static dev.pando.http.console.FakeMember.member;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What the console makes of states that a cluster is seldom in, and of what strangers put into its log. */
+/** How the console shows rare cluster states and untrusted log content. */
 @Timeout(120)
 @Tag("browser")
 final class ConsoleStatesTest {
@@ -43,14 +43,14 @@ final class ConsoleStatesTest {
     }
 
     @AfterEach
-    void nothingIsComplainedOf() {
-        page.navigate("about:blank"); // it asks every second, and must not while it closes
+    void closePageAndAssertNoErrors() {
+        page.navigate("about:blank"); // stops the polling before the context closes
         page.context().close();
-        assertThat(chromium.complaints()).isEmpty();
+        assertThat(chromium.errors()).isEmpty();
     }
 
     @Test
-    void allIsWell() {
+    void healthyClusterShowsItsLeaderAndFaultTolerance() {
         open(threeVoters());
 
         assertThat(verdict()).hasText("The cluster is healthy");
@@ -61,10 +61,10 @@ final class ConsoleStatesTest {
     }
 
     @Test
-    void aSilentMemberIsNamedWithWhatToDo() {
-        MadeUpMember member =
-                MadeUpMember.of(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "unreachable"));
-        member.says("{\"spareVoters\": 0}");
+    void unresponsiveMemberIsNamedWithTheRemedy() {
+        FakeMember member =
+                FakeMember.of(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "unreachable"));
+        member.overrideStatus("{\"spareVoters\": 0}");
 
         open(member);
 
@@ -77,9 +77,9 @@ final class ConsoleStatesTest {
 
     @Test
     void aVoterWithAFullDiskIsNoSpare() {
-        MadeUpMember member =
-                MadeUpMember.of(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "disk-full"));
-        member.says("{\"spareVoters\": 0}");
+        FakeMember member =
+                FakeMember.of(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "disk-full"));
+        member.overrideStatus("{\"spareVoters\": 0}");
 
         open(member);
 
@@ -90,10 +90,10 @@ final class ConsoleStatesTest {
     }
 
     @Test
-    void aLeaderThatAFollowerNoLongerHearsIsNotShownAsLeading() {
-        MadeUpMember member = MadeUpMember.of(
+    void leaderThatTheFollowerCannotReachIsNotShownAsLeading() {
+        FakeMember member = FakeMember.of(
                 member(1, "leader", "unknown"), member(2, "voter", "ok"), member(3, "voter", "unknown"));
-        member.says("{\"canCommit\": false, \"spareVoters\": 0}");
+        member.overrideStatus("{\"canCommit\": false, \"spareVoters\": 0}");
 
         open(member);
 
@@ -105,16 +105,16 @@ final class ConsoleStatesTest {
 
     @Test
     void aHaltOnAnotherFollowerIsNamed() {
-        open(MadeUpMember.of(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "halted")));
+        open(FakeMember.of(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "halted")));
 
         assertThat(verdict()).hasText("A state machine has halted on :10003");
     }
 
     @Test
-    void noQuorumComesBeforeAllElse() {
-        MadeUpMember member = MadeUpMember.of(
+    void lostQuorumTakesPrecedenceOverAHalt() {
+        FakeMember member = FakeMember.of(
                 member(1, "leader", "ok"), member(2, "voter", "unreachable"), member(3, "voter", "unreachable"));
-        member.says("{\"canCommit\": false, \"machines\": {\"haltedIndex\": 9, \"trouble\": \"no such seat\"}}");
+        member.overrideStatus("{\"canCommit\": false, \"machines\": {\"haltedIndex\": 9, \"trouble\": \"no such seat\"}}");
 
         open(member);
 
@@ -126,8 +126,8 @@ final class ConsoleStatesTest {
 
     @Test
     void stateMachinesAreListedAndTheJoinCommandNamesTheMap() {
-        MadeUpMember member = threeVoters();
-        member.says("""
+        FakeMember member = threeVoters();
+        member.overrideStatus("""
                 {"machines": {"haltedIndex": 9, "trouble": "no such seat", "details": [
                   {"name": "<b>seats", "kind": "pando/map", "state": "halted", "haltedIndex": 9,
                    "trouble": "no such seat", "skipCommand": "pando skip 9 --via :10001"}]}}
@@ -144,9 +144,9 @@ final class ConsoleStatesTest {
     }
 
     @Test
-    void stoppedMachinesAreToldWithTheirTrouble() {
-        MadeUpMember member = threeVoters();
-        member.says("{\"machines\": {\"haltedIndex\": 9, \"trouble\": \"no such seat\"}}");
+    void haltedStateMachineIsShownWithItsCause() {
+        FakeMember member = threeVoters();
+        member.overrideStatus("{\"machines\": {\"haltedIndex\": 9, \"trouble\": \"no such seat\"}}");
 
         open(member);
 
@@ -155,10 +155,10 @@ final class ConsoleStatesTest {
     }
 
     @Test
-    void whatStrangersWriteStaysText() {
+    void markupInPayloadsAndAddressesIsShownAsText() {
         String markup = "<img src=x onerror=alert(1)>";
-        MadeUpMember member = MadeUpMember.of(
-                member(MadeUpMember.LEADER, markup + ":1", "leader", "ok"),
+        FakeMember member = FakeMember.of(
+                member(FakeMember.LEADER, markup + ":1", "leader", "ok"),
                 member("b".repeat(32), "\"><script>alert(1)</script>:1", "voter", "ok"));
         member.payload(markup + "\u202e\u0007");
 
@@ -171,9 +171,9 @@ final class ConsoleStatesTest {
     }
 
     @Test
-    void aLogThatGrowsFastDoesNotDrownThePage() {
-        MadeUpMember member = threeVoters();
-        member.grows(100_000);
+    void fastGrowingLogShowsGapsAndABoundedNumberOfRows() {
+        FakeMember member = threeVoters();
+        member.growPerStatus(100_000);
 
         open(member);
 
@@ -196,8 +196,8 @@ final class ConsoleStatesTest {
 
     @Test
     void theLogStartsAtItsFirstRetainedEntry() {
-        MadeUpMember member = threeVoters();
-        member.says("""
+        FakeMember member = threeVoters();
+        member.overrideStatus("""
                 {"vitals": {"storage": {"firstIndex": 990, "logBytes": 1}, "waiting": {},
                             "appends": {"count": 0, "commit": {}}, "writes": {"sync": {}}}}""");
         open(member);
@@ -206,24 +206,24 @@ final class ConsoleStatesTest {
     }
 
     @Test
-    void keysThatCannotBeReadSayWhy() {
-        MadeUpMember member = threeVoters();
-        member.says("{\"map\": \"seats\"}");
+    void failedKeyListingShowsTheReason() {
+        FakeMember member = threeVoters();
+        member.overrideStatus("{\"map\": \"seats\"}");
         open(member);
 
         assertThat(page.locator("#keys-note")).hasText("Cannot read the keys. The map is restoring.");
 
-        member.says("{\"canCommit\": false}");
+        member.overrideStatus("{\"canCommit\": false}");
         assertThat(page.locator("#keys-note"))
                 .hasText("Cannot read the keys. The cluster has no leader with a quorum.");
         page.navigate("about:blank");
-        chromium.forgive("503");
+        chromium.discardErrors("503");
     }
 
     @Test
     void removingLooksDestructiveAndAnUnavailableActionLooksDisabledAndSaysWhy() {
-        MadeUpMember member =
-                MadeUpMember.of(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "unreachable"));
+        FakeMember member =
+                FakeMember.of(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "unreachable"));
         open(member);
 
         assertThat(button("Remove: :10003")).isEnabled();
@@ -246,12 +246,12 @@ final class ConsoleStatesTest {
         page.keyboard().press("Enter");
         assertThat(page.locator("#news")).hasText(quorum);
         assertThat(page.getByRole(AriaRole.DIALOG)).hasCount(0);
-        assertThat(member.orders()).isEmpty();
+        assertThat(member.adminRequests()).isEmpty();
     }
 
     @Test
     void theOnlyVoterLearnersAndReplicasHaveFewerActions() {
-        open(MadeUpMember.of(
+        open(FakeMember.of(
                 member(1, "leader", "ok"), member(2, "learner", "ok"), member(3, "replica", "unreachable")));
 
         assertThat(button("Remove: :10003")).isEnabled();
@@ -268,8 +268,8 @@ final class ConsoleStatesTest {
 
     @Test
     void withoutALeaderNoActionIsAvailable() {
-        MadeUpMember member = MadeUpMember.of(member(2, "voter", "ok"), member(3, "voter", "unknown"));
-        member.says("{\"leader\": null, \"canCommit\": false}");
+        FakeMember member = FakeMember.of(member(2, "voter", "ok"), member(3, "voter", "unknown"));
+        member.overrideStatus("{\"leader\": null, \"canCommit\": false}");
         open(member);
 
         assertThat(page.locator("#members-note")).hasText("Actions are unavailable without a leader.");
@@ -289,11 +289,11 @@ final class ConsoleStatesTest {
 
     @Test
     void theJoinCommandIsCompleteAndFollowsTheTypedHost() {
-        MadeUpMember member = MadeUpMember.of(
+        FakeMember member = FakeMember.of(
                 member("b".repeat(32), "db1:7000", "voter", "unreachable"),
-                member(MadeUpMember.LEADER, "db2:7000", "leader", "ok"),
+                member(FakeMember.LEADER, "db2:7000", "leader", "ok"),
                 member("d".repeat(32), "db3:7000", "voter", "ok"));
-        member.says("{\"joinFlags\": [\"--max-entry\", \"4MiB\", \"--tls-dir\", \"tls\"]}");
+        member.overrideStatus("{\"joinFlags\": [\"--max-entry\", \"4MiB\", \"--tls-dir\", \"tls\"]}");
         open(member);
         String rest = " --via db2:7000,db3:7000,db1:7000 --max-entry 4MiB --tls-dir tls";
 
@@ -311,11 +311,11 @@ final class ConsoleStatesTest {
 
     @Test
     void aClusterWithPeersGetsTheSameRunCommandWithTheNewAddress() {
-        MadeUpMember member = MadeUpMember.of(
-                member(MadeUpMember.LEADER, "db1:7000", "leader", "ok"),
+        FakeMember member = FakeMember.of(
+                member(FakeMember.LEADER, "db1:7000", "leader", "ok"),
                 member("b".repeat(32), "db2:7000", "voter", "ok"),
                 member("d".repeat(32), "db3:7000", "voter", "ok"));
-        member.says("{\"peers\": [\"db1:7000\", \"db2:7000\"], \"joinFlags\": [\"--tls-dir\", \"tls\"]}");
+        member.overrideStatus("{\"peers\": [\"db1:7000\", \"db2:7000\"], \"joinFlags\": [\"--tls-dir\", \"tls\"]}");
         open(member);
 
         button("Add a member").click();
@@ -334,8 +334,8 @@ final class ConsoleStatesTest {
 
     @Test
     void aShellReadsTheJoinCommandAsTheIntendedArguments() throws IOException {
-        MadeUpMember member = threeVoters();
-        member.says("""
+        FakeMember member = threeVoters();
+        member.overrideStatus("""
                 {"joinFlags": ["--tls-ca", "my certs/*.crt", "--tls-name", "a\\nb"],
                  "machines": {"details": [{"name": "-it's $HOME", "kind": "pando/map", "state": "running"}]}}
                 """);
@@ -391,8 +391,8 @@ final class ConsoleStatesTest {
     }
 
     @Test
-    void removingAskedByKeyboardTellsWhatItDoesToTheQuorum() {
-        MadeUpMember member = threeVoters();
+    void removalWorksByKeyboardAndShowsItsEffectOnTheQuorum() {
+        FakeMember member = threeVoters();
         open(member);
 
         button("Remove: :10003").focus();
@@ -406,18 +406,18 @@ final class ConsoleStatesTest {
         page.keyboard().press("Escape");
         assertThat(dialog).hasCount(0);
         assertThat(button("Remove: :10003")).isFocused();
-        assertThat(member.orders()).isEmpty();
+        assertThat(member.adminRequests()).isEmpty();
 
         page.keyboard().press("Enter");
         page.keyboard().press("Tab");
         page.keyboard().press("Enter");
         assertThat(page.locator("#news")).hasText(":10003 was removed.");
-        assertThat(member.orders()).isEqualTo(List.of("DELETE /members/" + "3".repeat(32) + " null"));
+        assertThat(member.adminRequests()).isEqualTo(List.of("DELETE /members/" + "3".repeat(32) + " null"));
     }
 
     @Test
     void theTokenIsAskedForAndSent() {
-        MadeUpMember member = threeVoters();
+        FakeMember member = threeVoters();
         member.token("correct horse battery");
         open(member);
 
@@ -429,14 +429,14 @@ final class ConsoleStatesTest {
         page.keyboard().press("Enter");
 
         assertThat(verdict()).hasText("The cluster is healthy");
-        chromium.forgive("401");
+        chromium.discardErrors("401");
     }
 
     @Test
-    void onAPhoneNothingIsWiderThanTheScreenAndDarkIsDark() {
+    void pageFitsAPhoneAndFollowsTheDarkColourScheme() {
         page.setViewportSize(390, 844);
         page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(ColorScheme.DARK));
-        open(MadeUpMember.of(
+        open(FakeMember.of(
                 member(1, "leader", "ok"),
                 member("b".repeat(32), "a-very-long-name-of-a-host.in-a-long-domain.example.com:10240", "voter", "ok"),
                 member(3, "replica", "ok")));
@@ -447,13 +447,13 @@ final class ConsoleStatesTest {
                 .isEqualTo("rgb(16, 21, 17)");
     }
 
-    private static MadeUpMember threeVoters() {
-        return MadeUpMember.of(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "ok"));
+    private static FakeMember threeVoters() {
+        return FakeMember.of(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "ok"));
     }
 
-    private void open(MadeUpMember member) {
+    private void open(FakeMember member) {
         member.serve(page);
-        page.navigate(MadeUpMember.URL);
+        page.navigate(FakeMember.URL);
     }
 
     private Locator verdict() {

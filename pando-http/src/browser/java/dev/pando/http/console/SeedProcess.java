@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The first member of a cluster in a process of its own, so that it can be killed. Leads as long as it runs. */
+/** Runs a cluster's first member in a separate process, so that a test can kill it. It leads as long as it runs. */
 final class SeedProcess implements AutoCloseable {
     private final Process process;
     private final String address;
@@ -23,14 +23,14 @@ final class SeedProcess implements AutoCloseable {
                         dir.resolve("seed").toString())
                 .redirectError(errors.toFile())
                 .start();
-        String said = process.inputReader(UTF_8).readLine();
-        if (said == null) {
+        String firstLine = process.inputReader(UTF_8).readLine();
+        if (firstLine == null) {
             throw new IOException("The seed did not start: " + Files.readString(errors));
         }
-        address = said;
+        address = firstLine;
     }
 
-    /** Says its address, and ends with its standard input: with whoever has started it. */
+    /** Prints the member's address, and exits when standard input closes, as it does when the parent exits. */
     public static void main(String[] arguments) throws IOException {
         try (Member seed = Raft.options().dataDir(Path.of(arguments[0])).priority(100).start(":0")) {
             System.out.println(seed.self().address());
@@ -42,7 +42,7 @@ final class SeedProcess implements AutoCloseable {
         return address;
     }
 
-    /** With SIGKILL: it tells nobody, and hands nothing over. */
+    /** Sends SIGKILL, so that the member cannot transfer leadership. */
     void kill() {
         process.destroyForcibly().onExit().join();
     }

@@ -18,14 +18,14 @@ final class ServedCluster implements AutoCloseable {
     private final List<HttpServer> servers = new ArrayList<>();
     private final PandoClient client;
     private final CompletableFuture<Void> appending;
-    private volatile boolean isResting;
+    private volatile boolean isStopped;
 
-    /** All in this process. */
+    /** Starts all three members in this process. */
     ServedCluster(Path dir) {
         this(dir, Raft.options().dataDir(dir.resolve("0")).start(":0"));
     }
 
-    /** Two in this process, which are all that the methods here speak of. */
+    /** Joins two members to the seed. The other methods cover only those two. */
     ServedCluster(Path dir, SeedProcess seed) {
         this(dir, List.of(), seed.address());
     }
@@ -45,11 +45,11 @@ final class ServedCluster implements AutoCloseable {
     }
 
     private void append() {
-        for (int i = 1; !isResting; i++) {
+        for (int i = 1; !isStopped; i++) {
             try {
                 client.append(("order " + i).getBytes(UTF_8));
             } catch (RaftException e) {
-                if (!isResting) {
+                if (!isStopped) {
                     throw e;
                 }
             }
@@ -75,12 +75,12 @@ final class ServedCluster implements AutoCloseable {
         return members.get(number);
     }
 
-    /** Where a member's console is. */
+    /** Returns the URL of a member's console. */
     String console(Member member) {
         return servers.get(members.indexOf(member)).uri().toString();
     }
 
-    /** What the console calls a member. */
+    /** Returns a member's name as the console shows it. */
     static String name(Member member) {
         return name(address(member));
     }
@@ -93,15 +93,14 @@ final class ServedCluster implements AutoCloseable {
         return member.self().address();
     }
 
-    /** The client appends nothing any more. */
-    void rest() {
-        isResting = true;
+    void stopAppending() {
+        isStopped = true;
         appending.join();
     }
 
     @Override
     public void close() {
-        isResting = true;
+        isStopped = true;
         client.close();
         appending.join();
         servers.forEach(HttpServer::close);

@@ -19,16 +19,16 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member as a page sees it, with nothing behind it: the console's own files, and answers that a test makes up. For what a
- * real cluster seldom is in. The browser asks nobody else.
+ * Intercepts a page's requests, and serves the console's real files with responses that the test defines. Tests use it
+ * for states that a real cluster rarely reaches.
  */
-final class MadeUpMember {
-    /** Nobody listens there. */
+final class FakeMember {
+    /** No server listens at this address. */
     static final String URL = "http://127.0.0.1:1/";
 
     static final String LEADER = "a".repeat(32);
 
-    /** As the server sends it: no script or style but the console's own files, nothing from or to other hosts. */
+    /** The real server's content security policy: only the console's own scripts and styles, and no other hosts. */
     static final String POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
                     + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
@@ -37,21 +37,21 @@ final class MadeUpMember {
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
 
-    private final List<Request> orders = new ArrayList<>();
+    private final List<Request> adminRequests = new ArrayList<>();
     private ObjectNode status = JSON.createObjectNode();
     private String payload = "a payload";
     private @Nullable String token;
     private long commitIndex = 1_000;
     private long perStatus;
 
-    /** @param members as {@link #member} makes them */
-    static MadeUpMember of(String... members) {
-        MadeUpMember made = new MadeUpMember();
-        made.members(members);
-        return made;
+    /** @param members JSON objects from {@link #member} */
+    static FakeMember of(String... members) {
+        FakeMember fake = new FakeMember();
+        fake.members(members);
+        return fake;
     }
 
-    /** A member at port 1000n, whose id is n times the same digit; the leader's is {@link #LEADER}. */
+    /** Returns a member at port 1000n. Its id repeats the digit n, or is {@link #LEADER} for the leader. */
     static String member(int n, String role, String state) {
         String id = role.equals("leader") ? LEADER : String.valueOf(n).repeat(32);
         return member(id, "127.0.0.1:" + (10_000 + n), role, state);
@@ -93,12 +93,12 @@ final class MadeUpMember {
         }
     }
 
-    /** What the status also says, in place of what it said. */
-    void says(String json) {
+    /** Adds or replaces top-level fields of the status. */
+    void overrideStatus(String json) {
         status.setAll(read(json));
     }
 
-    /** All entries have it. */
+    /** Sets the text with which every entry's payload starts. */
     void payload(String text) {
         payload = text;
     }
@@ -107,27 +107,27 @@ final class MadeUpMember {
         token = wanted;
     }
 
-    /** The log grows by so many entries each time that somebody asks for a status. */
-    void grows(long entries) {
+    /** Makes the log grow by the given number of entries on each status request. */
+    void growPerStatus(long entries) {
         perStatus = entries;
     }
 
-    /** What was ordered: method, path and body. */
-    List<String> orders() {
-        return orders.stream()
-                .map(order -> order.method() + " " + URI.create(order.url()).getPath() + " " + order.postData())
+    /** Returns the method, path and body of each request other than a GET. */
+    List<String> adminRequests() {
+        return adminRequests.stream()
+                .map(sent -> sent.method() + " " + URI.create(sent.url()).getPath() + " " + sent.postData())
                 .toList();
     }
 
     void serve(Page page) {
-        page.route(URL + "**", this::answer);
+        page.route(URL + "**", this::respond);
     }
 
-    private void answer(Route route) {
+    private void respond(Route route) {
         URI uri = URI.create(route.request().url());
         String path = uri.getPath().substring(1);
         if (!route.request().method().equals("GET")) {
-            orders.add(route.request());
+            adminRequests.add(route.request());
             fulfil(route, 200, "application/json", "{}");
         } else if (token != null
                 && List.of("status", "events", "log").contains(path)
@@ -173,7 +173,7 @@ final class MadeUpMember {
     }
 
     private static void file(Route route, String name) {
-        try (InputStream file = MadeUpMember.class.getResourceAsStream("/dev/pando/http/console/" + name)) {
+        try (InputStream file = FakeMember.class.getResourceAsStream("/dev/pando/http/console/" + name)) {
             if (file == null) {
                 fulfil(route, 404, "text/plain", name);
                 return;
