@@ -19,7 +19,7 @@ final class SeatsTest {
     Path dir;
 
     @Test
-    void aSeatIsTakenOnceAndTheStateComesBackFromASnapshot() {
+    void seatIsReservedOnceAndSurvivesJoinAndRestart() {
         RaftOptions options = Raft.options().machine(Seats.TYPE, Seats::new).compaction(CompactionPolicy.bySize(1));
         try (Member member = options.dataDir(dir.resolve("one")).start(":0")) {
             Machine<String, String> seats = member.machine(Seats.TYPE);
