@@ -6,7 +6,21 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import org.jspecify.annotations.Nullable;
 
-/** Performs role transitions (figure 3.3). The caller checks that a transition is allowed. */
+/**
+ * Performs role transitions (figure 3.3). The caller checks that a transition is allowed.
+ *
+ * <ul>
+ *   <li>Follower, pre-candidate or candidate to pre-candidate: the election timer expires, the member's turn in the
+ *       {@link Succession} comes, or it is the only voter. Without pre-vote, it becomes a candidate instead.
+ *   <li>Pre-candidate to candidate: a quorum grants its pre-vote.
+ *   <li>Follower to candidate: the leader sends {@code TimeoutNow}, or the member bootstraps a cluster.
+ *   <li>Candidate to leader: a quorum grants its vote.
+ *   <li>Pre-candidate or candidate to follower: the term's leader makes contact, rejections rule out a quorum, or a
+ *       snapshot replaces the log. A pre-candidate in its turn outlasts rejections, but yields to a better one.
+ *   <li>Leader to follower: a quorum stops responding, or a configuration in which it has no vote commits.
+ *   <li>Any role to follower: a message or snapshot shows a later term, or a peer reports this member's removal.
+ * </ul>
+ */
 final class Roles {
     private final MemberState state;
 

@@ -9,6 +9,9 @@ import java.util.Set;
 /**
  * A fleet's identity, and its relation to other fleets.
  *
+ * <p>Recognizing {@linkplain #issue issued} ids has two costs: an id has only 64 random bits, and a host also deletes a
+ * copy of a deleted replica that an operator puts back.
+ *
  * @param id the cluster id of its metadata group
  * @param isDeclared whether a list of peers formed it, in which case it never merges
  * @param successor the fleet into which it was dissolved, or {@link ClusterId#UNKNOWN}

@@ -11,6 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * redialled (probed) for each conflict, because the earlier process may have ended.
  *
  * <p>The node's loop writes; any thread reads.
+ *
+ * <p>A lease would depend on clocks and delay every restart, and a start counter would be copied with the directory.
+ * The cost of probing is that a member that returns quickly after a power loss may be rejected once.
  */
 public final class IncarnationRegistry {
     /** The incarnation that responded at each member's address, while the connection to it is open. */

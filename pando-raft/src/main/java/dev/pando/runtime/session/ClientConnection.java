@@ -17,6 +17,9 @@ import java.util.function.ObjLongConsumer;
  *
  * <p>{@link #fromClient} translates incoming packets; sending translates outgoing ones. Runs on the node's loop, except
  * for packets that have no session.
+ *
+ * <p>Sessions are not bound to certificates, which are renewed, shared or absent. Without TLS, the number is visible on
+ * the network.
  */
 public final class ClientConnection implements Connection {
     private final Connection connection;

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
  * The state of one client's or member's session at one position in the log (§6.3). The session numbers its entries so
  * that duplicates can be dropped. These sequence numbers appear in the log in order, without gaps, each once. Not
  * thread-safe.
+ *
+ * <p>Requests name the opening index, so that a delayed one cannot apply twice under a reopened id. The opening entry
+ * holds the time to live, so members with different options agree on expiry.
  */
 public final class Session {
     /** For how many of its latest sequence numbers a session remembers the log index. */

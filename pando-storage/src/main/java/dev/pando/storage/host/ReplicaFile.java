@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Unsynced writes are fsynced before an eviction, because the operating system may report their failure only to a
  * descriptor that was open at the time. Only a thread that is writing does that, and not to a snapshot: the others may
  * run application code, and an interrupt during the fsync would fail another replica.
+ *
+ * <p>Reopening detects a replaced file by its key, and so misses a new file that reuses the inode.
  */
 @SuppressWarnings("NonAtomicVolatileUpdate") // the volatile fields are written under the monitor, and read without it
 final class ReplicaFile implements Disk.File {

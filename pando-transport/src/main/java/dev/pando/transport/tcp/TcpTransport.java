@@ -24,6 +24,9 @@ import org.slf4j.LoggerFactory;
  * nothing for {@link TcpOptions#peerTimeout} closes the connection. A crashed or partitioned peer is thus detected in
  * seconds, and recovery from a partition does not wait for TCP retransmissions, which can be minutes apart.
  *
+ * <p>Keepalives are needed because the JDK cannot set {@code TCP_USER_TIMEOUT}. They get no response, which would queue
+ * behind large transfers.
+ *
  * @hidden Internal.
  * @since 0.1
  */

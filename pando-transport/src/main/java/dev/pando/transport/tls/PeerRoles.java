@@ -6,7 +6,12 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a certificate from a trusted CA belongs to a member, a client or neither. Immutable. */
+/**
+ * Decides whether a certificate from a trusted CA belongs to a member, a client or neither. Immutable.
+ *
+ * <p>The member mark is a subject alternative name. Extended key usage would make every client a member, because most
+ * CAs set both usages, and addresses change.
+ */
 public final class PeerRoles {
     private final TlsOptions options;
 

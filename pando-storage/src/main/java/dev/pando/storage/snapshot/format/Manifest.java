@@ -18,7 +18,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Lists the checkpoint files that belong to a snapshot. It follows the end marker of a file in format 2. Immutable. */
+/**
+ * Lists the checkpoint files that belong to a snapshot. It follows the end marker of a file in format 2. Immutable.
+ *
+ * <p>A file has a random id and a CRC32C instead of a content hash. Hashing would compete with the store for the CPU,
+ * and find no more duplicates, because members' files differ.
+ */
 public record Manifest(List<Item> items) {
 
     public static final Manifest EMPTY = new Manifest(List.of());

@@ -25,6 +25,8 @@ import java.util.List;
  *
  * <p>Writes are whole blocks ({@link Disk#openBlocks}). The used part of the last block is rewritten with the next
  * frames, and the rest of a block is padded with zeros, which it already contains.
+ *
+ * <p>The last block is rewritten from memory and never reread, so a read error cannot overwrite good data.
  */
 final class FrameWriter {
     private static final int MAX_BUFFER_BYTES = 4 << 20;
