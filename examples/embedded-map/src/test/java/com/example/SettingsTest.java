@@ -12,14 +12,14 @@ class SettingsTest {
     Path dir;
 
     @Test
-    void whatOneProcessSetsAllOthersSee() {
+    void settingsReplicateAndSurviveTheLossOfOneMember() {
         try (Settings first = Settings.first(dir.resolve("1"), ":0");
                 Settings second = Settings.shared(dir.resolve("2"), ":0", first.address());
                 Settings third = Settings.shared(dir.resolve("3"), ":0", first.address())) {
             second.set("colour", "green");
             assertEquals(Optional.of("green"), third.get("colour"));
 
-            first.close(); // two of three go on
+            first.close(); // the other two are a quorum
             third.set("colour", "red");
             assertEquals(Optional.of("red"), second.get("colour"));
         }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class NightShiftTest {
-    private static final Duration OFTEN = Duration.ofMillis(10);
+    private static final Duration INTERVAL = Duration.ofMillis(10);
 
     @TempDir
     Path dir;
@@ -25,10 +25,10 @@ class NightShiftTest {
         try (Member first = NightShift.options(dir.resolve("1")).start(":0");
                 Member second = NightShift.options(dir.resolve("2"))
                         .join(":0", List.of(first.self().address()))) {
-            NightShift annsShift = new NightShift(first, "sweeping", OFTEN, ann::complete);
+            NightShift annsShift = new NightShift(first, "sweeping", INTERVAL, ann::complete);
             long annsToken = ann.get(1, TimeUnit.MINUTES);
 
-            try (NightShift bobsShift = new NightShift(second, "sweeping", OFTEN, bob::complete)) {
+            try (NightShift bobsShift = new NightShift(second, "sweeping", INTERVAL, bob::complete)) {
                 assertFalse(bob.isDone());
                 annsShift.close();
                 assertTrue(bob.get(1, TimeUnit.MINUTES) > annsToken);

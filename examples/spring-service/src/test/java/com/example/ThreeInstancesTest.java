@@ -20,7 +20,7 @@ class ThreeInstancesTest {
     @TempDir
     Path dir;
 
-    private ConfigurableApplicationContext run(String name, String how) {
+    private ConfigurableApplicationContext run(String name, String clusterOption) {
         return SpringApplication.run(
                 NotesApplication.class,
                 "--logging.level.root=warn",
@@ -29,10 +29,10 @@ class ThreeInstancesTest {
                 "--server.port=0",
                 "--pando.listen=:0",
                 "--pando.data-dir=" + dir.resolve(name),
-                how);
+                clusterOption);
     }
 
-    private String ask(ConfigurableApplicationContext instance, String path, HttpRequest.Builder request)
+    private String send(ConfigurableApplicationContext instance, String path, HttpRequest.Builder request)
             throws Exception {
         String port = instance.getEnvironment().getRequiredProperty("local.server.port");
         URI uri = URI.create("http://127.0.0.1:" + port + path);
@@ -45,9 +45,9 @@ class ThreeInstancesTest {
             String join = "--pando.join=" + first.getBean(Member.class).self().address();
             try (ConfigurableApplicationContext second = run("2", join);
                     ConfigurableApplicationContext third = run("3", join)) {
-                ask(second, "/notes/milk", HttpRequest.newBuilder().PUT(BodyPublishers.ofString("two pints")));
-                assertEquals("two pints", ask(third, "/notes/milk", HttpRequest.newBuilder()));
-                assertEquals("{\"status\":\"UP\"}", ask(third, "/actuator/health/readiness", HttpRequest.newBuilder()));
+                send(second, "/notes/milk", HttpRequest.newBuilder().PUT(BodyPublishers.ofString("two pints")));
+                assertEquals("two pints", send(third, "/notes/milk", HttpRequest.newBuilder()));
+                assertEquals("{\"status\":\"UP\"}", send(third, "/actuator/health/readiness", HttpRequest.newBuilder()));
             }
         }
     }

@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contract, and what only this store can be asked. */
+/** The log store contract, plus behaviour that is specific to SQLite. */
 class SqliteLogStoreTest extends CustomLogStoreContract {
     @Override
     protected CustomLogStore openStore(Path folder) throws IOException {

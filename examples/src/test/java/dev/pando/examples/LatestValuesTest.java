@@ -40,7 +40,7 @@ final class LatestValuesTest {
     }
 
     @Test
-    void whatWasCompactedIsThereAfterARestart() throws InterruptedException {
+    void compactedValuesSurviveARestart() throws InterruptedException {
         Thread running;
         try (Member member = options().start("127.0.0.1:0")) {
             LatestValues values = new LatestValues(member, COMPACT_EVERY);

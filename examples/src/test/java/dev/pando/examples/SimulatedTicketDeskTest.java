@@ -19,14 +19,14 @@ import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/** How a program is tried in the simulator, and how that finds a mistake that a quiet cluster would never show. */
+/** Shows how to test an application in the simulator, which finds a bug that a healthy cluster never triggers. */
 final class SimulatedTicketDeskTest {
     private static final boolean QUICK = Boolean.getBoolean("pando.quick");
 
     private static final SimulationOptions OPTIONS =
             SimulationOptions.DEFAULT.members(3, 3).faultTime(Duration.ofSeconds(10));
 
-    /** A desk on every machine; names are asked for at random. */
+    /** Runs a desk on every host, and appends random visitor names. */
     private static class Desks implements ProgramUnderTest<TicketDesk> {
         @Override
         public TicketDesk start(Member member, Executor executor) {
@@ -51,11 +51,11 @@ final class SimulatedTicketDeskTest {
     }
 
     /**
-     * Takes the number from the entry's index: of a new cluster's log the first entries are a configuration, a no-op and
-     * the session's opening, and payloads begin behind them. That is so until there is a second leader, or a second session.
+     * Has a deliberate bug: it derives the ticket number from the entry's index. A new log starts with a configuration,
+     * a no-op and a session entry, so this works until there is a second leader or session.
      */
-    private static final class HastyDesk extends TicketDesk {
-        HastyDesk(Member member, Executor executor) {
+    private static final class IndexBasedDesk extends TicketDesk {
+        IndexBasedDesk(Member member, Executor executor) {
             super(member, executor);
         }
 
@@ -66,7 +66,7 @@ final class SimulatedTicketDeskTest {
     }
 
     @Test
-    void theDeskGivesOutTheSameTicketsEverywhereWhateverHappens() {
+    void allDesksIssueTheSameTicketsUnderFaults() {
         for (long seed = 1; seed <= (QUICK ? 1 : 10); seed++) {
             SimulationResult result = Simulation.run(OPTIONS, seed, Trace.NONE, new Desks());
             assertThat(result.violation()).as("seed %s", seed).isNull();
@@ -75,11 +75,11 @@ final class SimulatedTicketDeskTest {
     }
 
     @Test
-    void theHastyDeskIsFoundOut() {
+    void simulationFindsTheBugInTheIndexBasedDesk() {
         SimulationResult result = Simulation.run(OPTIONS, 1, Trace.NONE, new Desks() {
             @Override
             public TicketDesk start(Member member, Executor executor) {
-                return new HastyDesk(member, executor);
+                return new IndexBasedDesk(member, executor);
             }
         });
         assertThat(Objects.requireNonNull(result.violation()).what()).isEqualTo("Program");

@@ -23,7 +23,7 @@ class MailRoomTest {
     Path dir;
 
     @Test
-    void eachMailIsSentAlsoWhereItFailsAtFirst() throws Exception {
+    void everyMailIsSentDespiteAFailedAttempt() throws Exception {
         Consumer<String> sender = mail -> {
             if (!failed.getAndSet(true)) {
                 throw new IllegalStateException("the line is dead");

@@ -54,7 +54,7 @@ final class PandoMetricsTest {
         }
     }
 
-    /** Returns when all that watched the member's roster before have heard of so many voters. */
+    /** Returns once all earlier subscribers have received a roster with this many voters. */
     private static void awaitVoters(Member member, int count) throws Exception {
         CompletableFuture<Void> seen = new CompletableFuture<>();
         Member.Subscription watching = member.onRoster(roster -> {
@@ -125,7 +125,7 @@ final class PandoMetricsTest {
     }
 
     @Test
-    void whatALeaderKnowsOfAnotherMemberComesAndGoesWithThat() throws Exception {
+    void peerMetersAppearOnJoinAndDisappearOnLeave() throws Exception {
         MeterRegistry registry = new SimpleMeterRegistry();
         try (Member member = seed()) {
             new PandoMetrics(member).bindTo(registry);
@@ -148,7 +148,7 @@ final class PandoMetricsTest {
     }
 
     @Test
-    void prometheusTakesAllOfThem() {
+    void prometheusScrapeHasTheMetersWithTheirTags() {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         try (Member member = seed()) {
             new PandoMetrics(member).bindTo(registry);
@@ -237,20 +237,20 @@ final class PandoMetricsTest {
                 options.segmentBytes(256 << 10).dataDir(dir.resolve("seed")).resume(address)) {
             new PandoMetrics(member).bindTo(registry);
             awaitVoters(member, 1);
-            CompletableFuture<Void> silent = new CompletableFuture<>();
+            CompletableFuture<Void> unresponsive = new CompletableFuture<>();
             member.onEvent(event -> {
                 if (event.kind() == MemberEvent.Kind.SILENT) {
-                    silent.complete(null);
+                    unresponsive.complete(null);
                 }
             });
-            silent.get(30, TimeUnit.SECONDS);
+            unresponsive.get(30, TimeUnit.SECONDS);
 
             assertThat(registry.get("pando.peer.responding").gauge().value()).isZero();
             assertThat(registry.get("pando.peer.silence").timeGauge().value()).isNaN();
         }
     }
 
-    /** Its table says of each meter what the meter says of itself, and what to be alerted on. */
+    /** The page's table must match each meter's name, type, unit and description. */
     @Test
     void thePageForOperatorsHasExactlyTheseMeters() throws Exception {
         MeterRegistry registry = new SimpleMeterRegistry();

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Addresses as people write them. */
+/** Tests the parsing and resolution of addresses. */
 final class AddressTest {
 
     @ParameterizedTest
@@ -51,7 +51,7 @@ final class AddressTest {
                 "-a:1",
                 "ä:1"
             })
-    void whatIsNoAddressIsRefusedWithAnExampleOfOne(String text) {
+    void invalidAddressIsRejectedWithAnExample(String text) {
         assertThatThrownBy(() -> Address.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("The address '" + text + "' has ")
@@ -65,7 +65,7 @@ final class AddressTest {
         "tcp://user:secret@host:1/, tcp://host:1/, host:1",
         "https://host, https://host, localhost:10240"
     })
-    void aUrlIsCalledAUrlWithoutRepeatingItsSecrets(String url, String shown, String example) {
+    void urlIsRejectedWithoutRevealingItsSecrets(String url, String shown, String example) {
         assertThatThrownBy(() -> Address.parse(url))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("The address '" + shown + "' is a URL: write HOST:PORT without a scheme or path, for"
@@ -79,7 +79,7 @@ final class AddressTest {
     }
 
     @Test
-    void aLongTextIsNotRepeatedInFull() {
+    void longAddressIsTruncatedInTheError() {
         assertThatThrownBy(() -> Address.parse("a".repeat(100_000) + ":1"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .message()
@@ -97,15 +97,15 @@ final class AddressTest {
         "10.0.0.1:1, false",
         "[::]:1, false",
     })
-    void loopbackIsWhatOnlyThisMachineReaches(String text, boolean loopback) throws UnknownHostException {
+    void onlyEmptyAndLoopbackHostsAreLoopback(String text, boolean loopback) throws UnknownHostException {
         assertThat(Address.parse(text).isLoopback()).isEqualTo(loopback);
     }
 
     @Test
-    void aNameThatDoesNotResolveSaysSo() {
-        assertThatThrownBy(() -> Address.parse("nobody.invalid:1").resolve())
+    void unresolvableHostIsNamedInTheError() {
+        assertThatThrownBy(() -> Address.parse("nohost.invalid:1").resolve())
                 .isInstanceOf(UnknownHostException.class)
-                .hasMessage("The host 'nobody.invalid' does not resolve to an address: check its spelling and your "
+                .hasMessage("The host 'nohost.invalid' does not resolve to an address: check its spelling and your "
                         + "DNS settings.");
     }
 

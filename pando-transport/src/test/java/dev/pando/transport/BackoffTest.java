@@ -9,13 +9,13 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** How long is waited before trying again. */
+/** Tests exponential back-off with jitter. */
 final class BackoffTest {
     private static final Duration MIN = Duration.ofMillis(100);
     private static final Duration MAX = Duration.ofSeconds(1);
 
-    /** Always gives the least, or always the most. */
-    private static RandomGenerator always(boolean most) {
+    /** Returns a random source that always yields its maximum, or always its minimum. */
+    private static RandomGenerator always(boolean maximum) {
         return new RandomGenerator() {
             @Override
             public long nextLong() {
@@ -24,7 +24,7 @@ final class BackoffTest {
 
             @Override
             public long nextLong(long bound) {
-                return most ? bound - 1 : 0;
+                return maximum ? bound - 1 : 0;
             }
         };
     }
@@ -65,7 +65,7 @@ final class BackoffTest {
     }
 
     @Test
-    void afterASuccessItBeginsAnew() {
+    void resetRestoresTheInitialDelay() {
         Backoff backoff = new Backoff(MIN, MAX, always(true));
         backoff.nextDelayNanos();
         backoff.nextDelayNanos();
@@ -88,7 +88,7 @@ final class BackoffTest {
     }
 
     @Test
-    void boundsThatMakeNoSenseAreRefused() {
+    void zeroOrInvertedBoundsAreRejected() {
         assertThatThrownBy(() -> new Backoff(Duration.ZERO, MAX, always(true)))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new Backoff(MAX, MIN, always(true))).isInstanceOf(IllegalArgumentException.class);

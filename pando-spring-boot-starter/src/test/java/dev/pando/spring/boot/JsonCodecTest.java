@@ -11,7 +11,7 @@ final class JsonCodecTest {
     record Order(String item, int count) {}
 
     @Test
-    void theJsonIsTheSameOnBothLines() {
+    void jsonIsTheSameWithJackson2And3() {
         JsonCodec<Order> codec = JsonCodec.of(Order.class);
         byte[] json = "{\"item\":\"tree\",\"count\":3}".getBytes(UTF_8);
         assertThat(codec.encode(new Order("tree", 3))).isEqualTo(json);

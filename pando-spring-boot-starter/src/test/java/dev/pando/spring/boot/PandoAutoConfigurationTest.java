@@ -27,7 +27,7 @@ final class PandoAutoConfigurationTest {
     @TempDir
     Path dir;
 
-    /** An application with a data directory of its own, which has founded nothing yet. */
+    /** Returns an application that uses the test's data directory, and neither bootstraps nor joins a cluster. */
     private ApplicationContextRunner application() {
         return new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(
@@ -39,7 +39,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
-    void aMemberFoundsAClusterWhenToldAndResumesAfterwards() {
+    void foundPropertyBootstrapsAClusterThatResumesWithoutIt() {
         application()
                 .withPropertyValues("pando.found=true", "pando.maps=settings")
                 .run(context -> {
@@ -57,9 +57,8 @@ final class PandoAutoConfigurationTest {
         });
     }
 
-    /** The last voter can't leave: it closes all the same, and can be resumed. */
     @Test
-    void aClusterOfOneIsNotLeft() {
+    void lastVoterCanResumeDespiteLeaveOnStop() {
         application()
                 .withPropertyValues("pando.found=true", "pando.leave-on-stop=true")
                 .run(context -> assertThat(context).hasNotFailed());
@@ -67,7 +66,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
-    void eachReadyMachineThatIsNamedIsABean() {
+    void eachConfiguredRecipeIsABean() {
         application()
                 .withPropertyValues(
                         "pando.found=true",
@@ -92,7 +91,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
-    void nothingIsFoundedUnasked() {
+    void startWithoutDataFoundOrJoinFailsWithAdvice() {
         application().run(context -> {
             assertThat(context).hasFailed();
             assertThat(context.getStartupFailure()).hasCauseInstanceOf(InvalidDataException.class);
@@ -104,7 +103,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
-    void aUrlToJoinThroughIsCalledAUrl() {
+    void urlAsJoinAddressIsRejectedWithAdvice() {
         application()
                 .withPropertyValues("pando.found=false", "pando.join[0]=http://127.0.0.1:0, http://127.0.0.1:0/")
                 .run(context -> assertThat(context.getStartupFailure())
@@ -114,21 +113,21 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
-    void aValueThatCantWorkIsRefusedByItsName() {
+    void invalidValueIsRejectedWithItsPropertyName() {
         application().withPropertyValues("pando.election-timeout=1ms").run(context -> {
             assertThat(context.getStartupFailure())
                     .rootCause()
-                    .isInstanceOfSatisfying(InvalidConfigurationPropertyValueException.class, refusal -> {
-                        assertThat(refusal.getName()).isEqualTo("pando.election-timeout");
-                        assertThat(refusal.getValue()).isEqualTo(Duration.ofMillis(1));
-                        assertThat(refusal.getReason())
+                    .isInstanceOfSatisfying(InvalidConfigurationPropertyValueException.class, rejection -> {
+                        assertThat(rejection.getName()).isEqualTo("pando.election-timeout");
+                        assertThat(rejection.getValue()).isEqualTo(Duration.ofMillis(1));
+                        assertThat(rejection.getReason())
                                 .isEqualTo("The election timeout must be 50 ms to 1 min, but was 1 ms.");
                     });
         });
     }
 
     @Test
-    void certificatesGoWithNothingInsecure() {
+    void tlsWithInsecureIsRejected() {
         application()
                 .withPropertyValues(
                         "pando.insecure=true",
@@ -139,7 +138,7 @@ final class PandoAutoConfigurationTest {
                         .rootCause()
                         .isInstanceOfSatisfying(
                                 InvalidConfigurationPropertyValueException.class,
-                                refusal -> assertThat(refusal.getName()).isEqualTo("pando.tls")));
+                                rejection -> assertThat(rejection.getName()).isEqualTo("pando.tls")));
     }
 
     @Test
@@ -150,7 +149,7 @@ final class PandoAutoConfigurationTest {
                         .rootCause()
                         .isInstanceOfSatisfying(
                                 InvalidConfigurationPropertyValueException.class,
-                                refusal -> assertThat(refusal.getName()).isEqualTo("pando.tls")));
+                                rejection -> assertThat(rejection.getName()).isEqualTo("pando.tls")));
     }
 
     @Test
@@ -173,7 +172,7 @@ final class PandoAutoConfigurationTest {
     }
 
     @Test
-    void customizersHaveTheLastWord() {
+    void customizersOverrideProperties() {
         application()
                 .withPropertyValues("pando.found=true", "pando.priority=3")
                 .withBean(RaftOptionsCustomizer.class, () -> options -> options.priority(options.priority() + 1))

@@ -28,7 +28,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** An application as it would be deployed, three times, each with a member of one cluster. */
+/** Runs several instances of an application, each with a member of the same cluster. */
 @Tag("slow")
 final class ThreeInstancesTest {
     @TempDir
@@ -71,7 +71,7 @@ final class ThreeInstancesTest {
     }
 
     @Test
-    void instancesRestartOneAfterTheOtherAndStayThree() {
+    void restartedLeaderRemainsAVoterAndCatchesUp() {
         ConfigurableApplicationContext first = run("one", "--pando.listen=:0", "--pando.found=true");
         String address = member(first).self().address();
         ConfigurableApplicationContext second = run("two", "--pando.listen=:0", "--pando.join=" + address);
@@ -80,7 +80,7 @@ final class ThreeInstancesTest {
         settings(second).put("colour", "green".getBytes(UTF_8));
         assertThat(colour(third)).isEqualTo("green");
 
-        first.close(); // the leader: it hands over, and stays a member
+        first.close(); // the leader transfers leadership and remains a member
         assertThat(member(second).roster().voters()).hasSize(3);
         settings(second).put("colour", "red".getBytes(UTF_8));
 
@@ -115,7 +115,7 @@ final class ThreeInstancesTest {
     }
 
     @Test
-    void anInstanceLeavesWhereThatIsAskedAndIsBrokenWhereItWasRemoved() throws Exception {
+    void leaveOnStopLeavesTheClusterAndRemovalBreaksLiveness() throws Exception {
         ConfigurableApplicationContext first = run("one", "--pando.listen=:0", "--pando.found=true");
         String address = member(first).self().address();
         ConfigurableApplicationContext guest =

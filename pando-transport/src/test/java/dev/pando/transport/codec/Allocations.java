@@ -3,20 +3,20 @@ package dev.pando.transport.codec;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 
-/** Counts what a task allocates, so that a test can hold it against a bound. */
+/** Measures a task's heap allocation. */
 final class Allocations {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     private Allocations() {}
 
-    /** What is measured. */
+    /** The code to measure. */
     interface Task {
         void run() throws Exception;
     }
 
     /**
-     * Bytes that the task allocates. It is run 3 times and the least counts: the first uses of a piece of code make the
-     * JVM load classes and link strings' code, on the same account.
+     * Returns the bytes that the task allocates, as the minimum of three runs. The first run also pays for class
+     * loading and linking.
      */
     static long of(Task task) throws Exception {
         long least = Long.MAX_VALUE;

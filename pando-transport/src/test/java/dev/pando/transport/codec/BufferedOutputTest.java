@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What is written comes out whole, in few writes, whatever the size of the buffer. */
+/** Checks that buffering preserves the bytes and minimizes the number of writes. */
 final class BufferedOutputTest {
 
-    /** Remembers how long each write was. */
+    /** Records the length of each write. */
     private static final class Recording extends ByteArrayOutputStream {
         private final List<Integer> writes = new ArrayList<>();
 
@@ -67,7 +67,7 @@ final class BufferedOutputTest {
     }
 
     @Test
-    void aLargePayloadIsHandedOnWithoutACopy() throws IOException {
+    void largePayloadBypassesTheBuffer() throws IOException {
         Recording target = new Recording();
         BufferedOutput out = new BufferedOutput(target, 1_000);
         Packet packet = new Packet.Append(1, 1, 1, false, 0, List.of(new byte[50_000]));
@@ -77,7 +77,7 @@ final class BufferedOutputTest {
     }
 
     @Test
-    void aLargeEntryPassesThroughTheBufferInFullPieces() throws IOException {
+    void largeEntryIsWrittenInBufferSizedChunks() throws IOException {
         Recording target = new Recording();
         BufferedOutput out = new BufferedOutput(target, 1_000);
         Packet packet = new Packet.TailEntries(1, List.of(LogEntry.encode(0, 1, 1, 1, Proposal.data(new byte[3_000]))));

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What is encoded comes back; what is not exactly a frame gives an error. */
+/** Checks that packets round-trip and that malformed frames are rejected. */
 final class FrameCodecTest {
     private static final Set<Class<?>> HAVE_ARRAYS = Set.of(
             Packet.Append.class,
@@ -61,7 +61,7 @@ final class FrameCodecTest {
         return Objects.requireNonNull(Samples.packets().get(name));
     }
 
-    /** All after the length field. */
+    /** Returns the frame without its length field. */
     private static byte[] content(Packet packet) {
         byte[] frame = FrameCodec.encode(Samples.GROUP, packet);
         return Arrays.copyOfRange(frame, FrameCodec.LENGTH_BYTES, frame.length);
@@ -69,11 +69,11 @@ final class FrameCodecTest {
 
     @ParameterizedTest
     @MethodSource("names")
-    void whatIsEncodedComesBack(String name) throws WireFormatException {
+    void everyPacketRoundTrips(String name) throws WireFormatException {
         Packet packet = sample(name);
         FrameCodec.Frame decoded = FrameCodec.decode(content(packet));
         assertThat(decoded.group()).isEqualTo(Samples.GROUP);
-        if (HAVE_ARRAYS.contains(packet.getClass())) { // which are equal only to themselves
+        if (HAVE_ARRAYS.contains(packet.getClass())) { // records compare arrays by identity
             assertThat(decoded.packet()).usingRecursiveComparison().isEqualTo(packet);
         } else {
             assertThat(decoded.packet()).isEqualTo(packet);
@@ -84,7 +84,7 @@ final class FrameCodecTest {
 
     @ParameterizedTest
     @MethodSource("names")
-    void theLengthIsKnownBeforehandAndSaidFirst(String name) {
+    void computedLengthAndLengthPrefixMatchTheFrame(String name) {
         byte[] frame = FrameCodec.encode(Samples.GROUP, sample(name));
         assertThat(FrameCodec.length(sample(name))).isEqualTo(frame.length);
         assertThat(ByteBuffer.wrap(frame).getInt()).isEqualTo(frame.length - FrameCodec.LENGTH_BYTES);
@@ -92,17 +92,17 @@ final class FrameCodecTest {
 
     @ParameterizedTest
     @MethodSource("names")
-    void aFrameThatIsCutOffIsAnErrorExceptRightBeforeAnOptionalField(String name) throws WireFormatException {
+    void truncatedFrameIsAnErrorExceptBeforeAnOptionalField(String name) throws WireFormatException {
         byte[] content = content(sample(name));
         for (int length = 0; length < content.length; length++) {
-            byte[] cut = Arrays.copyOf(content, length);
+            byte[] truncated = Arrays.copyOf(content, length);
             if (OPTIONAL_BYTES.getOrDefault(name, List.of()).contains(content.length - length)) {
-                assertThat(content(Objects.requireNonNull(FrameCodec.decode(cut).packet())))
-                        .isEqualTo(cut);
+                assertThat(content(Objects.requireNonNull(FrameCodec.decode(truncated).packet())))
+                        .isEqualTo(truncated);
                 continue;
             }
-            assertThatThrownBy(() -> FrameCodec.decode(cut))
-                    .as("cut to %d of %d bytes", length, content.length)
+            assertThatThrownBy(() -> FrameCodec.decode(truncated))
+                    .as("truncated to %d of %d bytes", length, content.length)
                     .isInstanceOf(WireFormatException.class);
         }
     }
@@ -247,7 +247,7 @@ final class FrameCodecTest {
     }
 
     @Test
-    void aLongSentenceIsCutAtACharacterAndCostsNoConnection() throws WireFormatException {
+    void longRejectionDetailIsTruncatedAtACharacterBoundary() throws WireFormatException {
         String detail = "ä".repeat(700) + "é".repeat(100_000);
         Packet packet = new Packet.Refused(1, new Packet.Refusal(Packet.Refusal.Code.BUSY, null, "x" + detail));
         Packet.Refused decoded = (Packet.Refused)
@@ -256,18 +256,18 @@ final class FrameCodecTest {
     }
 
     @Test
-    void aTextLongerThanItsLengthCanSayIsTheCallersMistake() {
+    void textThatOverflowsItsLengthFieldCannotBeEncoded() {
         Packet packet =
                 new Packet.Refused(1, new Packet.Refusal(Packet.Refusal.Code.BUSY, "a".repeat(65_536), "Ask there."));
         assertThatThrownBy(() -> FrameCodec.length(packet)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void morePayloadsThanAnAppendMayHaveAreTheCallersMistakeAndAnError() {
-        List<byte[]> most = new ArrayList<>(Collections.nCopies(Packet.Append.MAX_PAYLOADS, new byte[0]));
-        byte[] content = content(new Packet.Append(1, 1, 1, false, 0, most));
-        most.add(new byte[0]);
-        Packet oneMore = new Packet.Append(1, 1, 1, false, 0, most);
+    void appendWithTooManyPayloadsCannotBeEncodedOrDecoded() {
+        List<byte[]> payloads = new ArrayList<>(Collections.nCopies(Packet.Append.MAX_PAYLOADS, new byte[0]));
+        byte[] content = content(new Packet.Append(1, 1, 1, false, 0, payloads));
+        payloads.add(new byte[0]);
+        Packet oneMore = new Packet.Append(1, 1, 1, false, 0, payloads);
         assertThatThrownBy(() -> FrameCodec.length(oneMore)).isInstanceOf(IllegalArgumentException.class);
 
         byte[] longer = Arrays.copyOf(content, content.length + Integer.BYTES);

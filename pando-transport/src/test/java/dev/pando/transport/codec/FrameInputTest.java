@@ -11,19 +11,19 @@ import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** A stream is cut into its frames, however it arrives. */
+/** Checks that a stream is split into frames, however its reads are fragmented. */
 final class FrameInputTest {
     private final SplittableRandom random = new SplittableRandom(1);
 
-    /** Counts reads, and gives no more than so many bytes with each. */
-    private static final class Trickle extends InputStream {
+    /** Counts reads, and limits the size of each. */
+    private static final class FragmentedInput extends InputStream {
         private final InputStream bytes;
-        private final int most;
+        private final int maxReadBytes;
         private int reads;
 
-        Trickle(byte[] bytes, int most) {
+        FragmentedInput(byte[] bytes, int maxReadBytes) {
             this.bytes = new ByteArrayInputStream(bytes);
-            this.most = most;
+            this.maxReadBytes = maxReadBytes;
         }
 
         @Override
@@ -34,7 +34,7 @@ final class FrameInputTest {
         @Override
         public int read(byte[] target, int offset, int length) throws IOException {
             reads++;
-            return bytes.read(target, offset, Math.min(most, length));
+            return bytes.read(target, offset, Math.min(maxReadBytes, length));
         }
     }
 
@@ -63,11 +63,11 @@ final class FrameInputTest {
     }
 
     @Test
-    void framesComeOutWholeHoweverTheyArrive() throws IOException, WireFormatException {
+    void framesAreReassembledForAnyReadAndBufferSize() throws IOException, WireFormatException {
         byte[] stream = stream(9, 10, 5_000, 100, 64 << 10, (64 << 10) + 1, 300_000, 9, 1 << 20, 12);
-        for (int most : new int[] {1, 3, 1_000, 1 << 20}) {
+        for (int maxReadBytes : new int[] {1, 3, 1_000, 1 << 20}) {
             for (int buffer : new int[] {16, 4_096, 64 << 10}) {
-                assertFrames(stream, new FrameInput(new Trickle(stream, most), buffer));
+                assertFrames(stream, new FrameInput(new FragmentedInput(stream, maxReadBytes), buffer));
             }
         }
     }
@@ -93,13 +93,13 @@ final class FrameInputTest {
         int[] lengths = new int[1_000];
         java.util.Arrays.fill(lengths, 60);
         byte[] stream = stream(lengths);
-        Trickle trickle = new Trickle(stream, 1 << 20);
-        assertFrames(stream, new FrameInput(trickle, 64 << 10));
-        assertThat(trickle.reads).isEqualTo(2); // the second finds the end
+        FragmentedInput fragmented = new FragmentedInput(stream, 1 << 20);
+        assertFrames(stream, new FrameInput(fragmented, 64 << 10));
+        assertThat(fragmented.reads).isEqualTo(2); // the second finds the end
     }
 
     @Test
-    void aLengthOutOfBoundsIsRefusedBeforeAnythingIsAllocated() throws Exception {
+    void invalidLengthIsRejectedBeforeAllocation() throws Exception {
         for (int length : new int[] {-1, Integer.MIN_VALUE, Integer.MAX_VALUE, 1_001, 8, 0}) {
             byte[] claim = ByteBuffer.allocate(Integer.BYTES).putInt(length).array();
             assertThat(Allocations.of(() -> assertThatThrownBy(

@@ -20,13 +20,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The bytes of every frame, as they were when its format was set. They may only be added to: a test that fails here
- * says that two versions would not understand each other any more.
+ * Compares every frame with its recorded bytes. Only add to the golden files: a failure here means that two versions
+ * can no longer communicate.
  */
 final class GoldenFramesTest {
     private static final HexFormat HEX = HexFormat.of();
 
-    /** Lines of {@code name hex}; blank ones and those with a # are left out. */
+    /** Reads lines of {@code name hex}, skipping blank lines and comments. */
     private static Map<String, String> golden(int level) throws IOException {
         try (InputStream in = GoldenFramesTest.class.getResourceAsStream("frames-level-" + level + ".txt")) {
             String text = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
@@ -36,7 +36,7 @@ final class GoldenFramesTest {
                             line -> line.substring(0, line.indexOf(' ')),
                             line -> line.substring(line.indexOf(' ') + 1),
                             (a, b) -> {
-                                throw new IllegalStateException("A name stands there twice.");
+                                throw new IllegalStateException("A golden file has a duplicate name.");
                             },
                             LinkedHashMap::new));
         }
@@ -57,7 +57,7 @@ final class GoldenFramesTest {
     }
 
     @Test
-    void everyFrameIsEncodedAsItEverWas() throws IOException {
+    void everyFrameMatchesItsGoldenBytes() throws IOException {
         Map<String, String> encoded = encoded();
         String lines = encoded.entrySet().stream()
                 .map(e -> e.getKey() + " " + e.getValue() + "\n")
@@ -68,7 +68,7 @@ final class GoldenFramesTest {
                     .as("an earlier %s", name)
                     .isNull());
         }
-        assertThat(encoded).as("what is encoded now:%n%s", lines).isEqualTo(golden);
+        assertThat(encoded).as("current encodings:%n%s", lines).isEqualTo(golden);
     }
 
     private static Stream<Class<?>> records(Class<?> type) {

@@ -12,19 +12,19 @@ import dev.pando.transport.testing.RecordingAcceptor;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
-/** Greetings, and how they are answered. */
+/** Tests the encoding of handshake messages and the negotiation of the protocol level. */
 final class HandshakeTest {
     private static final Hello OFFER = new Hello(1, 3, ClusterId.UNKNOWN, null, null, 0, 0, 0);
     private static final ClusterId CLUSTER = new ClusterId(1, 2);
     private static final MemberId MEMBER = new MemberId(3, 4);
 
-    private static byte[] content(byte[] greeting) {
-        assertThat(Arrays.copyOf(greeting, 8)).isEqualTo(Handshake.magic());
-        return Arrays.copyOfRange(greeting, 8 + FrameCodec.LENGTH_BYTES, greeting.length);
+    private static byte[] content(byte[] handshake) {
+        assertThat(Arrays.copyOf(handshake, 8)).isEqualTo(Handshake.magic());
+        return Arrays.copyOfRange(handshake, 8 + FrameCodec.LENGTH_BYTES, handshake.length);
     }
 
     @Test
-    void greetingsComeBack() throws WireFormatException {
+    void handshakeMessagesRoundTrip() throws WireFormatException {
         for (Hello hello : Samples.hellos().values()) {
             assertThat(Handshake.decodeHello(content(Handshake.encode(hello)))).isEqualTo(hello);
         }
@@ -59,22 +59,22 @@ final class HandshakeTest {
     }
 
     @Test
-    void greetingsThatAreCutOffBeforeTheirOptionalFieldsAreAnError() throws WireFormatException {
+    void handshakeTruncatedBeforeItsOptionalFieldsIsAnError() throws WireFormatException {
         for (Hello hello : Samples.hellos().values()) {
             byte[] content = content(Handshake.encode(hello));
             for (int i = 0; i < content.length; i++) {
-                byte[] cut = Arrays.copyOf(content, i);
-                assertThatThrownBy(() -> Handshake.decodeHello(cut)).isInstanceOf(WireFormatException.class);
+                byte[] truncated = Arrays.copyOf(content, i);
+                assertThatThrownBy(() -> Handshake.decodeHello(truncated)).isInstanceOf(WireFormatException.class);
             }
         }
         for (Verdict verdict : Samples.verdicts().values()) {
             byte[] content = content(Handshake.encode(verdict));
             for (int i = 0; i < content.length; i++) {
-                byte[] cut = Arrays.copyOf(content, i);
+                byte[] truncated = Arrays.copyOf(content, i);
                 if (verdict instanceof Verdict.Welcome w
                         && w.electionTimeoutMs() != 0
                         && i >= content.length - Integer.BYTES) {
-                    assertThat(Handshake.decodeVerdict(OFFER, cut))
+                    assertThat(Handshake.decodeVerdict(OFFER, truncated))
                             .isEqualTo(new Verdict.Welcome(
                                     w.level(),
                                     w.cluster(),
@@ -83,7 +83,7 @@ final class HandshakeTest {
                                     w.incarnation(),
                                     w.priority()));
                 } else {
-                    assertThatThrownBy(() -> Handshake.decodeVerdict(OFFER, cut))
+                    assertThatThrownBy(() -> Handshake.decodeVerdict(OFFER, truncated))
                             .isInstanceOf(WireFormatException.class);
                 }
             }
@@ -91,16 +91,16 @@ final class HandshakeTest {
     }
 
     @Test
-    void aGreetingFitsItsBoundHoweverLongTheReason() throws WireFormatException {
-        Verdict.Refusal refusal = new Verdict.Refusal(Verdict.Code.OPTIONS, "no ".repeat(10_000));
-        byte[] greeting = Handshake.encode(refusal);
-        assertThat(greeting.length).isLessThan(FrameBound.HANDSHAKE_BYTES);
-        Verdict decoded = Handshake.decodeVerdict(OFFER, content(greeting));
+    void longRejectionReasonIsTruncatedToFitTheHandshakeLimit() throws WireFormatException {
+        Verdict.Refusal rejection = new Verdict.Refusal(Verdict.Code.OPTIONS, "no ".repeat(10_000));
+        byte[] handshake = Handshake.encode(rejection);
+        assertThat(handshake.length).isLessThan(FrameBound.HANDSHAKE_BYTES);
+        Verdict decoded = Handshake.decodeVerdict(OFFER, content(handshake));
         assertThat(decoded).isEqualTo(new Verdict.Refusal(Verdict.Code.OPTIONS, "no ".repeat(333) + "n"));
     }
 
     @Test
-    void aReasonThatThisVersionDoesNotKnowIsStillTold() throws WireFormatException {
+    void unknownRejectionCodeKeepsItsMessage() throws WireFormatException {
         byte[] content = content(Handshake.encode(new Verdict.Refusal(Verdict.Code.LEVEL, "For a new reason.")));
         content[FrameCodec.HEADER_BYTES] = 77;
         assertThat(Handshake.decodeVerdict(OFFER, content))
@@ -118,7 +118,7 @@ final class HandshakeTest {
     }
 
     @Test
-    void withoutACommonLevelTheRefusalNamesBothRangesAndTheAcceptorIsNotAsked() {
+    void disjointLevelsAreRejectedWithBothRangesBeforeTheAcceptorRuns() {
         RecordingAcceptor acceptor = new RecordingAcceptor(new Verdict.Welcome(0, CLUSTER, MEMBER, 5, 6, 7));
         assertThat(Handshake.respond(new Hello(4, 5, CLUSTER, MEMBER, null, 5, 5, 6), acceptor))
                 .isEqualTo(new Verdict.Refusal(

@@ -17,20 +17,20 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Bytes that nobody meant, from seeds: they decode, or give a {@link WireFormatException}, and never anything else;
- * and what they make the decoder allocate stays in proportion to their number.
+ * Feeds seeded random and mutated bytes to the decoders. Each input must decode or throw {@link WireFormatException},
+ * and allocation must be proportional to its size.
  */
 final class HostileFramesTest {
     private static final int ROUNDS = Boolean.getBoolean("pando.quick") ? 3_000 : 50_000;
 
-    /** The exception with its stack and message, and an address in a configuration, which has at most 64 KiB. */
+    /** Allows for an exception with its stack trace, and for an address of up to 64 KiB in a configuration. */
     private static final long FIXED_BYTES = 128 << 10;
 
-    /** An entry is an object of 24 bytes beside its 52 or more; a payload a copy, and an array's header. */
+    /** An entry of at least 52 bytes needs a 24-byte object. A payload needs a copy and an array header. */
     private static final long FACTOR = 10;
 
-    /** Of a long frame's array, whatever the frame claims. */
-    private static final long FIRST_PIECE_BYTES = 64 << 10;
+    /** The initial allocation for a long frame, whatever length it declares. */
+    private static final long FIRST_CHUNK_BYTES = 64 << 10;
 
     private final SplittableRandom random = new SplittableRandom(20_261_123);
 
@@ -43,7 +43,7 @@ final class HostileFramesTest {
         return contents;
     }
 
-    /** Decodes; a packet that comes of it must be encoded as the same bytes. */
+    /** Returns whether the bytes decode. A decoded packet must re-encode to the same bytes. */
     private static boolean decodes(byte[] content) throws Exception {
         assertThat(Allocations.of(() -> decoded(content))).isLessThan(FIXED_BYTES + FACTOR * content.length);
         FrameCodec.Frame frame = decoded(content);
@@ -72,7 +72,7 @@ final class HostileFramesTest {
         for (int i = 0; i < ROUNDS; i++) {
             byte[] content = new byte[random.nextInt(200)];
             random.nextBytes(content);
-            if (content.length > 8 && random.nextInt(8) > 0) { // else hardly any would have a known type
+            if (content.length > 8 && random.nextInt(8) > 0) { // otherwise few inputs would have a known type
                 content[8] = (byte) (random.nextBoolean() ? 16 + random.nextInt(7) : 32 + random.nextInt(224));
             }
             decodes(content);
@@ -90,7 +90,7 @@ final class HostileFramesTest {
             }
             decoded += decodes(content) ? 1 : 0;
         }
-        // Both must be common, or the test looks at one of them only.
+        // Both valid and invalid frames must be common, or the test covers only one case.
         assertThat(decoded).isBetween(ROUNDS / 20, ROUNDS * 19 / 20);
     }
 
@@ -105,13 +105,13 @@ final class HostileFramesTest {
             case 1 -> copy[at] = (byte) random.nextInt(256);
             case 2 -> copy = Arrays.copyOf(content, at);
             case 3 -> copy = Arrays.copyOf(content, content.length + 1 + random.nextInt(20));
-            case 4 -> { // a length or count that lies
+            case 4 -> { // a wrong length or count
                 if (content.length >= at + Integer.BYTES) {
-                    int[] lies = {-1, Integer.MAX_VALUE, Integer.MIN_VALUE, content.length, 1 << 18, 1 << 24};
-                    ByteBuffer.wrap(copy).putInt(at, lies[random.nextInt(lies.length)]);
+                    int[] wrongLengths = {-1, Integer.MAX_VALUE, Integer.MIN_VALUE, content.length, 1 << 18, 1 << 24};
+                    ByteBuffer.wrap(copy).putInt(at, wrongLengths[random.nextInt(wrongLengths.length)]);
                 }
             }
-            default -> { // a piece of it somewhere else
+            default -> { // a range copied to another offset
                 int length = random.nextInt(content.length - at);
                 System.arraycopy(content, random.nextInt(content.length - length), copy, at, length);
             }
@@ -120,7 +120,7 @@ final class HostileFramesTest {
     }
 
     @Test
-    void listsThatClaimMoreThanThereIsAllocateNothing() throws Exception {
+    void overstatedListSizesCauseNoLargeAllocation() throws Exception {
         for (int type : new int[] {18, 32, 48, 65, 83, 128, 161, 176}) {
             for (int claim : new int[] {1 << 18, 3_000, 1 << 24, Integer.MAX_VALUE, -1}) {
                 for (int at = FrameCodec.HEADER_BYTES; at < 150; at++) {
@@ -134,7 +134,7 @@ final class HostileFramesTest {
     }
 
     @Test
-    void manySmallElementsStayInProportion() throws Exception {
+    void manySmallPayloadsAllocateInProportionToTheFrame() throws Exception {
         for (int payload = 0; payload < 4; payload++) {
             List<byte[]> payloads = new ArrayList<>();
             for (int i = 0; i < Packet.Append.MAX_PAYLOADS; i++) {
@@ -147,7 +147,7 @@ final class HostileFramesTest {
     }
 
     @Test
-    void mutatedGreetingsDecodeOrGiveAnError() throws Exception {
+    void mutatedHandshakesDecodeOrGiveAnError() throws Exception {
         byte[] hello = Handshake.encode(new Hello(1, 3, new ClusterId(1, 2), null, null, 5, 6, 0));
         byte[] content = Arrays.copyOfRange(hello, Handshake.magic().length + FrameCodec.LENGTH_BYTES, hello.length);
         for (int i = 0; i < ROUNDS; i++) {
@@ -166,7 +166,7 @@ final class HostileFramesTest {
     }
 
     @Test
-    void streamsOfGarbageAreCutShortWithoutAllocatingWhatTheyClaim() throws Exception {
+    void garbageStreamsDoNotAllocateTheirDeclaredLengths() throws Exception {
         for (int i = 0; i < ROUNDS / 10; i++) {
             byte[] garbage = new byte[random.nextInt(300)];
             random.nextBytes(garbage);
@@ -174,7 +174,7 @@ final class HostileFramesTest {
                 garbage[0] = 0; // a length that is allowed
                 garbage[1] &= 0x7f;
             }
-            assertThat(Allocations.of(() -> readAll(garbage))).isLessThan(FIXED_BYTES + FIRST_PIECE_BYTES);
+            assertThat(Allocations.of(() -> readAll(garbage))).isLessThan(FIXED_BYTES + FIRST_CHUNK_BYTES);
         }
     }
 
@@ -182,7 +182,7 @@ final class HostileFramesTest {
         FrameInput in = new FrameInput(new ByteArrayInputStream(stream), 4_096);
         try {
             do {
-                // until it ends, or is found out
+                // read until the stream ends or is rejected
             } while (in.frame(64 << 20) != null);
         } catch (WireFormatException | EOFException expected) {
             assertThat(expected).hasMessageEndingWith(".");

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** One or more of every packet and handshake message, by a name that does not change. */
+/** Samples of every packet and handshake message. Their names are the keys of the golden files. */
 final class Samples {
     static final long GROUP = 0x0102030405060708L;
 

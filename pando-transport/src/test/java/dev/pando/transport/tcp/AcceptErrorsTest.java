@@ -16,10 +16,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** No error ends the accepting of connections, and none makes it spin; closing does, and frees the port. */
+/** Checks that a listener survives accept errors without spinning, and that closing it frees the port. */
 final class AcceptErrorsTest {
 
-    /** Its server sockets fail to accept, so many times. */
+    /** Fails a given number of accept calls. */
     private static final class Failing extends Sockets {
         private final AtomicInteger failuresLeft;
         private final CountDownLatch failed;
@@ -44,20 +44,20 @@ final class AcceptErrorsTest {
     }
 
     @Test
-    void acceptingGoesOnAfterErrorsWithPausesThatGrow() throws IOException, InterruptedException {
+    void acceptIsRetriedWithGrowingBackoff() throws IOException, InterruptedException {
         Failing sockets = new Failing(5, 5);
         try (TcpTransport transport = new TcpTransport(TcpOptions.defaults(), sockets)) {
             Transport.Listening listening = transport.listen(":0", new RecordingAcceptor(LoopbackServer.WELCOME));
-            RecordingHandler hears = new RecordingHandler();
-            transport.connect(":" + listening.port(), Hello.client(ClusterId.UNKNOWN), hears);
-            Await.next(hears, Event.Opened.class);
-            // 10, 20, 40 and 80 ms lie between the first and the fifth.
+            RecordingHandler clientHandler = new RecordingHandler();
+            transport.connect(":" + listening.port(), Hello.client(ClusterId.UNKNOWN), clientHandler);
+            Await.next(clientHandler, Event.Opened.class);
+            // The delays between the five failures are 10, 20, 40 and 80 ms.
             assertThat(sockets.lastFailureNanos - sockets.firstFailureNanos).isGreaterThan(150_000_000L);
         }
     }
 
     @Test
-    void closingDoesNotWaitForThePauseToEnd() throws IOException, InterruptedException {
+    void closingDuringBackoffLeavesNoThread() throws IOException, InterruptedException {
         TrackingThreads threads = new TrackingThreads();
         Failing sockets = new Failing(Integer.MAX_VALUE, 3);
         TcpTransport transport =
@@ -69,14 +69,14 @@ final class AcceptErrorsTest {
         assertThat(threads.alive()).isEmpty();
     }
 
-    /** The system frees a port only when no selector watches it any more. */
+    /** The operating system frees a port only when no selector watches it. */
     @Test
     void closingReturnsWhenThePortIsFree() throws IOException, InterruptedException {
         try (TcpTransport transport = new TcpTransport(TcpOptions.defaults())) {
             RecordingAcceptor acceptor = new RecordingAcceptor(LoopbackServer.WELCOME);
             Transport.Listening listening = transport.listen(":0", acceptor);
             for (int i = 0; i < 20; i++) {
-                RawPeer.greeted(listening.port()).close();
+                RawPeer.afterHandshake(listening.port()).close();
                 Await.closed(Await.next(acceptor.accepted()).handler());
                 listening.close();
                 listening = transport.listen(":" + listening.port(), acceptor);
@@ -84,9 +84,9 @@ final class AcceptErrorsTest {
         }
     }
 
-    /** A connection may be closed before its handshake has begun, because it gave way, or by the other end. */
+    /** A connection may be evicted, or closed by the peer, before its handshake begins. */
     @Test
-    void whoeverIsGoneBeforeItsGreetingBeginsLeavesItsSlot() throws IOException, InterruptedException {
+    void connectionClosedBeforeItsHandshakeFreesItsSlot() throws IOException, InterruptedException {
         AtomicInteger gone = new AtomicInteger(10);
         Sockets losing = new Sockets() {
             @Override
@@ -104,12 +104,12 @@ final class AcceptErrorsTest {
             Transport.Listening listening = server.listen(":0", new RecordingAcceptor(LoopbackServer.WELCOME));
             for (int i = 0; i < 10; i++) {
                 try (RawPeer peer = RawPeer.connect(listening.port())) {
-                    assertThat(peer.hearUntilClosed()).isEmpty();
+                    assertThat(peer.receiveUntilClosed()).isEmpty();
                 }
             }
-            RecordingHandler hears = new RecordingHandler();
-            client.connect(":" + listening.port(), Hello.client(ClusterId.UNKNOWN), hears);
-            Await.next(hears, Event.Opened.class);
+            RecordingHandler clientHandler = new RecordingHandler();
+            client.connect(":" + listening.port(), Hello.client(ClusterId.UNKNOWN), clientHandler);
+            Await.next(clientHandler, Event.Opened.class);
         }
     }
 }

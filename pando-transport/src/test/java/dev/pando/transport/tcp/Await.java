@@ -7,27 +7,27 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Waits for what must happen. The time limit only says when to give up. */
+/** Waits for expected events. The timeout only keeps a failing test from hanging. */
 final class Await {
-    static final long LIMIT_SECONDS = 20;
+    static final long TIMEOUT_SECONDS = 20;
 
     private Await() {}
 
     static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
-        T element = queue.poll(LIMIT_SECONDS, TimeUnit.SECONDS);
+        T element = queue.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         if (element == null) {
-            throw new AssertionError("Nothing happened for " + LIMIT_SECONDS + " s.");
+            throw new AssertionError("Nothing happened for " + TIMEOUT_SECONDS + " s.");
         }
         return element;
     }
 
     static void latch(CountDownLatch latch) throws InterruptedException {
-        if (!latch.await(LIMIT_SECONDS, TimeUnit.SECONDS)) {
-            throw new AssertionError("It did not happen within " + LIMIT_SECONDS + " s.");
+        if (!latch.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            throw new AssertionError("The latch was not released within " + TIMEOUT_SECONDS + " s.");
         }
     }
 
-    /** The next event of this kind; others before it are passed over. */
+    /** Returns the next event of this kind, skipping all others. */
     static <E extends Event> E next(RecordingHandler handler, Class<E> kind) throws InterruptedException {
         while (true) {
             Event event = next(handler.events());

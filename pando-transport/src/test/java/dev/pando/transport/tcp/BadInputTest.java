@@ -28,16 +28,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What strangers send to the port costs them their connection, and nobody else anything. */
+/** Checks that invalid traffic closes the offending connection and affects no other. */
 @Tag("slow")
 final class BadInputTest {
-    /** Nothing is closed because time is up, so that what is closed was closed for what it said. */
-    private static TcpOptions.Builder patient() {
+    /** No timeout expires, so only its input can cause a connection to be closed. */
+    private static TcpOptions.Builder longTimeouts() {
         return TcpOptions.builder().greetingTimeout(Duration.ofHours(1)).peerTimeout(Duration.ofHours(1));
     }
 
-    /** For tests in which time has to run out, but not for the good client, however busy the machine. */
-    private static TcpOptions.Builder impatient() {
+    /** Timeouts expire during the test, but are long enough for the healthy client on a busy host. */
+    private static TcpOptions.Builder shortTimeouts() {
         return TcpOptions.builder()
                 .greetingTimeout(Duration.ofMillis(1_500))
                 .keepaliveInterval(Duration.ofMillis(100))
@@ -50,181 +50,181 @@ final class BadInputTest {
     }
 
     @Test
-    void garbageIsClosed() throws IOException, InterruptedException {
+    void garbageClosesTheConnection() throws IOException, InterruptedException {
         SplittableRandom random = new SplittableRandom(1);
-        try (LoopbackServer server = new LoopbackServer(patient())) {
+        try (LoopbackServer server = new LoopbackServer(longTimeouts())) {
             for (int i = 0; i < 50; i++) {
                 byte[] garbage = new byte[4 + random.nextInt(100_000)];
                 random.nextBytes(garbage);
-                try (RawPeer stranger = RawPeer.connect(server.port())) {
+                try (RawPeer rawPeer = RawPeer.connect(server.port())) {
                     try {
-                        stranger.say(garbage);
+                        rawPeer.send(garbage);
                     } catch (IOException closedAlready) {
-                        // the first bytes were enough
+                        // the server closed the connection after the first bytes
                     }
-                    assertThat(stranger.hearUntilClosed()).isEmpty();
+                    assertThat(rawPeer.receiveUntilClosed()).isEmpty();
                 }
             }
-            server.goodClientIsUnharmed();
+            server.assertHealthyClientIsServed();
             assertThat(server.unexpectedlyAccepted()).isZero();
         }
     }
 
     @Test
-    void anHttpRequestIsToldThatThisIsNotHttp() throws IOException, InterruptedException {
-        try (LoopbackServer server = new LoopbackServer(patient())) {
+    void httpRequestGetsAnExplanatory400() throws IOException, InterruptedException {
+        try (LoopbackServer server = new LoopbackServer(longTimeouts())) {
             for (String method : List.of("GET", "POST", "PUT", "OPTIONS")) {
                 try (RawPeer browser = RawPeer.connect(server.port())) {
-                    browser.say(method + " / HTTP/1.1\r\nHost: localhost\r\nAccept: */*\r\n\r\n");
-                    String answer = new String(browser.hearUntilClosed(), StandardCharsets.US_ASCII);
-                    assertThat(answer)
+                    browser.send(method + " / HTTP/1.1\r\nHost: localhost\r\nAccept: */*\r\n\r\n");
+                    String response = new String(browser.receiveUntilClosed(), StandardCharsets.US_ASCII);
+                    assertThat(response)
                             .startsWith("HTTP/1.1 400 Bad Request\r\n")
                             .endsWith("not HTTP. Use the pando command.\n");
                 }
             }
-            server.goodClientIsUnharmed();
+            server.assertHealthyClientIsServed();
         }
     }
 
     @Test
-    void aTlsHelloIsToldThatThisIsWithoutTls() throws IOException, InterruptedException {
-        try (LoopbackServer server = new LoopbackServer(patient());
-                RawPeer stranger = RawPeer.connect(server.port())) {
-            stranger.say(new byte[] {0x16, 0x03, 0x01, 0x02, 0x00, 0x01, 0x00, 0x01, (byte) 0xfc, 0x03, 0x03});
-            Verdict.Refusal refusal =
+    void tlsHelloToAPlaintextServerIsRejectedWithTheReason() throws IOException, InterruptedException {
+        try (LoopbackServer server = new LoopbackServer(longTimeouts());
+                RawPeer rawPeer = RawPeer.connect(server.port())) {
+            rawPeer.send(new byte[] {0x16, 0x03, 0x01, 0x02, 0x00, 0x01, 0x00, 0x01, (byte) 0xfc, 0x03, 0x03});
+            Verdict.Refusal rejection =
                     new Verdict.Refusal(Verdict.Code.CERTIFICATE, "This member does not have TLS enabled.");
-            assertThat(stranger.hearUntilClosed()).isEqualTo(Handshake.encode(refusal));
-            server.goodClientIsUnharmed();
+            assertThat(rawPeer.receiveUntilClosed()).isEqualTo(Handshake.encode(rejection));
+            server.assertHealthyClientIsServed();
         }
     }
 
     @ParameterizedTest
     @ValueSource(ints = {-1, Integer.MIN_VALUE, Integer.MAX_VALUE, FrameBound.HANDSHAKE_BYTES + 1, 8, 0})
-    void aGreetingOfImpossibleLengthIsClosed(int length) throws IOException, InterruptedException {
-        try (LoopbackServer server = new LoopbackServer(patient());
-                RawPeer stranger = RawPeer.connect(server.port())) {
-            stranger.say(Handshake.magic());
-            stranger.say(lengthAndBytes(length, 0));
-            assertThat(stranger.hearUntilClosed()).isEmpty();
-            server.goodClientIsUnharmed();
+    void invalidHandshakeLengthClosesTheConnection(int length) throws IOException, InterruptedException {
+        try (LoopbackServer server = new LoopbackServer(longTimeouts());
+                RawPeer rawPeer = RawPeer.connect(server.port())) {
+            rawPeer.send(Handshake.magic());
+            rawPeer.send(lengthAndBytes(length, 0));
+            assertThat(rawPeer.receiveUntilClosed()).isEmpty();
+            server.assertHealthyClientIsServed();
         }
     }
 
     @Test
-    void aPacketInsteadOfAGreetingIsClosed() throws IOException, InterruptedException {
-        try (LoopbackServer server = new LoopbackServer(patient());
-                RawPeer stranger = RawPeer.connect(server.port())) {
-            stranger.say(Handshake.magic());
-            stranger.say(new Packet.Leave(1));
-            assertThat(stranger.hearUntilClosed()).isEmpty();
-            server.goodClientIsUnharmed();
+    void packetBeforeTheHandshakeClosesTheConnection() throws IOException, InterruptedException {
+        try (LoopbackServer server = new LoopbackServer(longTimeouts());
+                RawPeer rawPeer = RawPeer.connect(server.port())) {
+            rawPeer.send(Handshake.magic());
+            rawPeer.send(new Packet.Leave(1));
+            assertThat(rawPeer.receiveUntilClosed()).isEmpty();
+            server.assertHealthyClientIsServed();
             assertThat(server.unexpectedlyAccepted()).isZero();
         }
     }
 
     @ParameterizedTest
     @ValueSource(ints = {-1, Integer.MIN_VALUE, Integer.MAX_VALUE, (9 << 20) + 53, 8, 0})
-    void aFrameOfImpossibleLengthIsClosed(int length) throws IOException, InterruptedException {
-        try (LoopbackServer server = new LoopbackServer(patient());
-                RawPeer stranger = RawPeer.greeted(server.port())) {
-            RecordingHandler hears = server.accepted().handler();
-            stranger.say(lengthAndBytes(length, 0));
-            CloseReason reason = Await.closed(hears);
+    void invalidFrameLengthClosesTheConnection(int length) throws IOException, InterruptedException {
+        try (LoopbackServer server = new LoopbackServer(longTimeouts());
+                RawPeer rawPeer = RawPeer.afterHandshake(server.port())) {
+            RecordingHandler handler = server.accepted().handler();
+            rawPeer.send(lengthAndBytes(length, 0));
+            CloseReason reason = Await.closed(handler);
             assertThat(reason.kind()).isEqualTo(CloseReason.Kind.PROTOCOL);
             assertThat(reason.detail()).contains(Integer.toUnsignedString(length) + " bytes");
-            stranger.hearUntilClosed();
-            server.goodClientIsUnharmed();
+            rawPeer.receiveUntilClosed();
+            server.assertHealthyClientIsServed();
         }
     }
 
     @Test
-    void aFrameThatIsNoneIsClosed() throws IOException, InterruptedException {
-        try (LoopbackServer server = new LoopbackServer(patient());
-                RawPeer stranger = RawPeer.greeted(server.port())) {
-            RecordingHandler hears = server.accepted().handler();
-            stranger.say(new Packet.Leave(1));
-            stranger.say(lengthAndBytes(100, 100));
-            assertThat(Await.next(hears, Event.Received.class).packet()).isEqualTo(new Packet.Leave(1));
-            assertThat(Await.closed(hears).kind()).isEqualTo(CloseReason.Kind.PROTOCOL);
-            stranger.hearUntilClosed();
-            server.goodClientIsUnharmed();
+    void malformedFrameClosesTheConnection() throws IOException, InterruptedException {
+        try (LoopbackServer server = new LoopbackServer(longTimeouts());
+                RawPeer rawPeer = RawPeer.afterHandshake(server.port())) {
+            RecordingHandler handler = server.accepted().handler();
+            rawPeer.send(new Packet.Leave(1));
+            rawPeer.send(lengthAndBytes(100, 100));
+            assertThat(Await.next(handler, Event.Received.class).packet()).isEqualTo(new Packet.Leave(1));
+            assertThat(Await.closed(handler).kind()).isEqualTo(CloseReason.Kind.PROTOCOL);
+            rawPeer.receiveUntilClosed();
+            server.assertHealthyClientIsServed();
         }
     }
 
     @Test
-    void aFrameThatNeverEndsIsClosedWhenNothingComesAnyMore() throws IOException, InterruptedException {
-        try (LoopbackServer server = new LoopbackServer(impatient());
-                RawPeer stranger = RawPeer.greeted(server.port())) {
-            RecordingHandler hears = server.accepted().handler();
-            stranger.say(lengthAndBytes(8 << 20, 1 << 20));
-            CloseReason reason = Await.closed(hears);
+    void incompleteFrameTimesOut() throws IOException, InterruptedException {
+        try (LoopbackServer server = new LoopbackServer(shortTimeouts());
+                RawPeer rawPeer = RawPeer.afterHandshake(server.port())) {
+            RecordingHandler handler = server.accepted().handler();
+            rawPeer.send(lengthAndBytes(8 << 20, 1 << 20));
+            CloseReason reason = Await.closed(handler);
             assertThat(reason.kind()).isEqualTo(CloseReason.Kind.LOST);
             assertThat(reason.detail()).startsWith("No data was received from 127.0.0.1:");
-            stranger.hearUntilClosed();
-            server.goodClientIsUnharmed();
+            rawPeer.receiveUntilClosed();
+            server.assertHealthyClientIsServed();
         }
     }
 
     @Test
-    void whoGoesAwayWithinAFrameIsLost() throws IOException, InterruptedException {
-        try (LoopbackServer server = new LoopbackServer(patient())) {
+    void disconnectWithinAFrameIsReportedAsLost() throws IOException, InterruptedException {
+        try (LoopbackServer server = new LoopbackServer(longTimeouts())) {
             byte[] frame = FrameCodec.encode(0, new Packet.ReadIndex(1, false, true));
             for (int length = 1; length < frame.length; length++) {
-                RawPeer stranger = RawPeer.greeted(server.port());
-                RecordingHandler hears = server.accepted().handler();
-                stranger.say(Arrays.copyOf(frame, length));
-                stranger.close();
-                assertThat(Await.next(hears.events()))
+                RawPeer rawPeer = RawPeer.afterHandshake(server.port());
+                RecordingHandler handler = server.accepted().handler();
+                rawPeer.send(Arrays.copyOf(frame, length));
+                rawPeer.close();
+                assertThat(Await.next(handler.events()))
                         .extracting(event -> ((Event.Closed) event).reason().kind())
                         .isEqualTo(CloseReason.Kind.LOST);
             }
-            server.goodClientIsUnharmed();
+            server.assertHealthyClientIsServed();
         }
     }
 
     @Test
-    void whoSaysNothingIsClosedWhenTheTimeIsUp() throws IOException, InterruptedException {
-        try (LoopbackServer server = new LoopbackServer(impatient());
-                RawPeer stranger = RawPeer.connect(server.port())) {
-            assertThat(stranger.hearUntilClosed()).isEmpty();
-            server.goodClientIsUnharmed();
+    void connectionWithoutAHandshakeTimesOut() throws IOException, InterruptedException {
+        try (LoopbackServer server = new LoopbackServer(shortTimeouts());
+                RawPeer rawPeer = RawPeer.connect(server.port())) {
+            assertThat(rawPeer.receiveUntilClosed()).isEmpty();
+            server.assertHealthyClientIsServed();
         }
     }
 
     @Test
-    void whoSaysHalfAGreetingIsClosedWhenTheTimeIsUp() throws IOException, InterruptedException {
-        byte[] greeting = Handshake.encode(Hello.client(ClusterId.UNKNOWN));
-        List<RawPeer> strangers = new ArrayList<>();
-        try (LoopbackServer server = new LoopbackServer(impatient())) {
-            for (int length : new int[] {1, 4, 7, 8, 10, 12, 20, greeting.length - 1}) {
-                RawPeer stranger = RawPeer.connect(server.port());
-                strangers.add(stranger);
-                stranger.say(Arrays.copyOf(greeting, length));
+    void partialHandshakeTimesOut() throws IOException, InterruptedException {
+        byte[] handshake = Handshake.encode(Hello.client(ClusterId.UNKNOWN));
+        List<RawPeer> rawPeers = new ArrayList<>();
+        try (LoopbackServer server = new LoopbackServer(shortTimeouts())) {
+            for (int length : new int[] {1, 4, 7, 8, 10, 12, 20, handshake.length - 1}) {
+                RawPeer rawPeer = RawPeer.connect(server.port());
+                rawPeers.add(rawPeer);
+                rawPeer.send(Arrays.copyOf(handshake, length));
             }
-            for (RawPeer stranger : strangers) {
-                assertThat(stranger.hearUntilClosed()).isEmpty();
-                stranger.close();
+            for (RawPeer rawPeer : rawPeers) {
+                assertThat(rawPeer.receiveUntilClosed()).isEmpty();
+                rawPeer.close();
             }
-            server.goodClientIsUnharmed();
+            server.assertHealthyClientIsServed();
             assertThat(server.unexpectedlyAccepted()).isZero();
         }
     }
 
     @Test
-    void whoSaysItsGreetingByteByByteGetsNoMoreTimeThanOthers() throws IOException, InterruptedException {
-        ByteBuffer greeting = ByteBuffer.allocate(4_000).put(Handshake.magic()).putInt(3_900);
-        try (LoopbackServer server = new LoopbackServer(impatient());
-                RawPeer stranger = RawPeer.connect(server.port())) {
-            stranger.dripUntilClosed(greeting.array());
-            server.goodClientIsUnharmed();
+    void sendingTheHandshakeByteByByteDoesNotExtendItsTimeout() throws IOException, InterruptedException {
+        ByteBuffer handshake = ByteBuffer.allocate(4_000).put(Handshake.magic()).putInt(3_900);
+        try (LoopbackServer server = new LoopbackServer(shortTimeouts());
+                RawPeer rawPeer = RawPeer.connect(server.port())) {
+            rawPeer.sendSlowlyUntilClosed(handshake.array());
+            server.assertHealthyClientIsServed();
         }
     }
 
     @Test
-    void whoReadsNothingIsClosedAndWhatWaitsForItIsBounded() throws IOException, InterruptedException {
+    void peerThatNeverReadsTimesOutAndItsQueueStaysBounded() throws IOException, InterruptedException {
         long queueBytes = 1 << 20;
-        try (LoopbackServer server = new LoopbackServer(impatient().sendQueueBytes(queueBytes));
-                RawPeer stranger = RawPeer.greeted(server.port())) {
+        try (LoopbackServer server = new LoopbackServer(shortTimeouts().sendQueueBytes(queueBytes));
+                RawPeer rawPeer = RawPeer.afterHandshake(server.port())) {
             RecordingAcceptor.Accepted accepted = server.accepted();
             Packet packet = new Packet.Append(1, 1, 1, false, 0, List.of(new byte[100_000]));
             CloseReason reason = null;
@@ -235,9 +235,9 @@ final class BadInputTest {
                 }
                 wasFull |= accepted.connection().queuedBytes() > queueBytes - 200_000;
                 try {
-                    stranger.sayKeepalive(); // so that it is not for its silence
+                    rawPeer.sendKeepalive(); // prevents the read timeout
                 } catch (IOException closed) {
-                    // the handler hears in a moment
+                    // the handler is about to be notified
                 }
                 // At an idle peer's pace: keepalives in quick succession would report progress.
                 Event event = accepted.handler().events().poll(100, TimeUnit.MILLISECONDS);
@@ -247,38 +247,38 @@ final class BadInputTest {
             assertThat(reason.detail()).contains(" read nothing for 1500 ms");
             assertThat(wasFull).isTrue();
             assertThat(accepted.connection().queuedBytes()).isZero();
-            server.goodClientIsUnharmed();
+            server.assertHealthyClientIsServed();
         }
     }
 
     @Test
-    void manyThatSayNothingKeepNobodyOutAndAreBounded() throws IOException, InterruptedException {
-        int maxGreeting = 8;
-        List<RawPeer> strangers = new ArrayList<>();
-        try (LoopbackServer server = new LoopbackServer(patient().maxGreeting(maxGreeting))) {
+    void pendingHandshakesAreBoundedAndDoNotBlockNewClients() throws IOException, InterruptedException {
+        int maxHandshakes = 8;
+        List<RawPeer> rawPeers = new ArrayList<>();
+        try (LoopbackServer server = new LoopbackServer(longTimeouts().maxGreeting(maxHandshakes))) {
             for (int i = 0; i < 500; i++) {
-                strangers.add(RawPeer.connect(server.port()));
-                if (i >= maxGreeting) { // the oldest gave way, which shows that the newest has been accepted
-                    assertThat(strangers.get(i - maxGreeting).hearUntilClosed()).isEmpty();
+                rawPeers.add(RawPeer.connect(server.port()));
+                if (i >= maxHandshakes) { // the eviction of the oldest shows that the newest was accepted
+                    assertThat(rawPeers.get(i - maxHandshakes).receiveUntilClosed()).isEmpty();
                 }
             }
-            RecordingHandler hears = new RecordingHandler();
-            server.connect(hears);
-            Await.next(hears, Event.Opened.class);
+            RecordingHandler handler = new RecordingHandler();
+            server.connect(handler);
+            Await.next(handler, Event.Opened.class);
             server.accepted();
-            server.goodClientIsUnharmed();
-            // One that accepts, one for deadlines, and the selectors.
-            assertThat(server.threads().mostRunning()).isEqualTo(2 + ClientSelectors.THREADS);
+            server.assertHealthyClientIsServed();
+            // The acceptor thread, the timer thread and the selectors.
+            assertThat(server.threads().peakRunning()).isEqualTo(2 + ClientSelectors.THREADS);
         } finally {
-            for (RawPeer stranger : strangers) {
-                stranger.close();
+            for (RawPeer rawPeer : rawPeers) {
+                rawPeer.close();
             }
         }
     }
 
     @Test
-    void moreConnectionsThanAllowedAreRefusedAndTold() throws IOException, InterruptedException {
-        try (LoopbackServer server = new LoopbackServer(patient().maxConnections(2))) {
+    void connectionBeyondTheLimitIsRejectedAsBusy() throws IOException, InterruptedException {
+        try (LoopbackServer server = new LoopbackServer(longTimeouts().maxConnections(2))) {
             RecordingHandler second = new RecordingHandler();
             Connection connection = server.connect(second);
             Await.next(second, Event.Opened.class);
@@ -298,20 +298,20 @@ final class BadInputTest {
             RecordingHandler fourth = new RecordingHandler();
             server.connect(fourth);
             Await.next(fourth, Event.Opened.class);
-            server.goodClientIsUnharmed();
+            server.assertHealthyClientIsServed();
         }
     }
 
     @Test
-    void levelsThatDoNotMeetAreRefused() throws IOException, InterruptedException {
-        try (LoopbackServer server = new LoopbackServer(patient());
+    void disjointProtocolLevelsAreRejected() throws IOException, InterruptedException {
+        try (LoopbackServer server = new LoopbackServer(longTimeouts());
                 RawPeer peer = RawPeer.connect(server.port())) {
-            peer.say(Handshake.encode(new Hello(4, 9, ClusterId.UNKNOWN, null, null, 0, 0, 0)));
-            assertThat(new String(peer.hearUntilClosed(), StandardCharsets.UTF_8))
+            peer.send(Handshake.encode(new Hello(4, 9, ClusterId.UNKNOWN, null, null, 0, 0, 0)));
+            assertThat(new String(peer.receiveUntilClosed(), StandardCharsets.UTF_8))
                     .endsWith(
                             "The member supports protocol levels 1 to 3, but the connecting side supports levels 4 to "
                                     + "9: upgrade the older one.");
-            server.goodClientIsUnharmed();
+            server.assertHealthyClientIsServed();
         }
     }
 }

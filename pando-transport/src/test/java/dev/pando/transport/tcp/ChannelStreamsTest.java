@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A channel that does not block, read and written by those who wait and by those who don't. */
+/** Tests blocking and non-blocking I/O over a non-blocking channel. */
 @Timeout(30)
 final class ChannelStreamsTest {
     private SocketChannel near;
@@ -42,7 +42,7 @@ final class ChannelStreamsTest {
 
     @Test
     void aReaderWaitsForBytesAndForTheEnd() throws IOException {
-        CompletableFuture<byte[]> heard = CompletableFuture.supplyAsync(() -> {
+        CompletableFuture<byte[]> received = CompletableFuture.supplyAsync(() -> {
             try {
                 return streams.input().readAllBytes();
             } catch (IOException e) {
@@ -52,7 +52,7 @@ final class ChannelStreamsTest {
         byte[] sent = random(3_000_000);
         far.socket().getOutputStream().write(sent);
         far.shutdownOutput();
-        assertThat(heard.join()).isEqualTo(sent);
+        assertThat(received.join()).isEqualTo(sent);
     }
 
     @Test
@@ -66,7 +66,7 @@ final class ChannelStreamsTest {
             }
         });
         reader.start();
-        while (reader.getState() != Thread.State.RUNNABLE) { // it is in the system, or on its way there
+        while (reader.getState() != Thread.State.RUNNABLE) { // in the system call, or about to enter it
             Thread.onSpinWait();
         }
         near.close();
@@ -77,7 +77,7 @@ final class ChannelStreamsTest {
     }
 
     @Test
-    void whatIsClosedCantBeReadOrWritten() throws IOException {
+    void readsAndWritesFailAfterClose() throws IOException {
         near.close();
         streams.close();
         assertThatThrownBy(() -> streams.input().read()).isInstanceOf(IOException.class);
@@ -86,7 +86,7 @@ final class ChannelStreamsTest {
     }
 
     @Test
-    void whoDoesNotWaitWritesWhatTheNetworkTakesAndWhoWaitsTheRest() throws IOException {
+    void nonBlockingWriteFillsTheSocketAndBlockingWriteSendsTheRest() throws IOException {
         byte[] sent = random(32 << 20);
         int now = 0;
         for (int count = -1; count != 0; now += count) {
@@ -107,7 +107,7 @@ final class ChannelStreamsTest {
     }
 
     @Test
-    void anInterruptIsNoReasonToStopReading() throws IOException {
+    void interruptNeitherFailsAReadNorClosesTheChannel() throws IOException {
         far.socket().getOutputStream().write(7);
         Thread.currentThread().interrupt();
         assertThat(streams.input().read()).isEqualTo(7);

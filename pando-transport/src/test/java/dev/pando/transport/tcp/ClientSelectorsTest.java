@@ -96,15 +96,15 @@ final class ClientSelectorsTest {
     /** Checks that a new client is served, once for each selector thread. */
     private void assertOthersAreServed(int port) throws Exception {
         for (int i = 0; i < ClientSelectors.THREADS; i++) {
-            RawPeer other = closing(RawPeer.greeted(port));
+            RawPeer other = closing(RawPeer.afterHandshake(port));
             RecordingAcceptor.Accepted accepted = Await.next(acceptor.accepted());
-            other.say(new Packet.Leave(i));
+            other.send(new Packet.Leave(i));
             assertThat(Await.next(accepted.handler().events()))
                     .isEqualTo(new Event.Received(accepted.connection(), 0, new Packet.Leave(i)));
             accepted.connection().send(0, new Packet.Left(i));
             Packet reply = null;
             while (reply == null) {
-                reply = other.hear().packet();
+                reply = other.receive().packet();
             }
             assertThat(reply).isEqualTo(new Packet.Left(i));
         }
@@ -116,7 +116,7 @@ final class ClientSelectorsTest {
         int port = listen(options(false), acceptor).port();
         long before = DescriptorUsage.measure().open();
         for (int i = 0; i < 300; i++) {
-            closing(RawPeer.greeted(port));
+            closing(RawPeer.afterHandshake(port));
             Await.next(acceptor.accepted());
         }
         // Both ends are in this process, in which other code may open a few files.
@@ -126,23 +126,23 @@ final class ClientSelectorsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aStormOfClientsAndAMemberAmongThemAllGetIn(boolean usesTls) throws Exception {
+    void burstOfClientsAndAMemberAreAllAccepted(boolean usesTls) throws Exception {
         int port = listen(options(usesTls), acceptor).port();
         TcpTransport crowd = closing(new TcpTransport(options(usesTls).build()));
-        RecordingHandler hears = new RecordingHandler();
+        RecordingHandler clientHandler = new RecordingHandler();
         for (int i = 0; i < 150; i++) {
-            crowd.connect(":" + port, i == 100 ? MEMBER : CLIENT, hears);
+            crowd.connect(":" + port, i == 100 ? MEMBER : CLIENT, clientHandler);
         }
         for (int i = 0; i < 150; i++) {
-            assertThat(Await.next(hears.events())).isInstanceOf(Event.Opened.class);
+            assertThat(Await.next(clientHandler.events())).isInstanceOf(Event.Opened.class);
         }
     }
 
     @Test
-    void aClientThatDoesNotReadHoldsUpNobodyAndLosesNothing() throws Exception {
+    void clientThatDoesNotReadBlocksNoOtherAndLosesNothing() throws Exception {
         int port = listen(options(false).closeTimeout(Duration.ofSeconds(20)), acceptor)
                 .port();
-        RawPeer slow = closing(RawPeer.greeted(port));
+        RawPeer slow = closing(RawPeer.afterHandshake(port));
         Connection toSlow = Await.next(acceptor.accepted()).connection();
         Packet packet = append(100_000);
         for (int i = 0; i < 300; i++) {
@@ -154,7 +154,7 @@ final class ClientSelectorsTest {
 
         toSlow.close();
         for (int i = 0; i < 300; ) {
-            FrameCodec.Frame frame = slow.hear();
+            FrameCodec.Frame frame = slow.receive();
             if (frame.packet() != null) {
                 assertThat(Arrays.equals(
                                 FrameCodec.encode(frame.group(), frame.packet()), FrameCodec.encode(i++, packet)))
@@ -170,9 +170,9 @@ final class ClientSelectorsTest {
         SendMemory memory = listener.clients().sendMemory();
         long others = memory.limitBytes() - (40 << 20);
         memory.add(others); // as if other clients held it
-        RawPeer worst = closing(RawPeer.greeted(listener.port()));
+        RawPeer worst = closing(RawPeer.afterHandshake(listener.port()));
         RecordingAcceptor.Accepted toWorst = Await.next(acceptor.accepted());
-        RawPeer next = closing(RawPeer.greeted(listener.port()));
+        RawPeer next = closing(RawPeer.afterHandshake(listener.port()));
         RecordingAcceptor.Accepted toNext = Await.next(acceptor.accepted());
         Packet large = new Packet.Append(1, 1, 1, false, 0, List.of(new byte[1 << 20]));
         for (int i = 0; i < 36; i++) {
@@ -189,7 +189,7 @@ final class ClientSelectorsTest {
         worst.close();
         toNext.connection().flush();
         for (int i = 0; i < 5; ) {
-            FrameCodec.Frame frame = next.hear();
+            FrameCodec.Frame frame = next.receive();
             if (frame.packet() != null) {
                 assertThat(frame.group()).isEqualTo(i++);
             }
@@ -234,7 +234,7 @@ final class ClientSelectorsTest {
                     }
                 })
                 .port();
-        closing(RawPeer.greeted(port)).say(new Packet.Leave(7));
+        closing(RawPeer.afterHandshake(port)).send(new Packet.Leave(7));
         Runnable resume = Await.next(resumes);
         assertOthersAreServed(port);
         assertThat(paused.events()).isEmpty();
@@ -256,9 +256,9 @@ final class ClientSelectorsTest {
         List<RecordingHandler> atServer = new ArrayList<>();
         List<Connection> connections = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
-            RecordingHandler hears = new RecordingHandler();
-            connections.add(clients.connect(":" + listener.port(), CLIENT, hears));
-            Await.next(hears, Event.Opened.class);
+            RecordingHandler clientHandler = new RecordingHandler();
+            connections.add(clients.connect(":" + listener.port(), CLIENT, clientHandler));
+            Await.next(clientHandler, Event.Opened.class);
             atServer.add(Await.next(acceptor.accepted()).handler());
         }
         for (int round = 0; round < 3; round++) {
@@ -285,7 +285,7 @@ final class ClientSelectorsTest {
         Runnable another = () -> {};
         assertThat(memory.tryExceed(another)).isTrue();
         byte[] frame = FrameCodec.encode(0, append(20_000));
-        closing(RawPeer.greeted(listener.port())).say(frame);
+        closing(RawPeer.afterHandshake(listener.port())).send(frame);
         RecordingHandler waiting = Await.next(acceptor.accepted()).handler();
 
         while (!memory.isAwaited(another)) {

@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What is queued is written, and counted off as it is. */
+/** Checks that queued packets are written in order and release their queue capacity. */
 final class ConnectionWriterTest {
     private final SendQueue queue = new SendQueue(1 << 20);
     private final ByteArrayOutputStream written = new ByteArrayOutputStream();
@@ -22,7 +22,7 @@ final class ConnectionWriterTest {
     }
 
     @Test
-    void allThatIsQueuedIsWrittenInOrderAndThenItEnds() throws IOException {
+    void writerDrainsAFinishedQueueInOrderAndReturns() throws IOException {
         offer(new Packet.Leave(1));
         offer(new Packet.Leave(2));
         queue.finish();
@@ -44,16 +44,16 @@ final class ConnectionWriterTest {
                 .hasMessageContaining("was modified while it was queued");
     }
 
-    /** Takes so much without waiting. */
-    private static final class Narrow extends NonBlockingOutput {
+    /** Accepts a limited number of bytes without blocking. */
+    private static final class LimitedOutput extends NonBlockingOutput {
         private final ByteArrayOutputStream now = new ByteArrayOutputStream();
         private final ByteArrayOutputStream later = new ByteArrayOutputStream();
-        private int room;
+        private int capacity;
 
         @Override
         int writeNow(byte[] bytes, int offset, int length) {
-            int count = Math.min(room, length);
-            room -= count;
+            int count = Math.min(capacity, length);
+            capacity -= count;
             now.write(bytes, offset, count);
             return count;
         }
@@ -73,46 +73,46 @@ final class ConnectionWriterTest {
     }
 
     @Test
-    void whatIsLittleIsWrittenByWhoeverFlushes() throws IOException {
-        Narrow narrow = new Narrow();
-        narrow.room = 1_000;
-        ConnectionWriter writer = new ConnectionWriter(queue, narrow);
+    void smallBatchIsWrittenByTheFlushingThread() throws IOException {
+        LimitedOutput output = new LimitedOutput();
+        output.capacity = 1_000;
+        ConnectionWriter writer = new ConnectionWriter(queue, output);
         offer(new Packet.Leave(1));
         offer(new Packet.Leave(2));
         writer.flush();
-        assertThat(narrow.now.toByteArray()).isEqualTo(frames(1, 2));
+        assertThat(output.now.toByteArray()).isEqualTo(frames(1, 2));
         assertThat(queue.queuedBytes()).isZero();
     }
 
     @Test
-    void whatTheNetworkDoesNotTakeAtOnceTheWriterWritesFirst() throws IOException {
-        Narrow narrow = new Narrow();
-        narrow.room = 30;
-        ConnectionWriter writer = new ConnectionWriter(queue, narrow);
+    void writerSendsTheRestOfAPartialWriteBeforeLaterPackets() throws IOException {
+        LimitedOutput output = new LimitedOutput();
+        output.capacity = 30;
+        ConnectionWriter writer = new ConnectionWriter(queue, output);
         offer(new Packet.Leave(1));
         offer(new Packet.Leave(2));
         writer.flush();
-        narrow.room = 1_000;
+        output.capacity = 1_000;
         offer(new Packet.Leave(3));
-        writer.flush(); // leaves it to the writer, since it would overtake what is left
+        writer.flush(); // defers to the writer thread, so as not to overtake the unwritten bytes
         queue.finish();
         writer.run();
         byte[] all = frames(1, 2, 3);
-        assertThat(narrow.now.toByteArray()).isEqualTo(Arrays.copyOf(all, 30));
-        assertThat(narrow.later.toByteArray()).isEqualTo(Arrays.copyOfRange(all, 30, all.length));
+        assertThat(output.now.toByteArray()).isEqualTo(Arrays.copyOf(all, 30));
+        assertThat(output.later.toByteArray()).isEqualTo(Arrays.copyOfRange(all, 30, all.length));
     }
 
     @Test
-    void whatIsMuchIsLeftToTheWriter() throws IOException {
-        Narrow narrow = new Narrow();
-        narrow.room = 1 << 20;
-        ConnectionWriter writer = new ConnectionWriter(queue, narrow);
-        Packet much = new Packet.Append(1, 1, 1, false, 0, List.of(new byte[140_000]));
-        offer(much);
+    void largePacketIsLeftToTheWriterThread() throws IOException {
+        LimitedOutput output = new LimitedOutput();
+        output.capacity = 1 << 20;
+        ConnectionWriter writer = new ConnectionWriter(queue, output);
+        Packet large = new Packet.Append(1, 1, 1, false, 0, List.of(new byte[140_000]));
+        offer(large);
         writer.flush();
-        assertThat(narrow.now.size()).isZero();
+        assertThat(output.now.size()).isZero();
         queue.finish();
         writer.run();
-        assertThat(narrow.later.toByteArray()).isEqualTo(FrameCodec.encode(3, much));
+        assertThat(output.later.toByteArray()).isEqualTo(FrameCodec.encode(3, large));
     }
 }

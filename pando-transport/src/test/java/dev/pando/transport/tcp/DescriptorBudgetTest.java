@@ -70,7 +70,7 @@ final class DescriptorBudgetTest {
 
     @Test
     void aClientBeyondTheBudgetIsRefusedButAMemberIsNot() throws Exception {
-        usage = new DescriptorUsage(1_024, 767); // room for two clients
+        usage = new DescriptorUsage(1_024, 767); // capacity for two clients
         DescriptorBudget.Share measuring = budget.share(0);
         assertThat(measuring.tryAcquire()).isTrue();
         measuring.release();
@@ -88,9 +88,9 @@ final class DescriptorBudgetTest {
             for (int i = 0; i < 2 * HandshakeSlots.RESERVED; i++) { // these must give their descriptors up
                 peers.add(RawPeer.connect(port));
             }
-            RawPeer first = RawPeer.greeted(port);
+            RawPeer first = RawPeer.afterHandshake(port);
             RecordingHandler firstAtServer = Await.next(acceptor.accepted()).handler();
-            peers.add(RawPeer.greeted(port));
+            peers.add(RawPeer.afterHandshake(port));
             Await.next(acceptor.accepted());
 
             RecordingHandler refused = new RecordingHandler();

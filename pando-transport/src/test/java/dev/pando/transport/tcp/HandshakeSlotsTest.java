@@ -9,22 +9,22 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Who gives way when too many have not greeted. */
+/** Tests which connection is evicted when too many handshakes are pending. */
 final class HandshakeSlotsTest {
     private final MemberHosts members = new MemberHosts();
     private final HandshakeSlots slots = new HandshakeSlots(3, new DescriptorBudget(() -> null, () -> 0), members);
     private final List<String> events = new ArrayList<>();
 
-    /** Leaves as soon as it is asked to. */
-    private final class Polite implements HandshakeSlots.Pending {
+    /** Releases its slot as soon as it is evicted. */
+    private final class FakeConnection implements HandshakeSlots.Pending {
         private final String name;
         private final int host;
 
-        Polite(String name) {
+        FakeConnection(String name) {
             this(name, 1);
         }
 
-        Polite(String name, int host) {
+        FakeConnection(String name, int host) {
             this.name = name;
             this.host = host;
         }
@@ -51,29 +51,29 @@ final class HandshakeSlotsTest {
     }
 
     @Test
-    void theOldestGivesWay() {
+    void oldestConnectionIsEvicted() {
         for (String name : List.of("a", "b", "c", "d", "e")) {
-            slots.enter(new Polite(name));
+            slots.enter(new FakeConnection(name));
         }
         assertThat(events).containsExactly("a gives way", "b gives way");
     }
 
     @Test
-    void whoHasSpokenGivesWayAfterThoseWhoHaveNot() {
-        Polite a = new Polite("a");
+    void connectionsThatSentNothingAreEvictedFirst() {
+        FakeConnection a = new FakeConnection("a");
         slots.enter(a);
         slots.onFirstBytes(a);
         for (String name : List.of("b", "c", "d", "e")) {
-            slots.enter(new Polite(name));
+            slots.enter(new FakeConnection(name));
         }
         assertThat(events).containsExactly("b gives way", "c gives way");
     }
 
     @Test
-    void whoComesFromWhereMostComeFromGivesWay() {
-        slots.enter(new Polite("member", 2));
+    void addressWithTheMostConnectionsIsEvictedFirst() {
+        slots.enter(new FakeConnection("member", 2));
         for (String name : List.of("a", "b", "c", "d", "e")) {
-            Polite crowd = new Polite(name, 1);
+            FakeConnection crowd = new FakeConnection(name, 1);
             slots.enter(crowd);
             slots.onFirstBytes(crowd);
         }
@@ -82,18 +82,18 @@ final class HandshakeSlotsTest {
 
     @Test
     void aMembersAddressOutlastsClientsFromManyAddresses() {
-        Polite member = new Polite("member", 1);
+        FakeConnection member = new FakeConnection("member", 1);
         members.add(member.from());
         slots.enter(member);
         for (int host = 2; host <= 5; host++) {
-            slots.enter(new Polite("client " + host, host));
+            slots.enter(new FakeConnection("client " + host, host));
         }
         assertThat(events).containsExactly("client 2 gives way", "client 3 gives way");
     }
 
     @Test
     void underOverloadTlsStartsWithMembersAndThenWithTheNewest() {
-        List<Polite> all = List.of(new Polite("member", 1), new Polite("old", 2), new Polite("new", 2));
+        List<FakeConnection> all = List.of(new FakeConnection("member", 1), new FakeConnection("old", 2), new FakeConnection("new", 2));
         members.add(all.get(0).from());
         all.forEach(slots::enter);
         all.forEach(slots::enqueue);
@@ -104,28 +104,28 @@ final class HandshakeSlotsTest {
     @Test
     void withoutOverloadTlsStartsWithTheOldest() {
         HandshakeSlots many = new HandshakeSlots(100, new DescriptorBudget(() -> null, () -> 0), members);
-        List<Polite> all = List.of(new Polite("a"), new Polite("b"), new Polite("c"));
+        List<FakeConnection> all = List.of(new FakeConnection("a"), new FakeConnection("b"), new FakeConnection("c"));
         all.forEach(many::enter);
         all.forEach(many::enqueue);
         assertThat(Stream.generate(many::nextQueued).limit(3).toList()).isEqualTo(all);
     }
 
     @Test
-    void nobodyGivesWayWhereOneHasLeft() {
-        Polite a = new Polite("a");
+    void freedSlotIsReusedWithoutEviction() {
+        FakeConnection a = new FakeConnection("a");
         slots.enter(a);
-        slots.enter(new Polite("b"));
-        slots.enter(new Polite("c"));
+        slots.enter(new FakeConnection("b"));
+        slots.enter(new FakeConnection("c"));
         slots.leave(a);
         slots.leave(a);
-        slots.enter(new Polite("d"));
+        slots.enter(new FakeConnection("d"));
         assertThat(events).isEmpty();
     }
 
     @Test
-    void allAreDismissedInTheEnd() {
-        slots.enter(new Polite("a"));
-        slots.enter(new Polite("b"));
+    void clearDismissesEveryPendingConnection() {
+        slots.enter(new FakeConnection("a"));
+        slots.enter(new FakeConnection("b"));
         slots.clear();
         assertThat(events).containsExactly("a is dismissed", "b is dismissed");
     }

@@ -14,7 +14,7 @@ import dev.pando.transport.testing.RecordingHandler;
 import dev.pando.transport.testing.RecordingHandler.Event;
 import java.io.IOException;
 
-/** A member that listens on loopback, and one good client of it, so that a test can see whether that is harmed. */
+/** A server on loopback with one healthy client, which shows whether other connections disturb the server. */
 final class LoopbackServer implements AutoCloseable {
     static final Verdict.Welcome WELCOME =
             new Verdict.Welcome(Hello.LEVEL, new ClusterId(7, 8), new MemberId(1, 2), 1 << 20, 3, 4);
@@ -25,20 +25,20 @@ final class LoopbackServer implements AutoCloseable {
     private final Transport.Listening listening;
 
     private final TcpTransport clients;
-    private final RecordingHandler goodClientHears = new RecordingHandler();
-    private final Connection goodClient;
-    private final RecordingAcceptor.Accepted goodClientAccepted;
+    private final RecordingHandler healthyClientHandler = new RecordingHandler();
+    private final Connection healthyClient;
+    private final RecordingAcceptor.Accepted healthyClientAccepted;
     private long nextRequest;
 
-    /** @param options of the member, and of its clients, except for the threads */
+    /** @param options used by the server and its clients; the server gets its own thread factory */
     LoopbackServer(TcpOptions.Builder options) throws IOException, InterruptedException {
         clients = new TcpTransport(options.build());
         transport = new TcpTransport(
                 options.build().toBuilder().threadFactory(threads).build());
         listening = transport.listen(":0", acceptor);
-        goodClient = connect(goodClientHears);
-        Await.next(goodClientHears, Event.Opened.class);
-        goodClientAccepted = accepted();
+        healthyClient = connect(healthyClientHandler);
+        Await.next(healthyClientHandler, Event.Opened.class);
+        healthyClientAccepted = accepted();
     }
 
     int port() {
@@ -54,7 +54,7 @@ final class LoopbackServer implements AutoCloseable {
         return Await.next(acceptor.accepted());
     }
 
-    /** How many were accepted and not asked for. */
+    /** Returns the number of accepted connections that the test has not taken with {@link #accepted()}. */
     int unexpectedlyAccepted() {
         return acceptor.accepted().size();
     }
@@ -63,15 +63,15 @@ final class LoopbackServer implements AutoCloseable {
         return clients.connect("127.0.0.1:" + port(), Hello.client(ClusterId.UNKNOWN), handler);
     }
 
-    /** The good client asks and is answered, on the connection it has had since the beginning. */
-    void goodClientIsUnharmed() throws InterruptedException {
+    /** Exchanges a request and a response on the healthy client's original connection. */
+    void assertHealthyClientIsServed() throws InterruptedException {
         Packet request = new Packet.ReadIndex(nextRequest++, false, false);
         Packet reply = new Packet.ReadIndexReply(nextRequest, 5);
-        assertThat(goodClient.send(0, request)).isTrue();
-        assertThat(Await.next(goodClientAccepted.handler().events()))
-                .isEqualTo(new Event.Received(goodClientAccepted.connection(), 0, request));
-        assertThat(goodClientAccepted.connection().send(0, reply)).isTrue();
-        assertThat(Await.next(goodClientHears.events())).isEqualTo(new Event.Received(goodClient, 0, reply));
+        assertThat(healthyClient.send(0, request)).isTrue();
+        assertThat(Await.next(healthyClientAccepted.handler().events()))
+                .isEqualTo(new Event.Received(healthyClientAccepted.connection(), 0, request));
+        assertThat(healthyClientAccepted.connection().send(0, reply)).isTrue();
+        assertThat(Await.next(healthyClientHandler.events())).isEqualTo(new Event.Received(healthyClient, 0, reply));
     }
 
     @Override

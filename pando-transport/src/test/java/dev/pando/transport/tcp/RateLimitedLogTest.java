@@ -13,29 +13,29 @@ final class RateLimitedLogTest {
     private final RateLimitedLog log = new RateLimitedLog();
 
     @Test
-    void whatGoesOnForADayIsSaidEverMoreSeldom() {
-        List<Long> said = new ArrayList<>();
+    void logIntervalDoublesUpToOneHour() {
+        List<Long> logged = new ArrayList<>();
         for (long second = 1; second <= 86_400; second++) {
             if (log.isDue(Topic.REJECTED, second * SECOND)) {
-                said.add(second);
+                logged.add(second);
             }
         }
-        assertThat(said).startsWith(1L, 11L, 31L, 71L, 151L, 311L, 631L, 1_271L, 2_551L, 5_111L, 8_711L, 12_311L);
-        assertThat(said).hasSize(32);
+        assertThat(logged).startsWith(1L, 11L, 31L, 71L, 151L, 311L, 631L, 1_271L, 2_551L, 5_111L, 8_711L, 12_311L);
+        assertThat(logged).hasSize(32);
     }
 
     @Test
-    void afterSomePeaceItIsNewsAgain() {
+    void logIntervalResetsAfterAQuietPeriod() {
         assertThat(log.isDue(Topic.REJECTED, SECOND)).isTrue();
         assertThat(log.isDue(Topic.REJECTED, 2 * SECOND)).isFalse();
         assertThat(log.isDue(Topic.FOREIGN_PROTOCOL, 2 * SECOND)).isTrue();
         assertThat(log.isDue(Topic.REJECTED, 12 * SECOND)).isTrue();
         assertThat(log.isDue(Topic.REJECTED, 22 * SECOND))
-                .as("the pause is 20 s now")
+                .as("the interval has grown to 20 s")
                 .isFalse();
         assertThat(log.isDue(Topic.REJECTED, 100 * SECOND)).isTrue();
         assertThat(log.isDue(Topic.REJECTED, 110 * SECOND))
-                .as("and 10 s once more")
+                .as("the interval is 10 s again")
                 .isTrue();
     }
 }

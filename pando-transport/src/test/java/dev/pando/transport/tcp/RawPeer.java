@@ -19,9 +19,9 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Somebody with a bare socket, who says whatever the test wants. */
+/** A peer on a plain socket, which sends arbitrary bytes. */
 final class RawPeer implements AutoCloseable {
-    private static final int LIMIT_MS = 20_000;
+    private static final int TIMEOUT_MS = 20_000;
 
     private final Socket socket;
     private final FrameInput in;
@@ -30,18 +30,18 @@ final class RawPeer implements AutoCloseable {
         this.socket = socket;
         this.in = new FrameInput(socket.getInputStream(), 4_096);
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(LIMIT_MS);
+        socket.setSoTimeout(TIMEOUT_MS);
     }
 
-    /** Connects and says nothing. */
+    /** Connects without sending anything. */
     static RawPeer connect(int port) throws IOException {
         return new RawPeer(new Socket(InetAddress.getLoopbackAddress(), port));
     }
 
-    /** Connects and greets as a client. */
-    static RawPeer greeted(int port) throws IOException {
+    /** Connects and completes a client's handshake. */
+    static RawPeer afterHandshake(int port) throws IOException {
         RawPeer peer = connect(port);
-        peer.say(Handshake.encode(Hello.client(ClusterId.UNKNOWN)));
+        peer.send(Handshake.encode(Hello.client(ClusterId.UNKNOWN)));
         peer.in.bytes(Handshake.magic().length);
         try {
             peer.in.frame(FrameBound.HANDSHAKE_BYTES);
@@ -51,20 +51,20 @@ final class RawPeer implements AutoCloseable {
         return peer;
     }
 
-    void say(byte[] bytes) throws IOException {
+    void send(byte[] bytes) throws IOException {
         socket.getOutputStream().write(bytes);
     }
 
-    void say(String text) throws IOException {
-        say(text.getBytes(StandardCharsets.US_ASCII));
+    void send(String text) throws IOException {
+        send(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    void say(Packet packet) throws IOException {
-        say(FrameCodec.encode(0, packet));
+    void send(Packet packet) throws IOException {
+        send(FrameCodec.encode(0, packet));
     }
 
-    void sayKeepalive() throws IOException {
-        say(keepalive());
+    void sendKeepalive() throws IOException {
+        send(keepalive());
     }
 
     static byte[] keepalive() throws IOException {
@@ -75,35 +75,35 @@ final class RawPeer implements AutoCloseable {
         return bytes.toByteArray();
     }
 
-    /** The next frame; null if the other end closes instead. */
-    FrameCodec.@Nullable Frame hear() throws IOException, WireFormatException {
+    /** Returns the next frame, or null at the end of the stream. */
+    FrameCodec.@Nullable Frame receive() throws IOException, WireFormatException {
         byte[] frame = in.frame(FrameBound.open(64 << 20));
         return frame == null ? null : FrameCodec.decode(frame);
     }
 
-    /** All that the other end says until it closes. Fails if it does not. */
-    byte[] hearUntilClosed() throws IOException {
-        ByteArrayOutputStream heard = new ByteArrayOutputStream();
+    /** Returns all bytes received until the other end closes. Fails if the connection stays open. */
+    byte[] receiveUntilClosed() throws IOException {
+        ByteArrayOutputStream received = new ByteArrayOutputStream();
         try {
             InputStream stream = socket.getInputStream();
             int value;
             while ((value = stream.read()) >= 0) {
-                heard.write(value);
+                received.write(value);
             }
         } catch (SocketTimeoutException e) {
-            throw new AssertionError("It was not closed.", e);
+            throw new AssertionError("The connection was not closed.", e);
         } catch (SocketException reset) {
-            // Closed too: there was more to read when the other end closed.
+            // A reset counts as a close: the other end had unread data.
         }
-        return heard.toByteArray();
+        return received.toByteArray();
     }
 
-    /** Says one byte after the other, each a moment after the last, until the other end closes. */
-    void dripUntilClosed(byte[] bytes) throws IOException {
+    /** Sends one byte every 5 ms until the other end closes. */
+    void sendSlowlyUntilClosed(byte[] bytes) throws IOException {
         socket.setSoTimeout(5);
         try {
             for (byte value : bytes) {
-                say(new byte[] {value});
+                send(new byte[] {value});
                 if (isClosedWithinTheReadTimeout()) {
                     return;
                 }
@@ -111,7 +111,7 @@ final class RawPeer implements AutoCloseable {
         } catch (SocketException closed) {
             return;
         }
-        throw new AssertionError("It was not closed within " + bytes.length + " bytes.");
+        throw new AssertionError("The connection was not closed within " + bytes.length + " bytes.");
     }
 
     private boolean isClosedWithinTheReadTimeout() throws IOException {

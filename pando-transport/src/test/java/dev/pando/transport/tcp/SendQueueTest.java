@@ -8,7 +8,7 @@ import java.util.Queue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 
-/** What waits to be sent is bounded and keeps its order, and one at a time sends it. */
+/** Checks that the queue is bounded, keeps its order, and has one consumer at a time. */
 final class SendQueueTest {
     private static final Packet PACKET = new Packet.Leave(1);
 
@@ -21,7 +21,7 @@ final class SendQueueTest {
     }
 
     @Test
-    void itTakesNoMoreThanItsBound() {
+    void offerBeyondTheCapacityIsRejected() {
         assertThat(queue.offer(0, PACKET, 60)).isTrue();
         assertThat(queue.offer(0, PACKET, 41)).isFalse();
         assertThat(queue.offer(0, PACKET, 40)).isTrue();
@@ -30,13 +30,13 @@ final class SendQueueTest {
     }
 
     @Test
-    void anEmptyOneTakesASinglePacketOfAnySize() {
+    void emptyQueueAcceptsOnePacketOfAnySize() {
         assertThat(queue.offer(0, PACKET, 1_000)).isTrue();
         assertThat(queue.offer(0, PACKET, 1)).isFalse();
     }
 
     @Test
-    void whatWasTakenCountsUntilItIsSent() {
+    void takenPacketsUseCapacityUntilSent() {
         queue.offer(0, PACKET, 60);
         assertThat(take()).hasSize(1);
         assertThat(queue.queuedBytes()).isEqualTo(60);
@@ -68,7 +68,7 @@ final class SendQueueTest {
     }
 
     @Test
-    void afterFinishWhatIsQueuedCanBeTakenAndThenNothing() {
+    void finishRejectsNewPacketsButKeepsQueuedOnes() {
         queue.offer(0, PACKET, 1);
         queue.finish();
         assertThat(queue.offer(0, PACKET, 1)).isFalse();
@@ -81,7 +81,7 @@ final class SendQueueTest {
     }
 
     @Test
-    void afterAbortNothingIsLeftAndNothingCounts() {
+    void abortDiscardsAllPacketsAndRejectsNewOnes() {
         queue.offer(0, PACKET, 30);
         take().clear();
         queue.offer(0, PACKET, 40);
@@ -94,7 +94,7 @@ final class SendQueueTest {
     }
 
     @Test
-    void whatIsLittleIsTakenByWhoeverHasIt() {
+    void takeIfSmallTakesOnlyABatchWithinItsLimit() {
         queue.offer(1, PACKET, 30);
         queue.offer(2, PACKET, 30);
         assertThat(queue.takeIfSmall(59)).isNull();
@@ -102,7 +102,7 @@ final class SendQueueTest {
     }
 
     @Test
-    void nobodyTakesWhileAnotherIsNotThrough() {
+    void takeIfSmallFailsWhileAnotherBatchIsInFlight() {
         queue.offer(1, PACKET, 30);
         Queue<SendQueue.Item> first = take();
         queue.offer(2, PACKET, 30);
@@ -113,17 +113,17 @@ final class SendQueueTest {
     }
 
     @Test
-    void whatIsLeftIsTheWriters() {
+    void onlyTheWriterTakesAfterAPartialWrite() {
         queue.offer(1, PACKET, 30);
         take().clear();
         queue.done(true);
         queue.offer(2, PACKET, 30);
-        assertThat(queue.takeIfSmall(100)).isNull(); // it would overtake what is left
+        assertThat(queue.takeIfSmall(100)).isNull(); // would overtake the unwritten bytes
         assertThat(take()).extracting(SendQueue.Item::group).containsExactly(2L);
     }
 
     @Test
-    void whatIsLeftIsTakenThoughNothingElseIsQueued() {
+    void takeReturnsAfterAPartialWriteEvenIfTheQueueIsEmpty() {
         queue.offer(1, PACKET, 30);
         take().clear();
         queue.done(true);
@@ -134,7 +134,7 @@ final class SendQueueTest {
     }
 
     @Test
-    void whoeverIsThroughWakesTheWriterForWhatHasComeMeanwhile() throws InterruptedException {
+    void finishingABatchWakesTheWriterForLaterPackets() throws InterruptedException {
         LinkedBlockingQueue<Long> groups = new LinkedBlockingQueue<>();
         queue.offer(1, PACKET, 1);
         Queue<SendQueue.Item> first = take();
@@ -159,7 +159,7 @@ final class SendQueueTest {
     }
 
     @Test
-    void whoTakesWaitsForAPacketOrTheEnd() throws InterruptedException {
+    void takeBlocksUntilAPacketOrAnAbort() throws InterruptedException {
         LinkedBlockingQueue<Integer> sizes = new LinkedBlockingQueue<>();
         Thread taker = new Thread(() -> {
             Queue<SendQueue.Item> taken;

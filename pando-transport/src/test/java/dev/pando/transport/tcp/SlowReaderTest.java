@@ -23,7 +23,7 @@ final class SlowReaderTest {
     private static final Hello MEMBER = new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 1 << 20, 1_000, 8);
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
 
-    /** A peer that only reports progress stands for one behind a proxy, whose buffer hides the reads. */
+    /** A peer that only reports progress models one behind a proxy, whose buffer hides the reads. */
     @ParameterizedTest
     @CsvSource({"true, false", "false, false", "false, true"})
     void aPeerThatReadsSlowlyOrReportsProgressStaysConnected(boolean isMember, boolean onlyReports) throws Exception {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class TcpOptionsTest {
 
     @Test
-    void whatMakesNoSenseIsRefusedWithItsNameAndRange() {
+    void invalidOptionIsRejectedWithItsNameAndRange() {
         TcpOptions.Builder builder = TcpOptions.builder();
         assertThatThrownBy(() -> builder.maxEntryBytes(0)).hasMessage("maxEntryBytes must be 1 to 67108864, not 0.");
         assertThatThrownBy(() -> builder.maxEntryBytes((64 << 20) + 1)).isInstanceOf(IllegalArgumentException.class);
@@ -24,7 +24,7 @@ final class TcpOptionsTest {
     }
 
     @Test
-    void aPeerTimeoutThatKeepalivesCannotMeetIsRefused() {
+    void peerTimeoutBelowTwoKeepaliveIntervalsIsRejected() {
         TcpOptions.Builder builder = TcpOptions.builder().peerTimeout(Duration.ofSeconds(3));
         assertThatThrownBy(builder::build)
                 .isInstanceOf(IllegalArgumentException.class)

@@ -31,14 +31,14 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What is particular to TCP: addresses, time limits, threads, writes. */
+/** Tests behaviour that is specific to TCP: addresses, timeouts, threads and write batching. */
 final class TcpTransportTest {
     private static final Hello CLIENT = Hello.client(ClusterId.UNKNOWN);
 
     private final TrackingThreads threads = new TrackingThreads();
     private final List<TcpTransport> transports = new ArrayList<>();
     private final RecordingAcceptor acceptor = new RecordingAcceptor(LoopbackServer.WELCOME);
-    private final RecordingHandler hears = new RecordingHandler();
+    private final RecordingHandler clientHandler = new RecordingHandler();
 
     private TcpTransport transport(TcpOptions.Builder options, Sockets sockets) {
         TcpTransport transport = new TcpTransport(options.threadFactory(threads).build(), sockets);
@@ -50,7 +50,7 @@ final class TcpTransportTest {
         return transport(TcpOptions.builder(), new Sockets());
     }
 
-    private static TcpOptions.Builder impatient() {
+    private static TcpOptions.Builder shortTimeouts() {
         return TcpOptions.builder()
                 .greetingTimeout(Duration.ofMillis(1_000))
                 .keepaliveInterval(Duration.ofMillis(50))
@@ -73,13 +73,13 @@ final class TcpTransportTest {
     @Test
     void anEmptyHostIsLoopbackForBothEnds() throws IOException, InterruptedException {
         Transport.Listening listening = transport().listen(":0", acceptor);
-        transport().connect(":" + listening.port(), CLIENT, hears);
-        Await.next(hears, Event.Opened.class);
+        transport().connect(":" + listening.port(), CLIENT, clientHandler);
+        Await.next(clientHandler, Event.Opened.class);
         assertThat(Await.next(acceptor.accepted()).connection().remoteAddress()).startsWith("127.0.0.1:");
     }
 
     @Test
-    void aPortThatAnotherProgramHasIsNamed() throws IOException {
+    void portInUseIsNamedInTheError() throws IOException {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String address = local(other.getLocalPort());
             assertThatThrownBy(() -> transport().listen(address, acceptor))
@@ -90,7 +90,7 @@ final class TcpTransportTest {
     }
 
     @Test
-    void anAddressOfAnotherMachineIsNamed() {
+    void nonLocalListenAddressIsNamedInTheError() {
         assertThatThrownBy(() -> transport().listen("192.0.2.1:0", acceptor))
                 .isInstanceOf(IOException.class)
                 .isNotInstanceOf(BindException.class)
@@ -100,8 +100,8 @@ final class TcpTransportTest {
     // Connecting.
 
     @Test
-    void whoDoesNotAnswerAtAllIsUnreachable() throws InterruptedException {
-        Sockets silent = new Sockets() {
+    void connectTimeoutIsReportedAsUnreachable() throws InterruptedException {
+        Sockets unresponsive = new Sockets() {
             @Override
             Socket unconnected() {
                 return new Socket() {
@@ -112,8 +112,8 @@ final class TcpTransportTest {
                 };
             }
         };
-        transport(TcpOptions.builder(), silent).connect("127.0.0.1:1", CLIENT, hears);
-        assertThat(Await.closed(hears))
+        transport(TcpOptions.builder(), unresponsive).connect("127.0.0.1:1", CLIENT, clientHandler);
+        assertThat(Await.closed(clientHandler))
                 .isEqualTo(new CloseReason(
                         CloseReason.Kind.UNREACHABLE,
                         "Can't connect to 127.0.0.1:1 (no response within 3000 ms): is the member"
@@ -121,22 +121,22 @@ final class TcpTransportTest {
     }
 
     @Test
-    void whoTakesTheConnectionAndSaysNothingIsUnreachable() throws IOException, InterruptedException {
-        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            transport(impatient(), new Sockets()).connect(local(silent.getLocalPort()), CLIENT, hears);
-            CloseReason reason = Await.closed(hears);
+    void handshakeTimeoutIsReportedAsUnreachable() throws IOException, InterruptedException {
+        try (ServerSocket unresponsive = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            transport(shortTimeouts(), new Sockets()).connect(local(unresponsive.getLocalPort()), CLIENT, clientHandler);
+            CloseReason reason = Await.closed(clientHandler);
             assertThat(reason.kind()).isEqualTo(CloseReason.Kind.UNREACHABLE);
             assertThat(reason.detail()).contains("did not respond within 1000 ms");
         }
     }
 
     @Test
-    void whoAnswersWithSomethingElseIsNoMember() throws IOException, InterruptedException {
+    void httpResponseToTheHandshakeIsAProtocolError() throws IOException, InterruptedException {
         try (ServerSocket web = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            transport().connect(local(web.getLocalPort()), CLIENT, hears);
+            transport().connect(local(web.getLocalPort()), CLIENT, clientHandler);
             try (Socket socket = web.accept()) {
                 socket.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-                CloseReason reason = Await.closed(hears);
+                CloseReason reason = Await.closed(clientHandler);
                 assertThat(reason.kind()).isEqualTo(CloseReason.Kind.PROTOCOL);
                 assertThat(reason.detail())
                         .startsWith("The server at " + local(web.getLocalPort()) + " is not a Pando");
@@ -145,22 +145,22 @@ final class TcpTransportTest {
     }
 
     @Test
-    void whoClosesWithoutAnAnswerIsLost() throws IOException, InterruptedException {
+    void closeDuringTheHandshakeIsReportedAsLost() throws IOException, InterruptedException {
         try (ServerSocket closing = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            transport().connect(local(closing.getLocalPort()), CLIENT, hears);
+            transport().connect(local(closing.getLocalPort()), CLIENT, clientHandler);
             closing.accept().close();
-            assertThat(Await.closed(hears).kind()).isEqualTo(CloseReason.Kind.LOST);
+            assertThat(Await.closed(clientHandler).kind()).isEqualTo(CloseReason.Kind.LOST);
         }
     }
 
     @Test
     void aConnectionCanBeClosedWhileItIsOpening() throws IOException, InterruptedException {
-        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Connection connection = transport().connect(local(silent.getLocalPort()), CLIENT, hears);
-            try (Socket accepted = silent.accept()) {
+        try (ServerSocket unresponsive = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Connection connection = transport().connect(local(unresponsive.getLocalPort()), CLIENT, clientHandler);
+            try (Socket accepted = unresponsive.accept()) {
                 assertThat(connection.send(0, new Packet.Leave(1))).isFalse();
                 connection.close();
-                assertThat(Await.next(hears.events()))
+                assertThat(Await.next(clientHandler.events()))
                         .isEqualTo(new Event.Closed(
                                 connection,
                                 new CloseReason(CloseReason.Kind.CLOSED_HERE, "The connection was closed locally.")));
@@ -170,18 +170,18 @@ final class TcpTransportTest {
     }
 
     @Test
-    void aClientTakesEntriesAsLargeAsTheMemberTellsIt() throws IOException, InterruptedException {
+    void clientAdoptsTheMembersEntrySizeLimit() throws IOException, InterruptedException {
         int large = 32 << 20;
         RecordingAcceptor member = new RecordingAcceptor(
                 new Verdict.Welcome(1, LoopbackServer.WELCOME.cluster(), LoopbackServer.WELCOME.member(), large, 0, 0));
         Transport.Listening listening = transport(TcpOptions.builder().maxEntryBytes(large), new Sockets())
                 .listen(":0", member);
-        Connection client = transport().connect(local(listening.port()), CLIENT, hears);
-        Await.next(hears, Event.Opened.class);
+        Connection client = transport().connect(local(listening.port()), CLIENT, clientHandler);
+        Await.next(clientHandler, Event.Opened.class);
         RecordingAcceptor.Accepted accepted = Await.next(member.accepted());
         Packet down = new Packet.TailEntries(1, List.of(LogEntry.encode(0, 1, 1, 1, Proposal.data(new byte[large]))));
         assertThat(accepted.connection().send(0, down)).isTrue();
-        assertThat(Await.next(hears.events())).isEqualTo(new Event.Received(client, 0, down));
+        assertThat(Await.next(clientHandler.events())).isEqualTo(new Event.Received(client, 0, down));
         assertThat(client.send(0, new Packet.Append(1, 1, 1, false, 0, List.of(new byte[large]))))
                 .isTrue();
         assertThat(Await.next(accepted.handler().events())).isInstanceOf(Event.Received.class);
@@ -190,15 +190,15 @@ final class TcpTransportTest {
     // Keepalives.
 
     @Test
-    void whoeverHasNothingToSayIsKeptByKeepalives() throws IOException, InterruptedException {
-        Transport.Listening listening = transport(impatient(), new Sockets()).listen(":0", acceptor);
-        try (RawPeer peer = RawPeer.greeted(listening.port())) {
+    void keepalivesKeepAnIdleConnectionOpen() throws IOException, InterruptedException {
+        Transport.Listening listening = transport(shortTimeouts(), new Sockets()).listen(":0", acceptor);
+        try (RawPeer peer = RawPeer.afterHandshake(listening.port())) {
             RecordingAcceptor.Accepted accepted = Await.next(acceptor.accepted());
-            for (int i = 0; i < 60; i++) { // 60 intervals of at least 25 ms: longer than silence may last
-                assertThat(peer.hear()).isNotNull().extracting("packet").isNull();
-                peer.sayKeepalive();
+            for (int i = 0; i < 60; i++) { // 60 intervals of at least 25 ms exceed the peer timeout
+                assertThat(peer.receive()).isNotNull().extracting("packet").isNull();
+                peer.sendKeepalive();
             }
-            peer.say(new Packet.Leave(1));
+            peer.send(new Packet.Leave(1));
             assertThat(Await.next(accepted.handler().events()))
                     .isEqualTo(new Event.Received(accepted.connection(), 0, new Packet.Leave(1)));
         } catch (dev.pando.transport.codec.WireFormatException e) {
@@ -207,11 +207,11 @@ final class TcpTransportTest {
     }
 
     @Test
-    void aSlowHandlerIsNotTakenForASilentPeer() throws IOException, InterruptedException {
+    void slowHandlerDoesNotTriggerThePeerTimeout() throws IOException, InterruptedException {
         CountDownLatch received = new CountDownLatch(1);
-        CountDownLatch goOn = new CountDownLatch(1);
+        CountDownLatch proceed = new CountDownLatch(1);
         RecordingHandler slow = new RecordingHandler();
-        Transport.Listening listening = transport(impatient(), new Sockets())
+        Transport.Listening listening = transport(shortTimeouts(), new Sockets())
                 .listen(":0", handledBy(new ConnectionHandler() {
                     @Override
                     public void opened(Connection connection, Verdict.Welcome welcome) {}
@@ -219,7 +219,7 @@ final class TcpTransportTest {
                     @Override
                     public void received(Connection connection, long group, Packet packet) {
                         received.countDown();
-                        awaitQuietly(goOn);
+                        awaitQuietly(proceed);
                         slow.received(connection, group, packet);
                     }
 
@@ -228,13 +228,13 @@ final class TcpTransportTest {
                         slow.closed(connection, reason);
                     }
                 }));
-        try (RawPeer peer = RawPeer.greeted(listening.port())) {
-            peer.say(new Packet.Leave(1));
+        try (RawPeer peer = RawPeer.afterHandshake(listening.port())) {
+            peer.send(new Packet.Leave(1));
             Await.latch(received);
-            for (int i = 0; i < 60; i++) { // longer than silence may last; the peer hears that this end lives
-                assertThat(peer.hear()).isNotNull();
+            for (int i = 0; i < 60; i++) { // the server's keepalives continue beyond the peer timeout
+                assertThat(peer.receive()).isNotNull();
             }
-            goOn.countDown();
+            proceed.countDown();
             assertThat(Await.next(slow.events())).isInstanceOf(Event.Received.class);
         } catch (dev.pando.transport.codec.WireFormatException e) {
             throw new AssertionError(e);
@@ -263,7 +263,7 @@ final class TcpTransportTest {
         };
     }
 
-    // Handlers that misbehave, and those that close.
+    // Handlers that throw or close.
 
     @Test
     void aHandlerThatFailsLosesItsConnectionAndNoOther() throws IOException, InterruptedException {
@@ -284,18 +284,18 @@ final class TcpTransportTest {
             }
         }));
         TcpTransport clients = transport();
-        Connection first = clients.connect(local(listening.port()), CLIENT, hears);
-        RecordingHandler secondHears = new RecordingHandler();
-        Connection second = clients.connect(local(listening.port()), CLIENT, secondHears);
-        Await.next(hears, Event.Opened.class);
-        Await.next(secondHears, Event.Opened.class);
+        Connection first = clients.connect(local(listening.port()), CLIENT, clientHandler);
+        RecordingHandler secondHandler = new RecordingHandler();
+        Connection second = clients.connect(local(listening.port()), CLIENT, secondHandler);
+        Await.next(clientHandler, Event.Opened.class);
+        Await.next(secondHandler, Event.Opened.class);
         first.send(0, new Packet.Leave(1));
-        assertThat(Await.closed(hears).kind()).isEqualTo(CloseReason.Kind.LOST);
+        assertThat(Await.closed(clientHandler).kind()).isEqualTo(CloseReason.Kind.LOST);
         CloseReason reason = Await.closed(failing);
         assertThat(reason.kind()).isEqualTo(CloseReason.Kind.CLOSED_HERE);
         assertThat(reason.detail()).contains("a fault in the handler");
         assertThat(second.send(0, new Packet.Leave(1))).isTrue();
-        assertThat(Await.closed(secondHears).kind()).isEqualTo(CloseReason.Kind.LOST);
+        assertThat(Await.closed(secondHandler).kind()).isEqualTo(CloseReason.Kind.LOST);
     }
 
     @Test
@@ -316,12 +316,12 @@ final class TcpTransportTest {
             @Override
             public void closed(Connection connection, CloseReason reason) {}
         }));
-        Connection client = transport().connect(local(listening.port()), CLIENT, hears);
-        Await.next(hears, Event.Opened.class);
+        Connection client = transport().connect(local(listening.port()), CLIENT, clientHandler);
+        Await.next(clientHandler, Event.Opened.class);
         client.send(0, new Packet.Leave(1));
         Await.latch(returned);
-        assertThat(Await.next(hears.events())).isEqualTo(new Event.Received(client, 0, new Packet.Left(1)));
-        Await.closed(hears);
+        assertThat(Await.next(clientHandler.events())).isEqualTo(new Event.Received(client, 0, new Packet.Left(1)));
+        Await.closed(clientHandler);
     }
 
     @Test
@@ -329,16 +329,16 @@ final class TcpTransportTest {
         TcpOptions.Builder options =
                 TcpOptions.builder().peerTimeout(Duration.ofHours(1)).closeTimeout(Duration.ofMillis(200));
         Transport.Listening listening = transport(options, new Sockets()).listen(":0", acceptor);
-        try (RawPeer peer = RawPeer.greeted(listening.port())) {
+        try (RawPeer peer = RawPeer.afterHandshake(listening.port())) {
             RecordingAcceptor.Accepted accepted = Await.next(acceptor.accepted());
             accepted.connection().close();
             assertThat(Await.closed(accepted.handler()).kind()).isEqualTo(CloseReason.Kind.CLOSED_HERE);
-            assertThat(peer.hearUntilClosed()).isEmpty();
+            assertThat(peer.receiveUntilClosed()).isEmpty();
         }
     }
 
     @Test
-    void everyConnectionIsToldOfItsEndOnceWhoeverClosesItWhenever() throws Exception {
+    void concurrentClosesNotifyEachHandlerExactlyOnce() throws Exception {
         int count = 100;
         TcpTransport server = transport();
         TcpTransport client = transport();
@@ -362,11 +362,11 @@ final class TcpTransportTest {
             }
         } finally {
             closers.shutdown();
-            assertThat(closers.awaitTermination(Await.LIMIT_SECONDS, java.util.concurrent.TimeUnit.SECONDS))
+            assertThat(closers.awaitTermination(Await.TIMEOUT_SECONDS, java.util.concurrent.TimeUnit.SECONDS))
                     .isTrue();
         }
         client.close();
-        server.close(); // after which no thread is left that could tell anybody anything
+        server.close(); // afterwards no thread can deliver an event
         assertThat(threads.alive()).isEmpty();
         acceptor.accepted().forEach(accepted -> handlers.add(accepted.handler()));
         for (RecordingHandler handler : handlers) {
@@ -395,13 +395,13 @@ final class TcpTransportTest {
     }
 
     @Test
-    void whatIsQueuedGoesOutInOneWrite() throws IOException, InterruptedException {
-        GatheringSockets sockets = new GatheringSockets();
+    void queuedPacketsAreBatchedIntoFewWrites() throws IOException, InterruptedException {
+        CountingSockets sockets = new CountingSockets();
         Transport.Listening listening = transport().listen(":0", acceptor);
-        Connection client = transport(TcpOptions.builder(), sockets).connect(local(listening.port()), CLIENT, hears);
-        Await.next(hears, Event.Opened.class);
+        Connection client = transport(TcpOptions.builder(), sockets).connect(local(listening.port()), CLIENT, clientHandler);
+        Await.next(clientHandler, Event.Opened.class);
         RecordingHandler server = Await.next(acceptor.accepted()).handler();
-        assertThat(sockets.writes()).isEqualTo(1); // the greeting
+        assertThat(sockets.writes()).isEqualTo(1); // the handshake
         CountDownLatch gate = sockets.closeGate();
         for (int i = 0; i < 1_000; i++) { // 22,000 bytes; a buffer has 65,536
             assertThat(client.send(0, new Packet.ReadIndex(i, false, false))).isTrue();

@@ -16,16 +16,13 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 
-/**
- * Measures packets a second over loopback, and writes a packet. Not a test: it depends on the machine. To be run from
- * the test class path.
- */
+/** Measures packets per second and writes per packet over loopback. Run it manually from the test class path. */
 public final class Throughput {
     private static final Hello CLIENT = Hello.client(ClusterId.UNKNOWN);
 
     private Throughput() {}
 
-    /** Receives as many packets as are expected, and gives each back if asked to. */
+    /** Counts received packets, and optionally echoes them. */
     private static final class Counter implements ConnectionHandler {
         private final boolean echo;
         private volatile CountDownLatch left = new CountDownLatch(0);
@@ -68,7 +65,7 @@ public final class Throughput {
     }
 
     private static void measure(String name, Packet packet, int count) throws Exception {
-        GatheringSockets sockets = new GatheringSockets();
+        CountingSockets sockets = new CountingSockets();
         Counter counter = new Counter(false);
         try (TcpTransport server = new TcpTransport(TcpOptions.defaults());
                 TcpTransport client = new TcpTransport(TcpOptions.defaults(), sockets)) {
@@ -92,12 +89,12 @@ public final class Throughput {
         Counter echoing = new Counter(true);
         try (TcpTransport server = new TcpTransport(TcpOptions.defaults());
                 TcpTransport client = new TcpTransport(TcpOptions.defaults())) {
-            RecordingHandler hears = new RecordingHandler();
-            Connection connection = connect(server, client, echoing, hears);
+            RecordingHandler clientHandler = new RecordingHandler();
+            Connection connection = connect(server, client, echoing, clientHandler);
             long start = System.nanoTime();
             for (int i = 0; i < count; i++) {
                 connection.send(0, packet);
-                hears.events().take();
+                clientHandler.events().take();
             }
             System.out.printf("%-24s %12.1f us%n", "round trip", (System.nanoTime() - start) / 1e3 / count);
         }
@@ -107,7 +104,7 @@ public final class Throughput {
         return connect(server, client, counter, new RecordingHandler());
     }
 
-    private static Connection connect(TcpTransport server, TcpTransport client, Counter counter, RecordingHandler hears)
+    private static Connection connect(TcpTransport server, TcpTransport client, Counter counter, RecordingHandler clientHandler)
             throws Exception {
         Transport.Listening listening = server.listen(":0", new Transport.Acceptor() {
             @Override
@@ -120,8 +117,8 @@ public final class Throughput {
                 return counter;
             }
         });
-        Connection connection = client.connect(":" + listening.port(), CLIENT, hears);
-        Await.next(hears, RecordingHandler.Event.Opened.class);
+        Connection connection = client.connect(":" + listening.port(), CLIENT, clientHandler);
+        Await.next(clientHandler, RecordingHandler.Event.Opened.class);
         return connection;
     }
 }

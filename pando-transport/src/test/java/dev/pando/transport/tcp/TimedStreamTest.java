@@ -11,13 +11,13 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/** How long a write has been waiting, and how long none was made. */
+/** Tests how a stream measures the time that it is blocked in a write, or idle. */
 final class TimedStreamTest {
 
     @Test
-    void aLargeWriteGoesOutInPiecesSoThatItsProgressIsSeen() throws IOException {
+    void largeWriteIsSplitIntoChunks() throws IOException {
         ByteArrayOutputStream written = new ByteArrayOutputStream();
-        List<Integer> pieces = new ArrayList<>();
+        List<Integer> chunks = new ArrayList<>();
         byte[] bytes = new byte[300_000];
         new SplittableRandom(1).nextBytes(bytes);
         try (TimedStream stream = new TimedStream(new OutputStream() {
@@ -27,21 +27,21 @@ final class TimedStreamTest {
             }
 
             @Override
-            public void write(byte[] piece, int offset, int length) {
-                pieces.add(length);
-                written.write(piece, offset, length);
+            public void write(byte[] chunk, int offset, int length) {
+                chunks.add(length);
+                written.write(chunk, offset, length);
             }
         })) {
             stream.write(bytes);
         }
-        assertThat(pieces).containsExactly(131_072, 131_072, 37_856);
+        assertThat(chunks).containsExactly(131_072, 131_072, 37_856);
         assertThat(written.toByteArray()).isEqualTo(bytes);
     }
 
     @Test
-    void eitherAWriteIsUnderWayOrNoneIs() throws IOException, InterruptedException {
+    void streamReportsWritingTimeDuringAWriteAndIdleTimeOtherwise() throws IOException, InterruptedException {
         CountDownLatch began = new CountDownLatch(1);
-        CountDownLatch goOn = new CountDownLatch(1);
+        CountDownLatch proceed = new CountDownLatch(1);
         TimedStream stream = new TimedStream(new OutputStream() {
             @Override
             public void write(int value) {
@@ -49,10 +49,10 @@ final class TimedStreamTest {
             }
 
             @Override
-            public void write(byte[] piece, int offset, int length) throws IOException {
+            public void write(byte[] chunk, int offset, int length) throws IOException {
                 began.countDown();
                 try {
-                    Await.latch(goOn);
+                    Await.latch(proceed);
                 } catch (InterruptedException e) {
                     throw new IOException(e);
                 }
@@ -73,7 +73,7 @@ final class TimedStreamTest {
         assertThat(first).isPositive();
         assertThat(stream.writingNanos()).isGreaterThanOrEqualTo(first);
         assertThat(stream.idleNanos()).isZero();
-        goOn.countDown();
+        proceed.countDown();
         writer.join();
         assertThat(stream.writingNanos()).isZero();
         assertThat(stream.idleNanos()).isPositive();

@@ -16,30 +16,30 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** TLS over two sockets, without what greets over it. */
+/** Tests TLS between two sockets, without Pando's handshake. */
 final class TlsStreamsTest {
     @TempDir
     private Path directory;
 
-    /** The engine asks for room for a whole record before it says that there is none. */
+    /** The engine demands buffer space for a whole record before it reports that the record is incomplete. */
     @Test
     @Timeout(20)
-    void aRecordThatBreaksOffInItsHeaderEndsTheStream() throws Exception {
+    void truncatedRecordHeaderEndsTheStream() throws Exception {
         TestAuthority authority = new TestAuthority("authority");
         Credentials credentials =
                 new CredentialFiles(authority.member().in(directory, "member", authority), "127.0.0.1").current();
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                Socket there = new Socket(listener.getInetAddress(), listener.getLocalPort());
-                Socket here = listener.accept()) {
+                Socket clientSocket = new Socket(listener.getInetAddress(), listener.getLocalPort());
+                Socket serverSocket = listener.accept()) {
             TlsStreams client =
-                    new TlsStreams(credentials.dial("127.0.0.1"), there.getInputStream(), there.getOutputStream());
-            TlsStreams server = new TlsStreams(credentials.accept(), here.getInputStream(), here.getOutputStream());
-            CompletableFuture<Void> greeted = CompletableFuture.runAsync(() -> shakeHands(client));
+                    new TlsStreams(credentials.dial("127.0.0.1"), clientSocket.getInputStream(), clientSocket.getOutputStream());
+            TlsStreams server = new TlsStreams(credentials.accept(), serverSocket.getInputStream(), serverSocket.getOutputStream());
+            CompletableFuture<Void> clientHandshake = CompletableFuture.runAsync(() -> shakeHands(client));
             server.handshake();
-            greeted.join();
+            clientHandshake.join();
 
-            there.getOutputStream().write(0x17);
-            there.shutdownOutput();
+            clientSocket.getOutputStream().write(0x17);
+            clientSocket.shutdownOutput();
 
             assertThat(server.input().read(new byte[4096])).isEqualTo(-1);
         }

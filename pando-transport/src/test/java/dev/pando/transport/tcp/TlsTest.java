@@ -29,11 +29,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who gets in, as what, and for how long. */
+/** Tests which certificates are admitted, in which role, and for how long. */
 @Tag("slow")
 final class TlsTest {
-    private static final TestAuthority AUTHORITY = new TestAuthority("authority");
-    private static final TestAuthority NEXT = new TestAuthority("next authority");
+    private static final TestAuthority CA = new TestAuthority("authority");
+    private static final TestAuthority NEXT_CA = new TestAuthority("next authority");
     private static final MemberId SELF = LoopbackServer.WELCOME.member();
     private static final MemberId OTHER = new MemberId(3, 4);
     private static final Hello CLIENT = Hello.client(ClusterId.UNKNOWN);
@@ -50,7 +50,7 @@ final class TlsTest {
 
     @BeforeEach
     void listen() throws IOException {
-        serverFiles = AUTHORITY.member().in(directory, "server", AUTHORITY);
+        serverFiles = CA.member().in(directory, "server", CA);
         server = transport(serverFiles, "127.0.0.1").listen("127.0.0.1:0", acceptor);
     }
 
@@ -59,7 +59,7 @@ final class TlsTest {
         transports.forEach(Transport::close);
     }
 
-    /** Looks at its files only where a connection is opened. */
+    /** Returns a transport that reloads its TLS files only when a connection opens. */
     private Transport transport(@Nullable TlsOptions tls, @Nullable String ownHost) {
         TcpOptions.Builder options = TcpOptions.builder().ownHost(ownHost);
         Transport transport = new TcpTransport(options.tls(tls == null ? null : tls.checkInterval(Duration.ofDays(1)))
@@ -68,18 +68,18 @@ final class TlsTest {
         return transport;
     }
 
-    /** How an attempt to get in ended: null if it is in. */
-    private @Nullable CloseReason enter(@Nullable TlsOptions tls, String host, Hello hello)
+    /** Returns why the connection failed, or null if it opened. */
+    private @Nullable CloseReason tryConnect(@Nullable TlsOptions tls, String host, Hello hello)
             throws InterruptedException {
-        RecordingHandler hears = new RecordingHandler();
-        transport(tls, null).connect(host + ":" + server.port(), hello, hears);
-        Event event = Await.next(hears.events());
+        RecordingHandler clientHandler = new RecordingHandler();
+        transport(tls, null).connect(host + ":" + server.port(), hello, clientHandler);
+        Event event = Await.next(clientHandler.events());
         return event instanceof Event.Closed closed ? closed.reason() : null;
     }
 
-    private static void assertRefused(@Nullable CloseReason reason, String detail) {
+    private static void assertRejected(@Nullable CloseReason reason, String detail) {
         if (reason == null) {
-            throw new AssertionError("It was let in.");
+            throw new AssertionError("The connection was admitted.");
         }
         assertThat(reason.detail()).contains(detail);
         assertThat(reason.refusal()).isEqualTo(Verdict.Code.CERTIFICATE);
@@ -87,24 +87,24 @@ final class TlsTest {
     }
 
     @Test
-    void whoHasACertificateOfTheAuthorityGetsIn() throws InterruptedException {
-        assertThat(enter(AUTHORITY.client().in(directory, "a", AUTHORITY), "127.0.0.1", CLIENT))
+    void certificateFromTheTrustedCaIsAdmitted() throws InterruptedException {
+        assertThat(tryConnect(CA.client().in(directory, "a", CA), "127.0.0.1", CLIENT))
                 .isNull();
-        assertThat(enter(AUTHORITY.client().in(directory, "a", AUTHORITY), "", CLIENT))
+        assertThat(tryConnect(CA.client().in(directory, "a", CA), "", CLIENT))
                 .isNull();
-        assertThat(enter(AUTHORITY.member().in(directory, "b", AUTHORITY), "localhost", MEMBER))
+        assertThat(tryConnect(CA.member().in(directory, "b", CA), "localhost", MEMBER))
                 .isNull();
-        assertThat(enter(
-                        AUTHORITY.issue("URI:pando:member:" + OTHER).in(directory, "c", AUTHORITY),
+        assertThat(tryConnect(
+                        CA.issue("URI:pando:member:" + OTHER).in(directory, "c", CA),
                         "localhost",
                         MEMBER))
                 .isNull();
     }
 
     @Test
-    void whoHasNoneOfItDoesNot() throws InterruptedException {
-        assertRefused(
-                enter(NEXT.member().in(directory, "a", AUTHORITY), "127.0.0.1", CLIENT),
+    void certificateFromAnotherCaIsRejected() throws InterruptedException {
+        assertRejected(
+                tryConnect(NEXT_CA.member().in(directory, "a", CA), "127.0.0.1", CLIENT),
                 "the peer rejected this side's certificate or TLS version");
         assertThat(acceptor.hellos()).isEmpty();
     }
@@ -112,100 +112,100 @@ final class TlsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aClientsCertificateDoesNotLetItActAsAMember(boolean asJoiner) throws InterruptedException {
-        assertRefused(
-                enter(AUTHORITY.client().in(directory, "a", AUTHORITY), "127.0.0.1", asJoiner ? JOINER : MEMBER),
+        assertRejected(
+                tryConnect(CA.client().in(directory, "a", CA), "127.0.0.1", asJoiner ? JOINER : MEMBER),
                 "is a client certificate: a member certificate must have the subject alternative name "
                         + "URI:pando:member.");
         assertThat(acceptor.hellos()).isEmpty();
     }
 
     @Test
-    void aMembersCertificateMayBeForOneMemberOnly() throws InterruptedException {
-        assertRefused(
-                enter(AUTHORITY.issue("URI:pando:member:" + SELF).in(directory, "a", AUTHORITY), "127.0.0.1", MEMBER),
+    void certificateBoundToAnotherMemberIdIsRejected() throws InterruptedException {
+        assertRejected(
+                tryConnect(CA.issue("URI:pando:member:" + SELF).in(directory, "a", CA), "127.0.0.1", MEMBER),
                 "belongs to a member other than " + OTHER);
         assertThat(acceptor.hellos()).isEmpty();
     }
 
     @Test
-    void whoIsDialledMustBeTheMemberThatItsCertificateIsFor() throws InterruptedException {
-        TestAuthority.Issued others = AUTHORITY.issue("IP:127.0.0.1", "URI:pando:member:" + OTHER);
-        others.in(directory, "server", AUTHORITY);
-        assertRefused(
-                enter(AUTHORITY.client().in(directory, "a", AUTHORITY), "127.0.0.1", CLIENT),
+    void serverCertificateMustMatchTheServersMemberId() throws InterruptedException {
+        TestAuthority.Issued others = CA.issue("IP:127.0.0.1", "URI:pando:member:" + OTHER);
+        others.in(directory, "server", CA);
+        assertRejected(
+                tryConnect(CA.client().in(directory, "a", CA), "127.0.0.1", CLIENT),
                 "the peer's certificate belongs to a member other than " + SELF);
     }
 
     @Test
-    void whoIsDialledMustBeAtThatHostOrHaveTheExpectedName() throws InterruptedException {
-        AUTHORITY.issue("IP:127.0.0.1", "DNS:pando.example", "URI:pando:member").in(directory, "server", AUTHORITY);
-        TlsOptions client = AUTHORITY.client().in(directory, "a", AUTHORITY);
-        assertRefused(enter(client, "localhost", CLIENT), "the peer's certificate is not for localhost but for ");
-        assertThat(enter(client.expectedName("pando.example"), "localhost", CLIENT))
+    void serverCertificateMustMatchTheHostOrExpectedName() throws InterruptedException {
+        CA.issue("IP:127.0.0.1", "DNS:pando.example", "URI:pando:member").in(directory, "server", CA);
+        TlsOptions client = CA.client().in(directory, "a", CA);
+        assertRejected(tryConnect(client, "localhost", CLIENT), "the peer's certificate is not for localhost but for ");
+        assertThat(tryConnect(client.expectedName("pando.example"), "localhost", CLIENT))
                 .isNull();
-        assertRefused(
-                enter(client.expectedName("other.example"), "127.0.0.1", CLIENT),
+        assertRejected(
+                tryConnect(client.expectedName("other.example"), "127.0.0.1", CLIENT),
                 "the peer's certificate is not for other.example but for ");
     }
 
     @Test
-    void whoIsDialledMustBeAMember() throws IOException, InterruptedException {
-        server = transport(AUTHORITY.issue("IP:127.0.0.1").in(directory, "thief", AUTHORITY), null)
+    void serverWithAClientCertificateIsRejected() throws IOException, InterruptedException {
+        server = transport(CA.issue("IP:127.0.0.1").in(directory, "thief", CA), null)
                 .listen("127.0.0.1:0", acceptor);
-        assertRefused(
-                enter(AUTHORITY.client().in(directory, "a", AUTHORITY), "127.0.0.1", CLIENT),
+        assertRejected(
+                tryConnect(CA.client().in(directory, "a", CA), "127.0.0.1", CLIENT),
                 "the peer presented a client certificate, but a member certificate must have");
     }
 
     @Test
-    void membersMayBeMarkedOtherwise() throws IOException, InterruptedException {
-        TlsOptions marked = AUTHORITY.issue("IP:127.0.0.1", "DNS:raft.example").in(directory, "a", AUTHORITY);
-        assertRefused(enter(marked, "127.0.0.1", MEMBER), "is a client certificate");
+    void customMemberMarkIdentifiesMembers() throws IOException, InterruptedException {
+        TlsOptions marked = CA.issue("IP:127.0.0.1", "DNS:raft.example").in(directory, "a", CA);
+        assertRejected(tryConnect(marked, "127.0.0.1", MEMBER), "is a client certificate");
         server = transport(marked.memberMark("DNS:raft.example"), "127.0.0.1").listen("127.0.0.1:0", acceptor);
-        assertThat(enter(marked.memberMark("DNS:raft.example"), "127.0.0.1", MEMBER))
+        assertThat(tryConnect(marked.memberMark("DNS:raft.example"), "127.0.0.1", MEMBER))
                 .isNull();
     }
 
     @Test
-    void plainTextAndTlsTellEachOther() throws IOException, InterruptedException {
-        assertRefused(enter(null, "127.0.0.1", CLIENT), "This member requires TLS");
+    void plaintextAndTlsPeersRejectEachOtherWithTheReason() throws IOException, InterruptedException {
+        assertRejected(tryConnect(null, "127.0.0.1", CLIENT), "This member requires TLS");
         server = transport(null, null).listen("127.0.0.1:0", acceptor);
-        assertRefused(
-                enter(AUTHORITY.client().in(directory, "a", AUTHORITY), "127.0.0.1", CLIENT),
+        assertRejected(
+                tryConnect(CA.client().in(directory, "a", CA), "127.0.0.1", CLIENT),
                 "The peer uses plaintext, but this side uses TLS");
     }
 
     @Test
-    void whoIsTrustedNoLongerIsClosedWhenTheFilesChange() throws InterruptedException {
-        RecordingHandler hears = new RecordingHandler();
-        RecordingHandler staysAndHears = new RecordingHandler();
-        TlsOptions old = AUTHORITY.client().in(directory, "old", AUTHORITY, NEXT);
-        TlsOptions current = NEXT.client().in(directory, "current", AUTHORITY, NEXT);
-        AUTHORITY.member().in(directory, "server", AUTHORITY, NEXT);
-        transport(old, null).connect("127.0.0.1:" + server.port(), CLIENT, hears);
-        Await.next(hears, Event.Opened.class);
+    void removingACaClosesOnlyItsClientsConnections() throws InterruptedException {
+        RecordingHandler clientHandler = new RecordingHandler();
+        RecordingHandler trustedHandler = new RecordingHandler();
+        TlsOptions old = CA.client().in(directory, "old", CA, NEXT_CA);
+        TlsOptions current = NEXT_CA.client().in(directory, "current", CA, NEXT_CA);
+        CA.member().in(directory, "server", CA, NEXT_CA);
+        transport(old, null).connect("127.0.0.1:" + server.port(), CLIENT, clientHandler);
+        Await.next(clientHandler, Event.Opened.class);
         Await.next(acceptor.accepted());
-        Connection stays = transport(current, null).connect("127.0.0.1:" + server.port(), CLIENT, staysAndHears);
-        Await.next(staysAndHears, Event.Opened.class);
+        Connection trusted = transport(current, null).connect("127.0.0.1:" + server.port(), CLIENT, trustedHandler);
+        Await.next(trustedHandler, Event.Opened.class);
         RecordingAcceptor.Accepted accepted = Await.next(acceptor.accepted());
 
-        NEXT.member().in(directory, "server", NEXT);
-        assertThat(enter(current, "127.0.0.1", CLIENT)).isNull(); // has the server look at its files
-        assertThat(Await.closed(hears).kind()).isEqualTo(CloseReason.Kind.LOST);
-        assertRefused(enter(old, "127.0.0.1", CLIENT), "the peer rejected this side's certificate");
+        NEXT_CA.member().in(directory, "server", NEXT_CA);
+        assertThat(tryConnect(current, "127.0.0.1", CLIENT)).isNull(); // makes the server reload its files
+        assertThat(Await.closed(clientHandler).kind()).isEqualTo(CloseReason.Kind.LOST);
+        assertRejected(tryConnect(old, "127.0.0.1", CLIENT), "the peer rejected this side's certificate");
 
-        accepted.connection().send(0, new Packet.ReadIndexReply(1, 2)); // who is trusted still is connected still
-        assertThat(Await.next(staysAndHears.events()))
-                .isEqualTo(new Event.Received(stays, 0, new Packet.ReadIndexReply(1, 2)));
+        accepted.connection().send(0, new Packet.ReadIndexReply(1, 2)); // the trusted client stays connected
+        assertThat(Await.next(trustedHandler.events()))
+                .isEqualTo(new Event.Received(trusted, 0, new Packet.ReadIndexReply(1, 2)));
     }
 
-    /** More than a record, more than a buffer, and as much from both ends at once. */
+    /** Both ends send at once. The sizes cross the limits of a TLS record and of the buffers. */
     @Test
-    void muchArrivesWholeInBothDirections() throws InterruptedException {
-        RecordingHandler hears = new RecordingHandler();
-        Connection client = transport(AUTHORITY.client().in(directory, "a", AUTHORITY), null)
-                .connect("127.0.0.1:" + server.port(), CLIENT, hears);
-        Await.next(hears, Event.Opened.class);
+    void largePayloadsArriveIntactInBothDirections() throws InterruptedException {
+        RecordingHandler clientHandler = new RecordingHandler();
+        Connection client = transport(CA.client().in(directory, "a", CA), null)
+                .connect("127.0.0.1:" + server.port(), CLIENT, clientHandler);
+        Await.next(clientHandler, Event.Opened.class);
         RecordingAcceptor.Accepted accepted = Await.next(acceptor.accepted());
         int[] sizes = {0, 1, 16_383, 16_384, 16_385, 70_000, 131_072, 300_000, 1 << 20};
         for (int size : sizes) {
@@ -216,7 +216,7 @@ final class TlsTest {
             accepted.connection().flush();
         }
         for (int size : sizes) {
-            for (RecordingHandler handler : List.of(hears, accepted.handler())) {
+            for (RecordingHandler handler : List.of(clientHandler, accepted.handler())) {
                 Packet.Append received = (Packet.Append)
                         Await.next(handler, Event.Received.class).packet();
                 assertThat(received.payloads().get(0)).isEqualTo(payload(size));

@@ -6,16 +6,16 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Makes threads and remembers them. */
+/** A thread factory that tracks its threads. */
 final class TrackingThreads implements ThreadFactory {
     private final Collection<Thread> made = new ConcurrentLinkedQueue<>();
     private final AtomicInteger running = new AtomicInteger();
-    private final AtomicInteger mostRunning = new AtomicInteger();
+    private final AtomicInteger peakRunning = new AtomicInteger();
 
     @Override
     public Thread newThread(Runnable task) {
         Thread thread = new Thread(() -> {
-            mostRunning.accumulateAndGet(running.incrementAndGet(), Math::max);
+            peakRunning.accumulateAndGet(running.incrementAndGet(), Math::max);
             try {
                 task.run();
             } finally {
@@ -35,8 +35,8 @@ final class TrackingThreads implements ThreadFactory {
         return made.size();
     }
 
-    /** How many ran at once, at most. */
-    int mostRunning() {
-        return mostRunning.get();
+    /** Returns the peak number of running threads. */
+    int peakRunning() {
+        return peakRunning.get();
     }
 }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** The faults of the network in memory, and that it does the same thing every time. */
+/** Tests the in-memory network's faults and determinism. */
 final class MemoryNetworkTest {
     private static final ClusterId CLUSTER = new ClusterId(7, 8);
     private static final Verdict.Welcome WELCOME =
@@ -32,7 +32,7 @@ final class MemoryNetworkTest {
     private final RecordingAcceptor acceptor = new RecordingAcceptor(WELCOME);
     private final RecordingHandler client = new RecordingHandler();
 
-    /** A connection from a to b; what was heard while it opened is taken. */
+    /** Opens a connection from a to b, and clears the client's events. */
     private Connection connected() throws IOException {
         b.listen("b:1", acceptor);
         Connection connection = a.connect("b:1", CLIENT, client);
@@ -46,20 +46,20 @@ final class MemoryNetworkTest {
         return acceptor.accepted().element();
     }
 
-    private List<Object> serverHeard() {
-        List<Object> heard = new ArrayList<>();
+    private List<Object> serverEvents() {
+        List<Object> observed = new ArrayList<>();
         for (Event event : accepted().handler().events()) {
-            heard.add(event instanceof Event.Received received ? received.packet() : kind(event));
+            observed.add(event instanceof Event.Received received ? received.packet() : kind(event));
         }
-        return heard;
+        return observed;
     }
 
-    private List<Object> clientHeard() {
-        List<Object> heard = new ArrayList<>();
+    private List<Object> clientEvents() {
+        List<Object> observed = new ArrayList<>();
         for (Event event : client.events()) {
-            heard.add(event instanceof Event.Received received ? received.packet() : kind(event));
+            observed.add(event instanceof Event.Received received ? received.packet() : kind(event));
         }
-        return heard;
+        return observed;
     }
 
     private static CloseReason.Kind kind(Event event) {
@@ -67,7 +67,7 @@ final class MemoryNetworkTest {
     }
 
     @Test
-    void aCutHoldsPacketsBackInOneDirectionOnlyAndHealingLetsThemThrough() throws IOException {
+    void oneWayPartitionDelaysPacketsInThatDirectionUntilHealed() throws IOException {
         Connection connection = connected();
         network.cut("a", "b");
         for (int i = 0; i < 10; i++) {
@@ -75,38 +75,38 @@ final class MemoryNetworkTest {
         }
         accepted().connection().send(0, new Packet.Left(1));
         scheduler.runFor(SECOND);
-        assertThat(serverHeard()).isEmpty();
-        assertThat(clientHeard()).containsExactly(new Packet.Left(1));
+        assertThat(serverEvents()).isEmpty();
+        assertThat(clientEvents()).containsExactly(new Packet.Left(1));
         network.heal("a", "b");
         scheduler.runFor(SECOND);
-        assertThat(serverHeard())
+        assertThat(serverEvents())
                 .containsExactlyElementsOf(java.util.stream.IntStream.range(0, 10)
                         .mapToObj(i -> (Object) new Packet.Leave(i))
                         .toList());
     }
 
     @Test
-    void aCutThatLastsLosesTheConnectionAtBothEnds() throws IOException {
+    void longOneWayPartitionClosesBothEnds() throws IOException {
         connected();
         network.cut("a", "b");
         scheduler.runFor(9 * SECOND);
-        assertThat(serverHeard()).isEmpty();
+        assertThat(serverEvents()).isEmpty();
         scheduler.runFor(2 * SECOND);
-        assertThat(serverHeard()).containsExactly(CloseReason.Kind.LOST);
-        assertThat(clientHeard()).containsExactly(CloseReason.Kind.LOST);
+        assertThat(serverEvents()).containsExactly(CloseReason.Kind.LOST);
+        assertThat(clientEvents()).containsExactly(CloseReason.Kind.LOST);
     }
 
     @Test
-    void aCutOfBothWaysThatLastsLosesTheConnectionAtBothEnds() throws IOException {
+    void longTwoWayPartitionClosesBothEnds() throws IOException {
         connected();
         network.cutBoth("a", "b");
         scheduler.runFor(11 * SECOND);
-        assertThat(serverHeard()).containsExactly(CloseReason.Kind.LOST);
-        assertThat(clientHeard()).containsExactly(CloseReason.Kind.LOST);
+        assertThat(serverEvents()).containsExactly(CloseReason.Kind.LOST);
+        assertThat(clientEvents()).containsExactly(CloseReason.Kind.LOST);
     }
 
     @Test
-    void aCutThatIsHealedInTimeAndComesAgainBeginsAnew() throws IOException {
+    void healingAPartitionResetsThePeerTimeout() throws IOException {
         connected();
         for (int i = 0; i < 3; i++) {
             network.cut("a", "b");
@@ -114,14 +114,14 @@ final class MemoryNetworkTest {
             network.healAll();
         }
         scheduler.runFor(20 * SECOND);
-        assertThat(serverHeard()).isEmpty();
+        assertThat(serverEvents()).isEmpty();
     }
 
     @Test
-    void throughACutNobodyCanBeReached() throws IOException {
+    void partitionInEitherDirectionMakesTheServerUnreachable() throws IOException {
         b.listen("b:1", acceptor);
-        for (boolean there : List.of(true, false)) {
-            network.cut(there ? "a" : "b", there ? "b" : "a");
+        for (boolean outbound : List.of(true, false)) {
+            network.cut(outbound ? "a" : "b", outbound ? "b" : "a");
             RecordingHandler handler = new RecordingHandler();
             a.connect("b:1", CLIENT, handler);
             scheduler.runFor(4 * SECOND);
@@ -134,25 +134,25 @@ final class MemoryNetworkTest {
     }
 
     @Test
-    void connectionsCanBeBrokenWithWhatIsUnderWay() throws IOException {
+    void breakingAConnectionDropsPacketsInFlight() throws IOException {
         Connection connection = connected();
         connection.send(0, new Packet.Leave(1));
         network.breakConnections("a", "b");
         scheduler.runFor(SECOND);
-        assertThat(clientHeard()).containsExactly(CloseReason.Kind.LOST);
-        assertThat(serverHeard()).containsExactly(CloseReason.Kind.LOST);
+        assertThat(clientEvents()).containsExactly(CloseReason.Kind.LOST);
+        assertThat(serverEvents()).containsExactly(CloseReason.Kind.LOST);
         assertThat(connection.send(0, new Packet.Leave(1))).isFalse();
     }
 
     @Test
-    void whoCrashesHearsNothingMoreAndTheOthersFindItLost() throws IOException {
+    void crashedHostGetsNoEventsAndItsPeerLosesTheConnection() throws IOException {
         Connection connection = connected();
         connection.close();
         accepted().connection().send(0, new Packet.Left(1));
         a.crash();
         scheduler.runFor(20 * SECOND);
-        assertThat(clientHeard()).isEmpty();
-        assertThat(serverHeard()).containsExactly(CloseReason.Kind.LOST);
+        assertThat(clientEvents()).isEmpty();
+        assertThat(serverEvents()).containsExactly(CloseReason.Kind.LOST);
     }
 
     @Test
@@ -160,7 +160,7 @@ final class MemoryNetworkTest {
         connected();
         b.crash();
         scheduler.runFor(SECOND);
-        assertThat(clientHeard()).containsExactly(CloseReason.Kind.LOST);
+        assertThat(clientEvents()).containsExactly(CloseReason.Kind.LOST);
         RecordingAcceptor again = new RecordingAcceptor(WELCOME);
         network.transport("b").listen("b:1", again);
         RecordingHandler handler = new RecordingHandler();
@@ -175,7 +175,7 @@ final class MemoryNetworkTest {
     }
 
     @Test
-    void whatIsUnderWayIsBounded() throws IOException {
+    void bytesInFlightAreBounded() throws IOException {
         MemoryNetwork small = new MemoryNetwork(
                 scheduler, new SplittableRandom(1), MemoryOptions.defaults().withSendQueueBytes(1_000));
         small.transport("b").listen(":1", acceptor);
@@ -199,20 +199,20 @@ final class MemoryNetworkTest {
             connection.send(0, new Packet.Leave(i));
         }
         scheduler.runFor(SECOND - 1);
-        assertThat(serverHeard()).isEmpty();
+        assertThat(serverEvents()).isEmpty();
         scheduler.runFor(4 * SECOND + 1);
-        assertThat(serverHeard()).hasSize(100).startsWith(new Packet.Leave(0), new Packet.Leave(1));
+        assertThat(serverEvents()).hasSize(100).startsWith(new Packet.Leave(0), new Packet.Leave(1));
     }
 
-    /** A little conversation under faults, as a text with the time of everything that happens. */
-    private static String conversation(long seed) throws IOException {
+    /** Exchanges packets under random faults, and returns a trace of all events with their times. */
+    private static String traceOf(long seed) throws IOException {
         ManualScheduler time = new ManualScheduler();
         SplittableRandom random = new SplittableRandom(seed);
         MemoryNetwork net = new MemoryNetwork(time, random.split());
         RecordingAcceptor acceptor = new RecordingAcceptor(WELCOME);
         net.transport("b").listen(":1", acceptor);
         MemoryTransport from = net.transport("a");
-        StringBuilder said = new StringBuilder();
+        StringBuilder trace = new StringBuilder();
         for (int i = 0; i < 20; i++) {
             RecordingHandler handler = new RecordingHandler();
             Connection connection = from.connect("b:1", CLIENT, handler);
@@ -225,18 +225,18 @@ final class MemoryNetworkTest {
                     case 2, 3 -> net.healAll();
                     default -> acceptor.accepted().forEach(x -> x.connection().send(0, new Packet.Left(1)));
                 }
-                handler.events().forEach(event -> said.append(time.nowNanos()).append(event));
+                handler.events().forEach(event -> trace.append(time.nowNanos()).append(event));
                 handler.events().clear();
             }
         }
-        return said.toString();
+        return trace.toString();
     }
 
     @Test
-    void theSameSeedGivesTheSameRunAndAnotherAnother() throws IOException {
-        assertThat(conversation(7))
+    void seedDeterminesTheRun() throws IOException {
+        assertThat(traceOf(7))
                 .hasSizeGreaterThan(1_000)
-                .isEqualTo(conversation(7))
-                .isNotEqualTo(conversation(8));
+                .isEqualTo(traceOf(7))
+                .isNotEqualTo(traceOf(8));
     }
 }

@@ -5,7 +5,7 @@ import dev.pando.transport.Transport;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 
-/** The network in memory is a transport as good as the real one. */
+/** The transport contract over the in-memory network. */
 final class MemoryTransportContractTest extends TransportContract {
     private final ManualScheduler scheduler = new ManualScheduler();
     private final MemoryNetwork network = new MemoryNetwork(scheduler, new SplittableRandom(1));
@@ -20,7 +20,7 @@ final class MemoryTransportContractTest extends TransportContract {
         T element;
         while ((element = queue.poll()) == null) {
             if (!scheduler.runNext()) {
-                throw new AssertionError("Nothing will ever happen again.");
+                throw new AssertionError("The event did not occur, and no task is scheduled.");
             }
         }
         return element;

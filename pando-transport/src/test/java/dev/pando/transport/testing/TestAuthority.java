@@ -31,21 +31,21 @@ import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** Makes certificates that are valid from a day ago for two days, whenever that is. */
+/** A certificate authority for tests. By default, certificates are valid from a day ago until a day from now. */
 public final class TestAuthority {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
 
-    /** Of a member on this machine. */
+    /** The subject alternative names of a member on loopback. */
     private static final String[] MEMBER = {"DNS:localhost", "IP:127.0.0.1", "URI:pando:member"};
 
     private final String name;
     private final KeyPair keys = keys("EC", 256);
     private final String certificate;
 
-    /** What was made for somebody, in the PEM format; the key as {@code openssl} once wrote it. */
+    /** An issued certificate and its key, as PEM. The key is in OpenSSL's traditional format. */
     public record Issued(String certificate, String key, KeyPair keys) {
-        /** Puts it into files of this name, with whom to trust; replaces what is there. */
+        /** Writes or replaces the certificate, key and CA files with this base name. */
         public TlsOptions in(Path directory, String name, TestAuthority... trusted) {
             StringBuilder authorities = new StringBuilder();
             Arrays.stream(trusted).forEach(authority -> authorities.append(authority.certificate));
@@ -61,17 +61,17 @@ public final class TestAuthority {
         this.certificate = pem(certificate(keys, name, Instant.now(), new BasicConstraints(true)));
     }
 
-    /** What others need to trust whom it has made certificates for. */
+    /** Returns the CA certificate as PEM. */
     public String certificate() {
         return certificate;
     }
 
-    /** For a member at {@code localhost} and {@code 127.0.0.1}. */
+    /** Issues a member certificate for {@code localhost} and {@code 127.0.0.1}. */
     public Issued member() {
         return issue(MEMBER);
     }
 
-    /** For a client. */
+    /** Issues a client certificate. */
     public Issued client() {
         return issue("DNS:client.example");
     }
@@ -81,15 +81,15 @@ public final class TestAuthority {
         return issue(keys("EC", 256), Instant.now(), alternatives);
     }
 
-    /** @param now around which it is valid, for a day in each direction */
+    /** @param now the middle of the two-day validity period */
     public Issued issue(KeyPair owner, Instant now, String... alternatives) {
         return new Issued(
-                pem(certificate(owner, "somebody", now, new BasicConstraints(false), alternatives)),
+                pem(certificate(owner, "testpeer", now, new BasicConstraints(false), alternatives)),
                 pem(owner.getPrivate()),
                 owner);
     }
 
-    /** Writes all of it at once, as whoever renews certificates should. */
+    /** Replaces the file atomically, as a certificate renewal should. */
     public static Path write(Path file, String text) {
         try {
             Path next = Files.writeString(file.resolveSibling(file.getFileName() + ".new"), text);
@@ -149,7 +149,7 @@ public final class TestAuthority {
         return new GeneralName(kind, text.substring(colon + 1));
     }
 
-    /** As {@code openssl} wrote it before: keys in the format of their kind. */
+    /** Encodes an object as PEM. Keys use OpenSSL's traditional format. */
     private static String pem(Object content) {
         StringWriter text = new StringWriter();
         try (JcaPEMWriter writer = new JcaPEMWriter(text)) {

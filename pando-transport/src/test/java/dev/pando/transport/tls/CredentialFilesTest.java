@@ -22,20 +22,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What can be in the three files, and what is said of what can't. */
+/** Tests the accepted formats of the certificate, key and CA files, and the errors for unusable files. */
 @Tag("slow")
 final class CredentialFilesTest {
-    private static final TestAuthority AUTHORITY = new TestAuthority("authority");
+    private static final TestAuthority CA = new TestAuthority("authority");
     private static final String[] NAMES = {"DNS:localhost", "URI:pando:member"};
 
     @TempDir
     private Path directory;
 
     private TlsOptions member() {
-        return AUTHORITY.member().in(directory, "member", AUTHORITY);
+        return CA.member().in(directory, "member", CA);
     }
 
-    private static void assertRefused(TlsOptions options, String message) {
+    private static void assertRejected(TlsOptions options, String message) {
         assertThatExceptionOfType(UnusableFileException.class)
                 .isThrownBy(() -> new CredentialFiles(options, "localhost"))
                 .withMessageContaining(message);
@@ -47,13 +47,13 @@ final class CredentialFilesTest {
                 + "\r\n-----END PRIVATE KEY-----\r\n";
     }
 
-    /** Each as PKCS #8, and as its kind was written before: RSA PRIVATE KEY, EC PRIVATE KEY. */
+    /** Tries each key as PKCS #8 and in the traditional format (RSA PRIVATE KEY, EC PRIVATE KEY). */
     @ParameterizedTest
     @CsvSource({"RSA,2048", "EC,256", "EC,384", "EC,521", "Ed25519,0"})
     void allUsualKeysCanBeUsed(String algorithm, int bits) throws UnusableFileException {
         KeyPair keys = TestAuthority.keys(algorithm, bits);
-        TestAuthority.Issued issued = AUTHORITY.issue(keys, Instant.now(), NAMES);
-        TlsOptions options = issued.in(directory, "member", AUTHORITY);
+        TestAuthority.Issued issued = CA.issue(keys, Instant.now(), NAMES);
+        TlsOptions options = issued.in(directory, "member", CA);
         assertThat(new CredentialFiles(options, "localhost").refresh()).isFalse();
 
         TestAuthority.write(options.key(), "Some text before.\n" + pkcs8(keys));
@@ -76,17 +76,17 @@ final class CredentialFilesTest {
 
     @Test
     void aCertificateAppendedInUtf16IsNotSkipped() throws IOException, UnusableFileException {
-        Path bundle = Files.writeString(directory.resolve("bundle.pem"), AUTHORITY.certificate());
-        Files.writeString(bundle, AUTHORITY.certificate(), StandardCharsets.UTF_16LE, StandardOpenOption.APPEND);
+        Path bundle = Files.writeString(directory.resolve("bundle.pem"), CA.certificate());
+        Files.writeString(bundle, CA.certificate(), StandardCharsets.UTF_16LE, StandardOpenOption.APPEND);
 
         assertThat(PemFile.read(bundle).certificates()).hasSize(2);
     }
 
     @Test
-    void oneFileMayHaveAllOfIt() throws UnusableFileException {
-        TestAuthority.Issued issued = AUTHORITY.member();
+    void oneFileMayHoldKeyCertificateAndCa() throws UnusableFileException {
+        TestAuthority.Issued issued = CA.member();
         Path all = TestAuthority.write(
-                directory.resolve("all.pem"), issued.key() + issued.certificate() + AUTHORITY.certificate());
+                directory.resolve("all.pem"), issued.key() + issued.certificate() + CA.certificate());
         assertThat(new CredentialFiles(TlsOptions.of(all, all, all), "localhost").current())
                 .hasToString(new CredentialFiles(TlsOptions.of(all, all, all), null)
                         .current()
@@ -94,43 +94,42 @@ final class CredentialFilesTest {
     }
 
     @Test
-    void whatCanNotBeUsedIsSaidByName() throws IOException {
+    void unusableFileIsNamedInTheError() throws IOException {
         TlsOptions good = member();
         Path none = directory.resolve("none.pem");
-        assertRefused(TlsOptions.of(none, good.key(), good.authorities()), none + " does not exist");
-        assertRefused(
+        assertRejected(TlsOptions.of(none, good.key(), good.authorities()), none + " does not exist");
+        assertRejected(
                 TlsOptions.of(good.key(), good.key(), good.authorities()), good.key() + " contains no certificate");
-        assertRefused(
+        assertRejected(
                 TlsOptions.of(good.certificate(), good.certificate(), good.authorities()),
                 good.certificate() + " contains no private key");
-        assertRefused(
+        assertRejected(
                 TlsOptions.of(good.certificate(), good.key(), good.key()), good.key() + " contains no certificate");
 
         Path otherKey = TestAuthority.write(
-                directory.resolve("other.key"), AUTHORITY.client().key());
-        assertRefused(
+                directory.resolve("other.key"), CA.client().key());
+        assertRejected(
                 TlsOptions.of(good.certificate(), otherKey, good.authorities()),
                 "The key in " + otherKey + " does not match the certificate");
 
         Path encrypted = TestAuthority.write(
                 directory.resolve("encrypted.key"),
                 "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n");
-        assertRefused(
+        assertRejected(
                 TlsOptions.of(good.certificate(), encrypted, good.authorities()),
                 encrypted + " contains an encrypted key, which is not supported");
 
         String text = Files.readString(good.certificate());
-        Path cut = TestAuthority.write(directory.resolve("cut.crt"), text.substring(0, text.length() / 2));
-        assertRefused(TlsOptions.of(cut, good.key(), good.authorities()), cut + " contains no certificate");
+        Path truncated = TestAuthority.write(directory.resolve("cut.crt"), text.substring(0, text.length() / 2));
+        assertRejected(TlsOptions.of(truncated, good.key(), good.authorities()), truncated + " contains no certificate");
     }
 
-    /** What a cut or damaged key is refused with, with all its causes. */
     @Test
-    void noMessageHasAnythingOfAKey() throws IOException {
+    void errorForACorruptKeyRevealsNoKeyMaterial() throws IOException {
         TlsOptions good = member();
         String secret = Files.readString(good.key()).lines().skip(1).findFirst().orElseThrow();
-        String damaged = Files.readString(good.key()).replace(secret, secret.substring(0, 30) + "*" + "\u00e9");
-        TestAuthority.write(good.key(), damaged);
+        String corrupt = Files.readString(good.key()).replace(secret, secret.substring(0, 30) + "*" + "\u00e9");
+        TestAuthority.write(good.key(), corrupt);
         assertThatExceptionOfType(UnusableFileException.class)
                 .isThrownBy(() -> new CredentialFiles(good, null))
                 .satisfies(e -> {
@@ -141,29 +140,29 @@ final class CredentialFilesTest {
     }
 
     @Test
-    void aMemberWhomOthersWouldNotTrustSaysSoItself() {
+    void ownCertificateThatPeersWouldRejectFailsToLoad() {
         TestAuthority other = new TestAuthority("other");
-        assertRefused(
-                AUTHORITY.issue("DNS:elsewhere", "URI:pando:member").in(directory, "a", AUTHORITY),
-                "not for localhost but for 'CN=somebody' (DNS:elsewhere, URI:pando:member)");
-        assertRefused(
-                AUTHORITY.issue("DNS:localhost").in(directory, "b", AUTHORITY),
+        assertRejected(
+                CA.issue("DNS:elsewhere", "URI:pando:member").in(directory, "a", CA),
+                "not for localhost but for 'CN=testpeer' (DNS:elsewhere, URI:pando:member)");
+        assertRejected(
+                CA.issue("DNS:localhost").in(directory, "b", CA),
                 "the peer presented a client certificate");
-        assertRefused(AUTHORITY.member().in(directory, "c", other), "is not signed by a certificate authority in ");
+        assertRejected(CA.member().in(directory, "c", other), "is not signed by a certificate authority in ");
         Instant past = Instant.now().minus(Duration.ofDays(9));
-        assertRefused(
-                AUTHORITY.issue(TestAuthority.keys("EC", 256), past, NAMES).in(directory, "d", AUTHORITY),
+        assertRejected(
+                CA.issue(TestAuthority.keys("EC", 256), past, NAMES).in(directory, "d", CA),
                 "can't be used: NotAfter");
     }
 
     @Test
-    void newFilesAreTakenOnceTheyFitTogether() throws UnusableFileException {
+    void renewedFilesAreLoadedOnceKeyAndCertificateMatch() throws UnusableFileException {
         TlsOptions options = member();
         CredentialFiles files = new CredentialFiles(options, "localhost");
         Credentials first = files.current();
         assertThat(files.refresh()).isFalse();
 
-        TestAuthority.Issued next = AUTHORITY.member();
+        TestAuthority.Issued next = CA.member();
         TestAuthority.write(options.certificate(), next.certificate());
         assertThat(files.refresh()).isFalse(); // the key is still the old one
         assertThat(files.refreshAndRetry()).isFalse();

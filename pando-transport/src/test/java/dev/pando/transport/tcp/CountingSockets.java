@@ -7,8 +7,8 @@ import java.net.Socket;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts writes to the sockets that connect, which are system calls, and can hold the writers up. */
-final class GatheringSockets extends Sockets {
+/** Counts the writes to outgoing sockets, each of which is a system call, and can block them. */
+final class CountingSockets extends Sockets {
     private final AtomicLong writes = new AtomicLong();
     private final AtomicLong writtenBytes = new AtomicLong();
     private volatile CountDownLatch gate = new CountDownLatch(0);
@@ -21,7 +21,7 @@ final class GatheringSockets extends Sockets {
         return writtenBytes.get();
     }
 
-    /** Writes from now on wait until this is counted down. */
+    /** Blocks all further writes until the returned latch is released. */
     CountDownLatch closeGate() {
         CountDownLatch closed = new CountDownLatch(1);
         gate = closed;
