@@ -23,8 +23,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * A command's way within one member that has no disk and no others: sessions, the log in memory, the machine, its result. 256
- * commands are submitted, and waited for.
+ * Measures a command's path through one ephemeral member: session, in-memory log, state machine and result. Each
+ * invocation submits 256 commands and waits for them.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -37,17 +37,17 @@ public class ApplyBenchmark {
     private final byte[] command = new byte[Entries.PAYLOAD_BYTES];
     private final CompletableFuture<?>[] results = new CompletableFuture<?>[COMMANDS];
 
-    @SuppressWarnings("NullAway.Init") // set up
+    @SuppressWarnings("NullAway.Init") // set by the @Setup method
     private Member member;
 
-    @SuppressWarnings("NullAway.Init") // set up
+    @SuppressWarnings("NullAway.Init") // set by the @Setup method
     private Machine<byte[], byte[]> machine;
 
     @Setup
     public void start() {
         member = Raft.options()
                 .ephemeral()
-                .machine(TYPE, Nothing::new)
+                .machine(TYPE, NoOpStateMachine::new)
                 .compaction(CompactionPolicy.bySize(16 << 20))
                 .start("127.0.0.1:0");
         machine = member.machine(TYPE);
@@ -68,7 +68,7 @@ public class ApplyBenchmark {
     }
 
     /** Has no state. */
-    private static final class Nothing implements StateMachine<byte[], byte[]> {
+    private static final class NoOpStateMachine implements StateMachine<byte[], byte[]> {
         @Override
         public byte[] apply(CommandContext context, byte[] command) {
             return RESULT;
@@ -81,12 +81,12 @@ public class ApplyBenchmark {
 
         @Override
         public void snapshot(OutputStream out) {
-            // Nothing.
+            // There is no state.
         }
 
         @Override
         public void restore(InputStream in) {
-            // Nothing.
+            // There is no state.
         }
     }
 }

@@ -5,7 +5,7 @@ import dev.pando.core.entry.Proposal;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Entries to measure with. */
+/** Creates the log entries that the benchmarks use. */
 final class Entries {
     static final int PAYLOAD_BYTES = 256;
     static final long GROUP = 7;

@@ -16,7 +16,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** The frame of a request to append entries of 256 bytes. */
+/** Measures encoding and decoding an append request with 256-byte entries. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -25,7 +25,7 @@ public class FrameBenchmark {
     @Param({"1", "64"})
     private int batch;
 
-    @SuppressWarnings("NullAway.Init") // set up
+    @SuppressWarnings("NullAway.Init") // set by the @Setup method
     private Packet packet;
 
     private byte[] frame = {};

@@ -29,8 +29,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Appending to the log on disk: a write and a sync for each batch, in the folder for temporary files. Without the sync it is what the
- * log itself does; preparing segments is part of both.
+ * Measures appends to a log in the temporary directory, with one write and one fsync per batch. The unsynced variant
+ * shows the log's own cost. Both include the preallocation of segments.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -45,10 +45,10 @@ public class LogBenchmark {
 
     private final ExecutorService background = Executors.newSingleThreadExecutor();
 
-    @SuppressWarnings("NullAway.Init") // set up
+    @SuppressWarnings("NullAway.Init") // set by the @Setup method
     private Path directory;
 
-    @SuppressWarnings("NullAway.Init") // set up
+    @SuppressWarnings("NullAway.Init") // set by the @Setup method
     private LogStore store;
 
     @Setup

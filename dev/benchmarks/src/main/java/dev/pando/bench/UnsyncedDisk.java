@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A disk on which nothing is ever synced, to see what all else costs. */
+/** A disk that skips every fsync, to measure the remaining costs. */
 record UnsyncedDisk(Disk disk) implements Disk {
     @Override
     public void createDirectories(Path directory) throws IOException {
@@ -45,7 +45,7 @@ record UnsyncedDisk(Disk disk) implements Disk {
 
     @Override
     public void syncDirectory(Path directory) {
-        // Not here.
+        // Deliberately skipped.
     }
 
     @Override
@@ -66,7 +66,7 @@ record UnsyncedDisk(Disk disk) implements Disk {
 
         @Override
         public void sync() {
-            // Not here.
+            // Deliberately skipped.
         }
 
         @Override

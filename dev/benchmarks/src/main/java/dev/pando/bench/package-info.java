@@ -1,4 +1,4 @@
-/** JMH benchmarks of the parts: what each costs by itself, without the others, and where it can be had without a disk. */
+/** Benchmarks of individual components, without disk I/O where possible. */
 @NullMarked
 package dev.pando.bench;
 

@@ -35,8 +35,8 @@ public final class Page {
     private final Path root;
     private final Path file;
     private final List<Section> sections = new ArrayList<>();
-    private final List<Piece> links = new ArrayList<>();
-    private final List<Piece> codes = new ArrayList<>();
+    private final List<Span> links = new ArrayList<>();
+    private final List<Span> codes = new ArrayList<>();
     private final List<Snippet> snippets = new ArrayList<>();
 
     /**
@@ -46,8 +46,8 @@ public final class Page {
      */
     public record Section(String anchor) {}
 
-    /** A link target or a piece of inline code, with its line number. */
-    public record Piece(String text, int line) {}
+    /** A link target or an inline code span, with its line number. */
+    public record Span(String text, int line) {}
 
     private Page(Path root, Path file, String markdown) {
         this.root = root;
@@ -74,12 +74,12 @@ public final class Page {
     }
 
     /** Returns the targets of links and images. */
-    public List<Piece> links() {
+    public List<Span> links() {
         return links;
     }
 
     /** Returns the inline code spans. */
-    public List<Piece> codes() {
+    public List<Span> codes() {
         return codes;
     }
 
@@ -130,18 +130,18 @@ public final class Page {
 
         @Override
         public void visit(Link link) {
-            links.add(new Piece(link.getDestination(), lineOf(link)));
+            links.add(new Span(link.getDestination(), lineOf(link)));
             visitChildren(link);
         }
 
         @Override
         public void visit(Image image) {
-            links.add(new Piece(image.getDestination(), lineOf(image)));
+            links.add(new Span(image.getDestination(), lineOf(image)));
         }
 
         @Override
         public void visit(Code code) {
-            codes.add(new Piece(code.getLiteral(), lineOf(code)));
+            codes.add(new Span(code.getLiteral(), lineOf(code)));
         }
 
         @Override

@@ -21,11 +21,11 @@ final class CommandSnippetsTest {
     /** The hosts' pods have their settings from the manifest. */
     private static final Pattern SETTINGS = Pattern.compile("--config|PANDO_(CONFIG|VIA|PEERS)=|exec pando-host-");
 
-    private static final CommandLine PROGRAM = program(Map.of());
+    private static final CommandLine CLI = cli(Map.of());
 
     /** Stands in for the file or variables of a snippet that uses settings. */
     private static final CommandLine CONFIGURED =
-            program(Map.of("PANDO_PEERS", "host1", "PANDO_LISTEN", ":10240", "PANDO_DATA", "data"));
+            cli(Map.of("PANDO_PEERS", "host1", "PANDO_LISTEN", ":10240", "PANDO_DATA", "data"));
 
     @Test
     void everyDocumentedCommandLineParses() {
@@ -39,11 +39,11 @@ final class CommandSnippetsTest {
                 }
                 boolean hasSettings = SETTINGS.matcher(snippet.text()).find();
                 hasExportedSettings |= hasSettings && snippet.text().contains("export PANDO_");
-                CommandLine program = hasSettings || hasExportedSettings ? CONFIGURED : PROGRAM;
+                CommandLine cli = hasSettings || hasExportedSettings ? CONFIGURED : CLI;
                 Matcher call = CALL.matcher(snippet.text().replace("\\\n", " ").replaceAll("(?m)\\s#.*$", ""));
                 while (call.find()) {
                     calls++;
-                    String error = parseError(program, call.group(1).strip());
+                    String error = parseError(cli, call.group(1).strip());
                     if (!error.isEmpty()) {
                         rejected.add(snippet.place() + " pando " + call.group(1).strip() + ": " + error);
                     }
@@ -54,15 +54,15 @@ final class CommandSnippetsTest {
         assertThat(calls).as("calls that were found").isGreaterThan(30);
     }
 
-    private static CommandLine program(Map<String, String> variables) {
+    private static CommandLine cli(Map<String, String> variables) {
         return Main.commandLine(CliContext.ofThisProcess().withVariables(variables));
     }
 
     /** Returns the parse error, or an empty string. The command is not run. */
-    private static String parseError(CommandLine program, String arguments) {
+    private static String parseError(CommandLine cli, String arguments) {
         String withoutFile = arguments.replaceFirst("--config[ =]\\S+", "--config /dev/null");
         try {
-            program.parseArgs(Arrays.stream(withoutFile.split("\\s+"))
+            cli.parseArgs(Arrays.stream(withoutFile.split("\\s+"))
                     .map(CommandSnippetsTest::unquoted)
                     .toArray(String[]::new));
             return "";

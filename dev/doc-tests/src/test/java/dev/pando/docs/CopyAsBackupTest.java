@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks the backup procedure for protocol level 1 in {@code docs/operations/running.md}: a new cluster can be
- * recovered from a copy of a stopped read replica.
+ * Checks the documented backup procedure for protocol level 1: a new cluster can be recovered from a copy of a stopped
+ * read replica.
  */
 final class CopyAsBackupTest {
     private static final int SEGMENT_BYTES = 64 << 10;

@@ -24,7 +24,7 @@ record JavaSnippet(Snippet snippet, String packageName, String className, boolea
             Pattern.compile("(?m)^public (?:(?:final|abstract|sealed) )*(?:class|interface|record|enum) (\\w+)");
 
     /** Matches the address that a member started by the snippet listens on or advertises. */
-    private static final Pattern HERE =
+    private static final Pattern LISTEN_ADDRESS =
             Pattern.compile("\\b(start|join|resume|restore|advertise)\\((\"[\\w.]*:\\d+\")");
 
     /** Matches a list of peers. The snippet's member becomes the only one, so that it does not wait for others. */
@@ -32,7 +32,7 @@ record JavaSnippet(Snippet snippet, String packageName, String className, boolea
 
     private static final Pattern PORT = Pattern.compile("(?<!here\\()\":\\d+\"");
 
-    private static final Pattern THERE = Pattern.compile("(?<!here\\()\"[\\w.-]+:\\d+\"");
+    private static final Pattern REMOTE_ADDRESS = Pattern.compile("(?<!here\\()\"[\\w.-]+:\\d+\"");
     private static final Pattern PATH = Pattern.compile("Path\\.of\\(\"(/[^\"]*)\"\\)");
     private static final Pattern OPENED = Pattern.compile("(?m)^(?:Member|PandoClient) (\\w+) =");
 
@@ -51,7 +51,7 @@ record JavaSnippet(Snippet snippet, String packageName, String className, boolea
 
     /** Returns the source. The preamble shares the snippet's first line, so compiler line numbers match. */
     String source() {
-        String text = onThisMachine(snippet.text());
+        String text = withLocalAddressesAndPaths(snippet.text());
         String head = "package " + packageName + "; " + IMPORTS;
         if (isType) {
             return head + text;
@@ -72,14 +72,14 @@ record JavaSnippet(Snippet snippet, String packageName, String className, boolea
                 .toList();
     }
 
-    private static String onThisMachine(String text) {
+    private static String withLocalAddressesAndPaths(String text) {
         if (text.contains("InProcessNetwork")) {
             return text; // its addresses are not sockets
         }
         String alone = PEERS.matcher(text).replaceAll(".peers(\":10240\")");
-        String here = HERE.matcher(alone).replaceAll("$1(dev.pando.docs.Scene.here($2)");
+        String here = LISTEN_ADDRESS.matcher(alone).replaceAll("$1(dev.pando.docs.Scene.here($2)");
         here = PORT.matcher(here).replaceAll(found -> "dev.pando.docs.Scene.here(" + found.group() + ")");
-        String there = THERE.matcher(here).replaceAll(found -> "dev.pando.docs.Scene.there(" + found.group() + ")");
+        String there = REMOTE_ADDRESS.matcher(here).replaceAll(found -> "dev.pando.docs.Scene.there(" + found.group() + ")");
         return PATH.matcher(there).replaceAll("dev.pando.docs.Scene.path(\"$1\")");
     }
 

@@ -83,7 +83,7 @@ final class JavaSnippetsTest {
     @MethodSource("statements")
     @Timeout(60)
     @Tag("slow")
-    void runs(String name, @TempDir Path folder) throws Exception {
+    void snippetRunsWithoutError(String name, @TempDir Path folder) throws Exception {
         Scene scene = (Scene) loader.loadClass(name).getDeclaredConstructor().newInstance();
         scene.play(folder);
     }

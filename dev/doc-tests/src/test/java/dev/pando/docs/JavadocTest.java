@@ -24,7 +24,7 @@ final class JavadocTest {
     private static final Pattern EXPORTED = Pattern.compile("exports ([\\w.]+);");
 
     @Test
-    void javadocHasNothingToWarnOf(@TempDir Path out) throws IOException {
+    void javadocBuildsWithoutWarningsAndHidesInternalTypes(@TempDir Path out) throws IOException {
         List<Path> sources = new ArrayList<>();
         for (Path each : exportedPackages()) {
             try (Stream<Path> files = Files.list(each)) {
@@ -32,7 +32,7 @@ final class JavadocTest {
             }
         }
         DocumentationTool javadoc = ToolProvider.getSystemDocumentationTool();
-        StringWriter said = new StringWriter();
+        StringWriter warnings = new StringWriter();
         try (StandardJavaFileManager files = javadoc.getStandardFileManager(null, null, UTF_8)) {
             List<String> options = List.of(
                     "-quiet",
@@ -43,10 +43,10 @@ final class JavadocTest {
                     "apiNote:t:Tier:",
                     "-d",
                     out.toString());
-            javadoc.getTask(said, files, null, null, options, files.getJavaFileObjectsFromPaths(sources))
+            javadoc.getTask(warnings, files, null, null, options, files.getJavaFileObjectsFromPaths(sources))
                     .call();
         }
-        assertThat(said.toString()).isEmpty();
+        assertThat(warnings.toString()).isEmpty();
         assertThat(out.resolve("dev/pando/Member.html")).content(UTF_8).contains("Application API.");
         assertThat(out.resolve("dev/pando/core/RaftCore.html")).doesNotExist();
         try (Stream<Path> pages = Files.walk(out.resolve("dev"))) {

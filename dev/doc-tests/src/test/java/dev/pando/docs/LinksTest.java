@@ -2,7 +2,7 @@ package dev.pando.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.docs.Page.Piece;
+import dev.pando.docs.Page.Span;
 import dev.pando.docs.Page.Section;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,8 +24,8 @@ final class LinksTest {
     void noLinkIsDead() {
         List<String> dead = new ArrayList<>();
         for (Page page : Documentation.PAGES) {
-            for (Piece link : page.links()) {
-                if (!leadsSomewhere(page, link.text())) {
+            for (Span link : page.links()) {
+                if (!targetExists(page, link.text())) {
                     dead.add(page.name() + ":" + link.line() + " " + link.text());
                 }
             }
@@ -39,7 +39,7 @@ final class LinksTest {
         List<Path> reached = new ArrayList<>(List.of(docs.resolve("README.md")));
         for (int i = 0; i < reached.size(); i++) {
             Page page = PAGES.get(reached.get(i));
-            for (Piece link : page == null ? List.<Piece>of() : page.links()) {
+            for (Span link : page == null ? List.<Span>of() : page.links()) {
                 Path target = target(reached.get(i), link.text());
                 if (!link.text().contains("://") && !reached.contains(target)) {
                     reached.add(target);
@@ -64,7 +64,7 @@ final class LinksTest {
     }
 
     /** External links are not checked, so that the build works offline. */
-    private static boolean leadsSomewhere(Page page, String link) {
+    private static boolean targetExists(Page page, String link) {
         if (link.startsWith("https://")) {
             return true;
         }
@@ -73,9 +73,9 @@ final class LinksTest {
         if (hash < 0) {
             return Files.exists(target);
         }
-        Page there = PAGES.get(target);
-        return there != null
-                && there.sections().stream().map(Section::anchor).anyMatch(link.substring(hash + 1)::equals);
+        Page targetPage = PAGES.get(target);
+        return targetPage != null
+                && targetPage.sections().stream().map(Section::anchor).anyMatch(link.substring(hash + 1)::equals);
     }
 
     private static Path target(Path from, String link) {

@@ -2,7 +2,7 @@ package dev.pando.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.docs.Page.Piece;
+import dev.pando.docs.Page.Span;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ final class NamesTest {
     private static final Pattern DECLARED_OPTION = Pattern.compile("\"(--[a-z][a-z-]+)\"");
 
     /** Types from other projects that the documentation mentions. */
-    private static final Set<String> ELSEWHERE = Set.of(
+    private static final Set<String> EXTERNAL_TYPES = Set.of(
             "EventSource",
             "StatefulSet",
             "ConfigMap",
@@ -57,7 +57,7 @@ final class NamesTest {
         Map<String, String> sources = sourcesByType();
         List<String> unknown = new ArrayList<>();
         for (Page page : Documentation.PAGES) {
-            for (Piece code : speaksOfThisCode(page) ? page.codes() : List.<Piece>of()) {
+            for (Span code : describesCurrentCode(page) ? page.codes() : List.<Span>of()) {
                 Matcher name = TYPE.matcher(code.text());
                 if (name.matches() && !exists(name.group(1), name.group(2), sources)) {
                     unknown.add(page.name() + ":" + code.line() + " " + code.text());
@@ -79,7 +79,7 @@ final class NamesTest {
         }
         List<String> unknown = new ArrayList<>();
         for (Page page : Documentation.PAGES) {
-            for (Piece code : speaksOfThisCode(page) ? page.codes() : List.<Piece>of()) {
+            for (Span code : describesCurrentCode(page) ? page.codes() : List.<Span>of()) {
                 Matcher option = OPTION.matcher(code.text());
                 while (option.find()) {
                     if (!options.contains(option.group())) {
@@ -92,7 +92,7 @@ final class NamesTest {
     }
 
     /** Excludes pages that describe other projects or earlier versions. */
-    private static boolean speaksOfThisCode(Page page) {
+    private static boolean describesCurrentCode(Page page) {
         return !page.name().matches("CHANGELOG.md|docs/guide/coming-from.md|dev/benchmarks/.*");
     }
 
@@ -107,10 +107,10 @@ final class NamesTest {
         }
         // A single capitalised word may be a state, a column or a value instead of a type.
         boolean isSurelyAType = source != null || type.matches("[A-Z][a-z0-9]+[A-Z].*") || member != null;
-        return !isSurelyAType || ELSEWHERE.contains(type) || isOfALibrary(type);
+        return !isSurelyAType || EXTERNAL_TYPES.contains(type) || isJdkType(type);
     }
 
-    private static boolean isOfALibrary(String type) {
+    private static boolean isJdkType(String type) {
         for (String packageName : LIBRARIES) {
             try {
                 Class.forName(packageName + type, false, NamesTest.class.getClassLoader());

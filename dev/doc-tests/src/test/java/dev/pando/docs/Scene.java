@@ -52,7 +52,7 @@ public abstract class Scene implements AutoCloseable {
     private static final int PORTS = 12_000;
 
     /** The number of applied entries after which a snippet is stopped, since listener loops never end. */
-    private static final int ENOUGH = 1;
+    private static final int MAX_APPLIED = 1;
 
     private static @Nullable Scene current;
 
@@ -75,7 +75,7 @@ public abstract class Scene implements AutoCloseable {
         current = this;
         try (this) {
             play();
-        } catch (Enough e) {
+        } catch (StopSnippet e) {
             // The snippet's endless loop was stopped.
         }
     }
@@ -167,8 +167,8 @@ public abstract class Scene implements AutoCloseable {
     /** Stands in for the application's handling of an entry. */
     protected final void apply(Entry entry) {
         applied++;
-        if (applied >= ENOUGH) {
-            throw new Enough();
+        if (applied >= MAX_APPLIED) {
+            throw new StopSnippet();
         }
     }
 
@@ -262,7 +262,7 @@ public abstract class Scene implements AutoCloseable {
     }
 
     /** Thrown to end a snippet's endless loop. */
-    private static final class Enough extends RuntimeException {
+    private static final class StopSnippet extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
 }

@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Backups: mutated ones, and such as are written of mutated entries. */
+/** Fuzzes the backup reader with arbitrary bytes, and the writer with arbitrary entries. */
 final class BackupFuzzTest {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Bytes(byte[] bytes) implements BackupReader.Source {
@@ -37,19 +37,19 @@ final class BackupFuzzTest {
     }
 
     @FuzzTest
-    void aBackup(byte[] bytes) throws Exception {
+    void checkBackup(byte[] bytes) throws Exception {
         Allocation.bounded(bytes.length, () -> {
             try {
                 BackupReader.check(new Bytes(bytes));
             } catch (BackupException expected) {
-                // and nothing else
+                // any other exception is a bug
             }
         });
     }
 
-    /** What was written comes back; and nothing that was changed since passes for it. */
+    /** A backup round-trips, and is rejected after a bit flip. */
     @FuzzTest
-    void whatWasWrittenComesBack(byte[] bytes) throws Exception {
+    void backupRoundTripsAndDetectsABitFlip(byte[] bytes) throws Exception {
         SnapshotPoint point = bytes.length % 2 == 0
                 ? SnapshotPoint.NONE
                 : new SnapshotPoint(bytes.length, 1, 0, ConfigurationAt.NONE, List.of(new MemberId(1, bytes[0])));
@@ -57,7 +57,7 @@ final class BackupFuzzTest {
         for (int at = 0; at < bytes.length && entries.size() < 100; at += 20) {
             byte[] payload = Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + 20));
             EntryKind kind = EntryKind.ofCode(1 + Byte.toUnsignedInt(payload[0]) % 4);
-            if (kind == EntryKind.CONFIG) { // no log has anything else there
+            if (kind == EntryKind.CONFIG) { // such an entry always holds a valid configuration
                 payload = Configuration.of(new Server(new MemberId(at, payload[0]), "a:1"))
                         .encode();
             }

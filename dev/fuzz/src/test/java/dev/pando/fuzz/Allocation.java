@@ -3,27 +3,27 @@ package dev.pando.fuzz;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 
-/** Holds what a decoder allocates against the bytes that it was given. */
+/** Checks that a decoder's allocation is proportional to its input. */
 public final class Allocation {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-    /** Buffers of a fixed size, exceptions with their stacks, and what the fuzzer itself notes down. */
+    /** Allows for fixed-size buffers, stack traces and the fuzzer's own bookkeeping. */
     private static final long FIXED_BYTES = 2 << 20;
 
     private static final long FACTOR = 64;
 
     private Allocation() {}
 
-    /** What is measured. */
+    /** The code to measure. */
     @FunctionalInterface
     public interface Task {
         void run() throws Exception;
     }
 
     /**
-     * Runs it, and once more if it has allocated too much: the first time loads classes.
+     * Runs the task, and retries once if it exceeds the bound, because the first run loads classes.
      *
-     * @throws AssertionError if it allocates out of proportion to its input
+     * @throws AssertionError if the retry exceeds the bound too
      */
     public static void bounded(int inputBytes, Task task) throws Exception {
         long bound = FIXED_BYTES + FACTOR * inputBytes;
@@ -31,7 +31,7 @@ public final class Allocation {
             long again = allocated(task);
             if (again > bound) {
                 throw new AssertionError(
-                        inputBytes + " bytes made it allocate " + again + ", more than " + bound + ".");
+                        inputBytes + " input bytes caused an allocation of " + again + ", more than " + bound + ".");
             }
         }
     }

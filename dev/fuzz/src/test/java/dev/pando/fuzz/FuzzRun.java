@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** One fuzz test for a while, in a process of its own. */
+/** Runs one fuzz test for a given time in a child process. */
 final class FuzzRun {
     private static final Pattern EXECUTIONS = Pattern.compile("stat::number_of_executed_units:\\s*(\\d+)");
     private static final Pattern COVERAGE = Pattern.compile("cov: (\\d+)");
 
-    /** An input that takes longer than this hangs; the first of all also loads what it needs. */
+    /** An input that takes longer counts as a hang. The first input also loads classes. */
     private static final int HANG_SECONDS = 60;
 
     private FuzzRun() {}

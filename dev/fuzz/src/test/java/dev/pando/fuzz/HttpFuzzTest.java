@@ -17,16 +17,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 
-/** A member's HTTP server, to which strangers send nonsense: it answers or hangs up, blames whoever asks, and goes on. */
+/** Fuzzes a member's HTTP server, which must respond or disconnect, never return status 500, and stay alive. */
 final class HttpFuzzTest {
-    /** What is appended stays in memory: another member takes its place before that is much. */
+    /** The member is replaced after this many requests, because its log stays in memory. */
     private static final int MAX_REQUESTS = 20_000;
 
-    /** A server that says nothing for so long hangs. */
+    /** A server that is unresponsive for this long counts as hung. */
     private static final int TIMEOUT_MS = 20_000;
 
-    /** Where something may be sent to, with a body. */
-    private static final List<String> ORDERS =
+    /** The routes that take a body. */
+    private static final List<String> ROUTES =
             List.of("POST /log", "POST /reconfiguration", "POST /leadership", "PUT /map/key", "POST /members");
 
     private static @Nullable Member member;
@@ -58,35 +58,35 @@ final class HttpFuzzTest {
         }
     }
 
-    /** @param isWhole whether nothing more is to come by what it says itself */
-    private static String answerTo(URI address, byte[] request, boolean isWhole) throws IOException {
+    /** @param isWhole whether the request is known to be complete; otherwise the output is shut down after it */
+    private static String responseTo(URI address, byte[] request, boolean isWhole) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), address.getPort())) {
             socket.setSoTimeout(TIMEOUT_MS);
-            String answer = "";
+            String response = "";
             try {
                 socket.getOutputStream().write(request);
                 if (!isWhole) {
                     socket.shutdownOutput();
                 }
-                answer = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
+                response = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
             } catch (SocketException expected) {
-                // it has hung up, as it may
+                // the server may close the connection
             }
-            socket.setSoLinger(true, 0); // so many connections would leave no port to the next
-            return answer;
+            socket.setSoLinger(true, 0); // sockets in TIME_WAIT would exhaust the ports
+            return response;
         }
     }
 
-    private static void isFine(String answer) {
-        assertThat(answer).matches("(?s)|HTTP/1.1 (?!500).*");
+    private static void assertNoInternalError(String response) {
+        assertThat(response).matches("(?s)|HTTP/1.1 (?!500).*");
     }
 
-    /** Anything at all, sent to the port. */
+    /** Sends arbitrary bytes to the port. */
     @FuzzTest
-    void aRequest(byte[] said) throws IOException {
+    void sendRawRequest(byte[] input) throws IOException {
         URI address = address();
-        isFine(answerTo(address, said, false));
-        assertThat(answerTo(
+        assertNoInternalError(responseTo(address, input, false));
+        assertThat(responseTo(
                         address,
                         "GET /health/live HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n"
                                 .formatted(address.getAuthority())
@@ -95,12 +95,12 @@ final class HttpFuzzTest {
                 .startsWith("HTTP/1.1 200");
     }
 
-    /** A body that is no JSON, or not what was asked for; the first byte says where it goes. */
+    /** Sends a valid request with an arbitrary body. The first byte selects the route. */
     @FuzzTest
-    void aBody(byte[] said) throws IOException {
+    void sendRequestBody(byte[] input) throws IOException {
         URI address = address();
-        int first = said.length == 0 ? 0 : said[0] & 0xff;
-        int length = Math.max(0, said.length - 1);
+        int first = input.length == 0 ? 0 : input[0] & 0xff;
+        int length = Math.max(0, input.length - 1);
         byte[] head = """
                 %s HTTP/1.1\r
                 Host: %s\r
@@ -108,11 +108,11 @@ final class HttpFuzzTest {
                 Content-Length: %d\r
                 Connection: close\r
                 \r
-                """.formatted(ORDERS.get(first % ORDERS.size()), address.getAuthority(), length)
+                """.formatted(ROUTES.get(first % ROUTES.size()), address.getAuthority(), length)
                 .getBytes(ISO_8859_1);
         byte[] request = new byte[head.length + length];
         System.arraycopy(head, 0, request, 0, head.length);
-        System.arraycopy(said, said.length - length, request, head.length, length);
-        isFine(answerTo(address, request, true));
+        System.arraycopy(input, input.length - length, request, head.length, length);
+        assertNoInternalError(responseTo(address, request, true));
     }
 }

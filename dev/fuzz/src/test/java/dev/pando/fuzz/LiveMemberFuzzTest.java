@@ -11,26 +11,26 @@ import java.net.ConnectException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 
-/** A member on a real port, to whom strangers talk nonsense: it goes on, answers, and takes appends of its own callers. */
+/** Fuzzes a member's TCP port. The member must keep running, responding and accepting local appends. */
 final class LiveMemberFuzzTest {
-    /** What strangers append stays in its log, and in memory: another one takes its place before that is much. */
-    private static final int MAX_CONVERSATIONS = 20_000;
+    /** The member is replaced after this many connections, because its log stays in memory. */
+    private static final int MAX_CONNECTIONS = 20_000;
 
     private static final int BETWEEN_APPENDS = 100;
 
     private static @Nullable Member member;
-    private static int conversations;
-    private static boolean hasTalkedSense;
+    private static int connections;
+    private static boolean isWarm;
 
     /**
-     * Once, with the first input: strangers connect to the member, and that is no finding. That can't be said before, since who looks for findings is loaded with
-     * the first input. Then no other one has to wait until hundreds of classes are loaded, and made to tell what of them is reached.
+     * Runs once, with the first input, because Jazzer's bug detectors are not loaded earlier. Allows network
+     * connections, and makes one valid request so that later inputs need not wait for classes to be instrumented.
      */
-    private static void talkSense(Member running) throws IOException {
-        if (!hasTalkedSense) {
-            hasTalkedSense = true;
+    private static void warmUp(Member running) throws IOException {
+        if (!isWarm) {
+            isWarm = true;
             BugDetectors.allowNetworkConnections();
-            Conversation.hold(port(running), new byte[0]);
+            FuzzConnection.exchange(port(running), new byte[0]);
         }
     }
 
@@ -41,7 +41,7 @@ final class LiveMemberFuzzTest {
 
     private static Member member() {
         Member running = member;
-        if (running == null || ++conversations % MAX_CONVERSATIONS == 0) {
+        if (running == null || ++connections % MAX_CONNECTIONS == 0) {
             close();
             running = Raft.options().ephemeral().start("127.0.0.1:0");
             member = running;
@@ -58,16 +58,16 @@ final class LiveMemberFuzzTest {
     }
 
     @FuzzTest
-    void aConversation(byte[] said) throws IOException {
+    void sendTraffic(byte[] input) throws IOException {
         Member running = member();
-        talkSense(running);
+        warmUp(running);
         try {
-            Conversation.hold(port(running), said);
+            FuzzConnection.exchange(port(running), input);
         } catch (ConnectException e) {
             throw new AssertionError("The member is gone: " + running.closed(), e);
         }
         assertThat(running.closed()).isNotDone();
-        if (conversations % BETWEEN_APPENDS == 1) {
+        if (connections % BETWEEN_APPENDS == 1) {
             running.log().append(new byte[] {1});
         }
     }

@@ -10,42 +10,42 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The {@code fuzz} program: runs the fuzz tests for long, one after the other, and tells what they have found. */
+/** The {@code fuzz} command: runs the fuzz tests in sequence and reports their findings. */
 @Command(
         name = "fuzz",
         usageHelpWidth = 100,
         description = {
-            "Feeds mutated bytes to everything that reads bytes, guided by what code they reach, and tells how many were tried.",
-            "What it learns stays in dev/fuzz/target/corpus, and is gone on with. An input that breaks something is put among"
-                    + " those that `mvn verify` tries each time: commit it with the fix."
+            "Runs coverage-guided fuzz tests of the decoders and servers, and reports their findings.",
+            "Later runs reuse the corpus in dev/fuzz/target/corpus. A failing input is added to"
+                    + " the inputs that `mvn verify` replays: commit it with the fix."
         },
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:nothing was found", "1:something was found: the table says where it is", "2:wrong usage"})
+        exitCodeList = {"0:no test failed", "1:a test failed; the table names its log", "2:wrong usage"})
 final class Main implements Callable<Integer> {
-    @Option(names = "--root", hidden = true, description = "The folder of the project, built.")
+    @Option(names = "--root", hidden = true, description = "The root of the built project.")
     private Path root = Path.of("");
 
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "Show this help message and end.")
+            description = "Show this help message and exit.")
     void help(boolean asked) {
-        // picocli shows it
+        // picocli prints the help
     }
 
-    @Option(names = "--list", description = "Say what fuzz tests there are; run none.")
+    @Option(names = "--list", description = "List the fuzz tests without running them.")
     private boolean list;
 
     @Option(
             names = "--only",
             paramLabel = "PATTERN",
-            description = "Only tests in whose name this regular expression is found.")
+            description = "Run only tests whose names contain a match of this regular expression.")
     private Pattern only = Pattern.compile("");
 
     @Option(
             names = "--minutes",
             paramLabel = "M",
-            description = "For how long, all together. Default: ${DEFAULT-VALUE}.")
+            description = "Total running time. Default: ${DEFAULT-VALUE}.")
     private double minutes = 10;
 
     private Main() {}
@@ -61,7 +61,7 @@ final class Main implements Callable<Integer> {
                 .toList();
         if (targets.isEmpty()) {
             System.err.println(
-                    "fuzz: no fuzz test has '" + only + "' in its name; `dev/fuzz/run --list` says which there are");
+                    "fuzz: no fuzz test has '" + only + "' in its name; see `dev/fuzz/run --list`");
             return CommandLine.ExitCode.USAGE;
         }
         if (list) {
@@ -70,7 +70,7 @@ final class Main implements Callable<Integer> {
         }
         long seconds = Math.max(1, Math.round(minutes * 60 / targets.size()));
         List<Outcome> outcomes = new ArrayList<>();
-        out("%-44s %12s %10s %9s  %s".formatted("fuzz test", "executions", "a second", "coverage", "found"));
+        out("%-44s %12s %10s %9s  %s".formatted("fuzz test", "executions", "per second", "coverage", "found"));
         for (Target target : targets) {
             Outcome outcome = FuzzRun.of(root, target, seconds);
             outcomes.add(outcome);
@@ -86,7 +86,7 @@ final class Main implements Callable<Integer> {
         System.out.println(line);
     }
 
-    /** What came of one test. */
+    /** The result of one fuzz test. */
     record Outcome(Target target, long executions, long seconds, long coverage, boolean hasFailed, Path log) {
         @Override
         public String toString() {

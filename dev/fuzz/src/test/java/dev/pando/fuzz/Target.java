@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** A fuzz test. */
 record Target(String className, String method) {
 
-    /** All that were compiled into a folder, by name. */
+    /** Returns all fuzz tests in a class directory, sorted by name. */
     static List<Target> all(Path classes) throws IOException {
         List<Target> targets = new ArrayList<>();
         try (Stream<Path> files = Files.walk(classes)) {
@@ -36,7 +36,7 @@ record Target(String className, String method) {
         try {
             return Class.forName(name, false, Target.class.getClassLoader());
         } catch (ClassNotFoundException e) {
-            throw new IllegalStateException(name + " is there and can't be loaded.", e);
+            throw new IllegalStateException(name + " exists but can't be loaded.", e);
         }
     }
 
@@ -45,7 +45,7 @@ record Target(String className, String method) {
         return className.substring(className.lastIndexOf('.') + 1) + "." + method;
     }
 
-    /** Where the inputs are that are tried with each build, below the resources of the tests. */
+    /** Returns the directory of the inputs that every build replays, relative to the test resources. */
     String inputs() {
         return className.replace('.', '/') + "Inputs/" + method;
     }

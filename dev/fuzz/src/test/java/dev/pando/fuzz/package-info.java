@@ -1,4 +1,4 @@
-/** What the fuzz tests have in common; they stand in the packages of what they fuzz. */
+/** Shared fuzzing support. Each decoder's fuzz test is in that decoder's package. */
 @NullMarked
 package dev.pando.fuzz;
 

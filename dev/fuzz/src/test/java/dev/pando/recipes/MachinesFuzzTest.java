@@ -19,19 +19,19 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Commands of the ready machines, as clients may send them. What can be read can be carried out: any exception but a refusal would
- * stop the machines of all members. And what a machine has come to survives a snapshot.
+ * Fuzzes the recipes' commands. Every decodable command must be applied or rejected, because any other exception would
+ * halt the state machine on all members. The resulting state must survive a snapshot.
  */
 final class MachinesFuzzTest {
-    private static final MapWatch NOBODY = new MapWatch() {
+    private static final MapWatch NO_OP_WATCH = new MapWatch() {
         @Override
         public void changed(String key, Optional<MapValue> value) {
-            // nobody watches
+            // ignored
         }
 
         @Override
         public void replaced() {
-            // nobody watches
+            // ignored
         }
     };
 
@@ -43,26 +43,26 @@ final class MachinesFuzzTest {
     }
 
     @FuzzTest
-    void aMap(byte[] bytes) throws Exception {
-        run(bytes, MapCommand.CODEC, MapCommand.Result.CODEC, () -> new MapMachine(NOBODY));
+    void applyMapCommands(byte[] bytes) throws Exception {
+        run(bytes, MapCommand.CODEC, MapCommand.Result.CODEC, () -> new MapMachine(NO_OP_WATCH));
     }
 
     @FuzzTest
-    void aCounter(byte[] bytes) throws Exception {
+    void applyCounterCommands(byte[] bytes) throws Exception {
         run(bytes, CounterCommand.CODEC, CounterCommand.Result.CODEC, CounterMachine::new);
     }
 
     @FuzzTest
-    void locks(byte[] bytes) throws Exception {
+    void applyLockCommands(byte[] bytes) throws Exception {
         run(bytes, LockCommand.CODEC, LockCommand.Result.CODEC, LockMachine::new);
     }
 
     @FuzzTest
-    void aQueue(byte[] bytes) throws Exception {
+    void applyQueueCommands(byte[] bytes) throws Exception {
         run(bytes, QueueCommand.CODEC, QueueCommand.Result.CODEC, QueueMachine::new);
     }
 
-    /** The bytes are commands, each behind a byte that says how long it is, and one that says how much later it comes. */
+    /** Reads the input as commands, each preceded by a length byte and a time-step byte. */
     private static <C, R> void run(
             byte[] bytes, Codec<C> commands, Codec<R> results, Supplier<StateMachine<C, R>> factory) throws Exception {
         Allocation.bounded(bytes.length, () -> {
@@ -73,7 +73,7 @@ final class MachinesFuzzTest {
             while (at + 2 < bytes.length) {
                 int to = Math.min(bytes.length, at + 2 + Byte.toUnsignedInt(bytes[at]));
                 timeMs += 1L << (bytes[at + 1] & 0x1f);
-                carryOut(
+                applyCommand(
                         machine,
                         new Context(++index, timeMs),
                         Arrays.copyOfRange(bytes, at + 2, to),
@@ -89,7 +89,7 @@ final class MachinesFuzzTest {
         });
     }
 
-    private static <C, R> void carryOut(
+    private static <C, R> void applyCommand(
             StateMachine<C, R> machine, Context context, byte[] encoded, Codec<C> commands, Codec<R> results) {
         C command;
         try {
@@ -103,7 +103,7 @@ final class MachinesFuzzTest {
             byte[] result = results.encode(machine.apply(context, command));
             assertThat(results.encode(results.decode(result))).isEqualTo(result);
         } catch (CommandRejectedException expected) {
-            return; // a result like any other
+            return; // a rejection is a valid result
         }
         try {
             machine.query(command);
@@ -124,7 +124,7 @@ final class MachinesFuzzTest {
         try {
             machine.restore(new ByteArrayInputStream(bytes));
         } catch (IOException expected) {
-            // and nothing else
+            // any other exception is a bug
         }
     }
 }

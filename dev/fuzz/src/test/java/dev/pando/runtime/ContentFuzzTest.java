@@ -19,7 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/** What is in a snapshot: sessions, events, results of commands and machines. */
+/** Fuzzes snapshot content: sessions, events, command results and state machines. */
 final class ContentFuzzTest {
 
     @FuzzTest
@@ -49,7 +49,7 @@ final class ContentFuzzTest {
             try {
                 readAll(new SnapshotCodec.Input(new Content(bytes)));
             } catch (IOException expected) {
-                // and nothing else
+                // any other exception is a bug
             }
         });
     }
@@ -62,7 +62,7 @@ final class ContentFuzzTest {
             while (in.machine() != null) {
                 InputStream state = in.content();
                 while (state.read(buffer) >= 0) {
-                    // to its end
+                    // discard the content
                 }
             }
         } else {
@@ -74,7 +74,7 @@ final class ContentFuzzTest {
     }
 
     @FuzzTest
-    void anOutcome(byte[] bytes) {
+    void decodeOutcome(byte[] bytes) {
         try {
             CommandOutcome<byte[]> outcome = CommandOutcome.decode(bytes, Codec.bytes());
             if (outcome.value() != null) {
@@ -83,11 +83,11 @@ final class ContentFuzzTest {
         } catch (MachineHaltedException halted) {
             assertThat(bytes).startsWith(3);
         } catch (IllegalArgumentException expected) {
-            // and nothing else
+            // any other exception is a bug
         }
     }
 
-    /** A snapshot whose content this is. */
+    /** A snapshot reader over the given bytes. */
     private static final class Content implements SnapshotStore.Reader {
         private final ByteBuffer rest;
 

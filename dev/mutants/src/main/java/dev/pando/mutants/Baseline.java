@@ -9,23 +9,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 
 /**
- * The code as it is, asked the same as the mutants were: what is said of it too says nothing of a mutant. Each question
- * is asked once.
+ * Repeats a check on the unmodified code, because a failure that also occurs there proves nothing about a mutant. Each
+ * task runs once. Thread-safe.
  */
 final class Baseline {
     private final Forks forks;
     private final Path folder;
-    private final Map<Forks.Task, CompletableFuture<Finding>> asked = new ConcurrentHashMap<>();
+    private final Map<Forks.Task, CompletableFuture<Finding>> findings = new ConcurrentHashMap<>();
 
     Baseline(Forks forks, Path folder) {
         this.forks = forks;
         this.folder = folder;
     }
 
-    /** What is found in the code as it is. */
-    Finding ask(Forks.Task task) throws IOException, InterruptedException {
+    /** Returns the task's finding for the unmodified code. */
+    Finding check(Forks.Task task) throws IOException, InterruptedException {
         CompletableFuture<Finding> mine = new CompletableFuture<>();
-        CompletableFuture<Finding> first = asked.putIfAbsent(task, mine);
+        CompletableFuture<Finding> first = findings.putIfAbsent(task, mine);
         if (first == null) {
             try {
                 mine.complete(forks.run(task, folder));
@@ -37,7 +37,7 @@ final class Baseline {
         try {
             return (first == null ? mine : first).get();
         } catch (ExecutionException | CompletionException e) {
-            throw new IOException("The code as it is could not be asked.", e);
+            throw new IOException("The check could not be run on the unmodified code.", e);
         }
     }
 }

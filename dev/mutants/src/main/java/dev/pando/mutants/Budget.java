@@ -1,20 +1,19 @@
 package dev.pando.mutants;
 
 /**
- * Within which a mutant must be caught, by each catcher. It is counted, not timed: what is caught does not depend on the
- * machine, nor on what else it does.
+ * The work that each detector may spend on a mutant. Budgets are counts, so results do not depend on the host's speed
+ * or load.
  *
- * @param seeds of the simulation, from 1 on
- * @param states of the exploration, all bounds together
- * @param seconds after which exploration or simulation end although they are not through: for mutants that make either of
- *     them crawl
+ * @param seeds the number of simulation seeds, starting at 1
+ * @param states the number of explored states, over all bounds
+ * @param seconds the timeout for mutants that make exploration or simulation very slow
  */
 record Budget(int seeds, long states, int seconds) {
     static final Budget DEFAULT = new Budget(200, 8_000_000, 600);
 
     private static final int SHARE = 10;
 
-    /** A tenth of what is counted. */
+    /** Returns a tenth of the seeds and states, with the same timeout. */
     Budget share() {
         return new Budget(Math.max(1, seeds / SHARE), Math.max(1, states / SHARE), seconds);
     }

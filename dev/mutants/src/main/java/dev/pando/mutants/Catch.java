@@ -1,21 +1,21 @@
 package dev.pando.mutants;
 
 /**
- * Who has caught a mutant, and where.
+ * The check that caught a mutant.
  *
- * @param catcher who
- * @param place what it can be asked by itself: a bound of the exploration, a seed, a class of tests; or {@link #ANYWHERE}
+ * @param detector the kind of check
+ * @param place an exploration bound, a seed, a test class, or {@link #ANYWHERE}
  */
-record Catch(Catcher catcher, String place) {
-    /** All that a catcher has, within its budget. */
+record Catch(Detector detector, String place) {
+    /** Selects all of a detector's checks, within its budget. */
     static final String ANYWHERE = "*";
 
-    /** @param finding in which the catcher has noticed something */
-    static Catch of(Catcher catcher, Finding finding) {
+    /** @param finding a finding in which the detector caught the mutant */
+    static Catch of(Detector detector, Finding finding) {
         String where = finding.where();
         return new Catch(
-                catcher,
-                switch (catcher) {
+                detector,
+                switch (detector) {
                     case EXPLORATION -> where;
                     case SIMULATION -> where.substring(where.lastIndexOf(' ') + 1);
                     case SCENARIOS, RULE_TESTS -> where.substring(0, where.lastIndexOf('.'));

@@ -5,29 +5,29 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * One change of one source file.
+ * A text replacement in one source file.
  *
- * @param module whose source it is
- * @param name of the class, as in {@link SourceModule#edit}
- * @param original what stands there, once, but for how its lines are indented
- * @param replacement what takes its place
+ * @param module the module that has the file
+ * @param name the class, as in {@link SourceModule#edit}
+ * @param original the text to replace, which must occur exactly once, ignoring indentation
+ * @param replacement the new text
  */
 record Edit(SourceModule module, String name, String original, String replacement) {
 
     /**
-     * The changed source.
+     * Returns the edited source.
      *
-     * @throws UnusableMutantException if the original doesn't stand in the source exactly once
+     * @throws UnusableMutantException if the original text does not occur exactly once
      */
     String applyTo(String source) throws UnusableMutantException {
         Matcher matcher = pattern().matcher(source);
         if (!matcher.find()) {
-            throw appliesNoMore("is not there any more");
+            throw outdated("is not there any more");
         }
         int start = matcher.start();
         int end = matcher.end();
         if (matcher.find()) {
-            throw appliesNoMore("is there more than once");
+            throw outdated("is there more than once");
         }
         return source.substring(0, start) + replacement.strip() + source.substring(end);
     }
@@ -39,7 +39,7 @@ record Edit(SourceModule module, String name, String original, String replacemen
                 .collect(Collectors.joining("\\h*\\R\\s*")));
     }
 
-    private UnusableMutantException appliesNoMore(String why) {
+    private UnusableMutantException outdated(String why) {
         String firstLine = original.strip().lines().findFirst().orElse("");
         return new UnusableMutantException(
                 Outcome.State.APPLIES_NO_MORE, "%s: '%s' %s.".formatted(module.source(name), firstLine, why));

@@ -4,25 +4,25 @@ import static dev.pando.mutants.SourceModule.CORE;
 
 import java.util.List;
 
-/** Of terms, votes and elections. */
+/** Mutants of terms, votes and elections. */
 final class ElectionMutants {
     private ElectionMutants() {}
 
     static final List<Mutant> ALL = List.of(
             Mutant.of(
                     "s12-vote-leaves-before-it-is-durable",
-                    "What is said in a term does not wait until term and vote are durable.",
+                    "Messages are sent before the term and vote are durable.",
                     CORE.edit(
                             "Outbox",
                             "(ballot.isDurable() ? messages : messagesAfterPersist).add(message);",
                             "messages.add(message);")),
             Mutant.of(
                     "s12-earlier-write-makes-the-vote-durable",
-                    "When any write of term and vote has finished, the latest vote is taken for durable.",
+                    "Completing any write of the term and vote marks the latest vote as durable.",
                     CORE.edit("TermAndVote", "durable = state;", "durable = current;")),
             Mutant.of(
                     "s12-pre-vote-clears-the-vote",
-                    "Whoever asks for pre-votes forgets the vote that it gave in its term.",
+                    "A pre-candidate forgets its vote in the current term.",
                     CORE.edit("Elections", "CandidateState candidate = roles.becomePreCandidate();", """
                             CandidateState candidate = roles.becomePreCandidate();
                             state.ballot.forgetVote();
@@ -36,7 +36,7 @@ final class ElectionMutants {
                             """)),
             Mutant.of(
                     "s12-second-vote-in-a-term",
-                    "A member votes for whoever asks next in the same term, too.",
+                    "A member grants a second vote in one term.",
                     CORE.edit(
                             "Elections",
                             "boolean canVote = votedFor == null || votedFor.equals(request.from());",
@@ -52,7 +52,7 @@ final class ElectionMutants {
                             """)),
             Mutant.of(
                     "s5-votes-for-a-log-that-is-behind",
-                    "Votes go to whoever asks first, so that a wiped member can be elected.",
+                    "Voters ignore the candidate's log, so a wiped member can be elected.",
                     CORE.edit(
                             "Elections",
                             "return state.log.isUpToDate(request.lastIndex(), request.lastTerm()) && !state.log.wasRemoved(request.from());",
@@ -66,7 +66,7 @@ final class ElectionMutants {
                             "return otherLastIndex >= lastIndex();")),
             Mutant.of(
                             "s4-campaigns-under-the-committed-configuration",
-                            "Elections go by the last configuration known to be committed, not by the last in the log.",
+                            "Elections use the last committed configuration instead of the latest one.",
                             CORE.edit(
                                     "Elections",
                                     "? state.configuration()",
@@ -91,7 +91,7 @@ final class ElectionMutants {
                     .alsoOf("S5"),
             Mutant.of(
                     "s8-learner-refuses-to-vote",
-                    "Who is no voter in its own configuration, perhaps an old one, gives no vote.",
+                    "A member denies its vote if its own, possibly outdated, configuration has it as a non-voter.",
                     CORE.edit(
                             "Elections",
                             "boolean isGranted = request.term() > state.term() && mayLead(request);",
@@ -105,7 +105,7 @@ final class ElectionMutants {
                             """)),
             Mutant.of(
                     "s11-term-changes-under-a-leader",
-                    "A leader that hears of a later term takes it over and leads on.",
+                    "A leader adopts a later term without stepping down.",
                     CORE.edit(
                             "RaftCore",
                             "roles.adoptTerm(response.term()); // §3.3: this leadership is over",
@@ -118,7 +118,7 @@ final class ElectionMutants {
                             """, "")),
             Mutant.of(
                     "s11-entries-carry-a-later-term",
-                    "A leader that hears of a later term gives its entries that term.",
+                    "A leader adopts a later term and appends entries in it.",
                     CORE.edit(
                             "RaftCore",
                             "roles.adoptTerm(response.term()); // §3.3: this leadership is over",
@@ -147,19 +147,19 @@ final class ElectionMutants {
                             "return count >= (voters.size() + 1) / 2;")),
             Mutant.of(
                     "l3-nobody-sticks-to-a-leader",
-                    "Who hears from a leader votes against it all the same, so that elections never end.",
+                    "A follower with a live leader still grants votes, so elections never end.",
                     CORE.edit("Elections", "if (isSticky && !request.transfer()) {", "if (isSticky && false) {")),
             Mutant.of(
                     "l3-leader-needs-no-answers",
-                    "A leader that no quorum answers goes on, and keeps the others from electing one.",
+                    "A leader without a responding quorum does not step down, which prevents an election.",
                     CORE.edit("RaftCore", "if (!replication.isQuorumActive(leader)) {", "if (false) {")),
             Mutant.of(
                     "l4-later-term-ignores-the-leader",
-                    "A member in a later term does not tell the leader so, and never comes back.",
+                    "A member in a later term does not reject the leader's requests, and never rejoins.",
                     CORE.edit("Following", "reject(request, 0); // tells the sender that its term is stale", "")),
             Mutant.of(
                     "l4-refused-pre-vote-tells-no-term",
-                    "Who is refused a pre-vote does not take over the later term, and asks in vain for ever.",
+                    "A pre-candidate ignores the later term in a rejection, and retries forever.",
                     CORE.edit(
                             "Elections",
                             "if (!isPreGrant && response.term() > state.term()) {",
@@ -179,7 +179,7 @@ final class ElectionMutants {
                             """)),
             Mutant.of(
                     "l5-slow-disk-campaigns-for-ever",
-                    "A candidate whose vote is not durable in time begins anew, and again.",
+                    "A candidate keeps starting new elections while its vote is not yet durable.",
                     CORE.edit(
                             "Elections",
                             "if (state.role instanceof CandidateState && !state.ballot.isDurable()) {",

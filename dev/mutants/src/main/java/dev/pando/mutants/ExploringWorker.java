@@ -8,28 +8,28 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks the exploration of the rules: every order of events within small bounds, one after the other. A mutant may make
- * them endless: that is no finding, and ends with the budget, or with the memory.
+ * Explores the Raft core under each set of bounds in turn. A mutant may make the state space infinite, so running out
+ * of budget or memory does not count as a catch.
  */
 final class ExploringWorker {
     private ExploringWorker() {}
 
-    /** The budget is spent in the middle of a bound. */
-    private static final class Spent extends RuntimeException {
+    /** Aborts an exploration whose budget is exhausted. */
+    private static final class BudgetExhausted extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
     /**
-     * @param which one bound, or {@link Catch#ANYWHERE}
-     * @param most states, about
-     * @param seconds after which it ends in any case
+     * @param which the name of one set of bounds, or {@link Catch#ANYWHERE}
+     * @param maxStates the approximate limit on explored states
+     * @param seconds the timeout
      */
-    static void run(String which, long most, int seconds, WorkerReport report) {
+    static void run(String which, long maxStates, int seconds, WorkerReport report) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         long states = 0;
         for (NamedBounds named : NamedBounds.values()) {
-            boolean isAsked = which.equals(Catch.ANYWHERE) ? named.isQuick() : which.equals(named.name());
-            if (!isAsked) {
+            boolean isSelected = which.equals(Catch.ANYWHERE) ? named.isQuick() : which.equals(named.name());
+            if (!isSelected) {
                 continue;
             }
             String where = named.name();
@@ -39,14 +39,14 @@ final class ExploringWorker {
             try {
                 result = Exploration.run(named.bounds(), (depth, found, waiting) -> {
                     report.at(where, tried(before + found));
-                    if (before + found > most || System.nanoTime() > end) {
-                        throw new Spent();
+                    if (before + found > maxStates || System.nanoTime() > end) {
+                        throw new BudgetExhausted();
                     }
                 });
-            } catch (Spent | OutOfMemoryError spent) {
+            } catch (BudgetExhausted | OutOfMemoryError exhausted) {
                 break;
             } catch (RuntimeException | Error e) {
-                report.broke(where, tried(states), e);
+                report.threw(where, tried(states), e);
                 return;
             }
             states += result.states();

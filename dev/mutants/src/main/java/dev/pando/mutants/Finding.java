@@ -1,27 +1,27 @@
 package dev.pando.mutants;
 
 /**
- * How one catcher fared.
+ * The result of running one detector.
  *
- * @param kind whether it noticed anything
- * @param where it did: a seed, or a test; where it was last, if it noticed nothing
- * @param after what it had tried by then, such as {@code 17 seeds}
- * @param said what was noticed
- * @param seconds it took, with the start of its process
+ * @param kind whether the detector caught the mutant
+ * @param where the failing bound, seed or test, if any
+ * @param after the work done, such as {@code 17 seeds}
+ * @param message the failure message
+ * @param seconds the elapsed time, including the start of the process
  */
-record Finding(Kind kind, String where, String after, String said, double seconds) {
-    /** What the same catcher found when it went on with more. */
+record Finding(Kind kind, String where, String after, String message, double seconds) {
+    /** Returns the same detector's later finding, with the times of both added up. */
     Finding then(Finding later) {
-        return new Finding(later.kind, later.where, later.after, later.said, seconds + later.seconds);
+        return new Finding(later.kind, later.where, later.after, later.message, seconds + later.seconds);
     }
 
-    /** What came of it. */
+    /** How the detector's run ended. */
     enum Kind {
         CAUGHT,
         NOTHING,
-        /** The catcher isn't there. */
+        /** The detector is not available. */
         UNAVAILABLE,
-        /** The catcher itself could not do its work. */
+        /** The detector itself failed. */
         FAILED
     }
 }

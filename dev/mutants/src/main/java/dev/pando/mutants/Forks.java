@@ -12,10 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Runs workers in processes of their own and ends those that go on without a word. Closing it ends all that run. May be
- * used by several threads.
- */
+/** Runs workers in child processes and kills those that hang. Closing kills all running workers. Thread-safe. */
 final class Forks implements AutoCloseable {
     private static final long POLL_MS = 100;
 
@@ -23,7 +20,7 @@ final class Forks implements AutoCloseable {
     private final Set<Process> running = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    /** @param classPath of the code as it is, workers included */
+    /** @param classPath the unmodified code, including the workers */
     Forks(String classPath) {
         this.classPath = Arrays.stream(classPath.split(File.pathSeparator))
                 .map(entry -> Path.of(entry).toAbsolutePath().toString())
@@ -31,19 +28,19 @@ final class Forks implements AutoCloseable {
     }
 
     /**
-     * Something for a worker to do.
+     * A worker invocation.
      *
-     * @param directory its working directory
-     * @param first stands before everything else on its class path
-     * @param arguments of {@link Worker}
-     * @param silenceSeconds of a processor's time after which it is taken for stuck, if it says nothing new
+     * @param directory the working directory
+     * @param first the entries to prepend to the class path
+     * @param arguments the arguments of {@link Worker}
+     * @param timeoutSeconds the CPU time without output after which the worker counts as hung
      */
-    record Task(Path directory, List<Path> first, List<String> arguments, int silenceSeconds) {}
+    record Task(Path directory, List<Path> first, List<String> arguments, int timeoutSeconds) {}
 
     /**
-     * Runs a worker until it ends, or is stuck.
+     * Runs a worker until it exits or hangs.
      *
-     * @param folder for its files
+     * @param folder the directory for the worker's temporary files
      */
     Finding run(Task task, Path folder) throws IOException, InterruptedException {
         long start = System.nanoTime();
@@ -57,7 +54,7 @@ final class Forks implements AutoCloseable {
         running.add(process);
         boolean isStuck;
         try {
-            isStuck = !await(process, output, task.silenceSeconds());
+            isStuck = !await(process, output, task.timeoutSeconds());
         } finally {
             end(process);
             running.remove(process);
@@ -85,12 +82,12 @@ final class Forks implements AutoCloseable {
         return command;
     }
 
-    /** Whether it has ended by itself. */
-    private boolean await(Process process, Path output, int silenceSeconds) throws IOException, InterruptedException {
-        Silence silence = new Silence(Duration.ofSeconds(silenceSeconds));
+    /** Returns whether the process exited by itself. */
+    private boolean await(Process process, Path output, int timeoutSeconds) throws IOException, InterruptedException {
+        Watchdog watchdog = new Watchdog(Duration.ofSeconds(timeoutSeconds));
         while (!process.waitFor(POLL_MS, TimeUnit.MILLISECONDS)) {
             Duration used = process.info().totalCpuDuration().orElse(null);
-            if (closed || silence.isTooLong(Files.size(output), used, System.nanoTime())) {
+            if (closed || watchdog.isHung(Files.size(output), used, System.nanoTime())) {
                 return false;
             }
         }

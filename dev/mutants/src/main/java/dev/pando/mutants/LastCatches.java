@@ -12,52 +12,52 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has caught each mutant when it was last tried, and where. That is asked first: where it still holds nobody else need be, and trying
- * all mutants takes much less time. What is not in it, or does not hold any more, costs nothing but that.
+ * Records which check last caught each mutant. That check runs first, which usually saves running any other. A missing
+ * or outdated record only costs time.
  *
- * @param byName of the mutants
+ * @param byName the catches, by mutant name
  */
 record LastCatches(Map<String, Catch> byName) {
-    /** In the project; a line for each mutant: its name, the catcher, and the place. */
+    /** Relative to the project root. Each line has a mutant's name, a detector and a place. */
     static final Path FILE = Path.of("dev", "mutants", "last-catches.txt");
 
-    private static final String BETWEEN = ": ";
+    private static final String SEPARATOR = ": ";
 
     LastCatches {
         byName = new TreeMap<>(byName);
     }
 
-    /** Of this project; empty if it has none. */
+    /** Reads the project's records. A missing file counts as empty. */
     static LastCatches read(Path root) throws IOException {
         Path file = root.resolve(FILE);
         Map<String, Catch> byName = new TreeMap<>();
         for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
-            String[] parts = line.split(BETWEEN, -1);
-            Catcher catcher = Arrays.stream(Catcher.values())
+            String[] parts = line.split(SEPARATOR, -1);
+            Detector detector = Arrays.stream(Detector.values())
                     .filter(each -> parts.length == 3 && each.label().equals(parts[1]))
                     .findFirst()
                     .orElseThrow(() ->
-                            new IOException(file + " has a line that names no mutant, catcher and place: " + line));
-            byName.put(parts[0], new Catch(catcher, parts[2]));
+                            new IOException(file + " has a line that names no mutant, detector and place: " + line));
+            byName.put(parts[0], new Catch(detector, parts[2]));
         }
         return new LastCatches(byName);
     }
 
-    /** Who caught this one; null if nobody has. */
+    /** Returns the mutant's last catch, or null if none is recorded. */
     @Nullable Catch of(Mutant mutant) {
         return byName.get(mutant.name());
     }
 
-    /** With what was found now; mutants that were not tried stay as they were. */
+    /** Returns a copy updated with these outcomes. Other mutants keep their records. */
     LastCatches with(List<Outcome> outcomes) {
         Map<String, Catch> changed = new TreeMap<>(byName);
         for (Outcome outcome : outcomes) {
-            Catcher catcher = outcome.caughtBy();
-            if (catcher == null) {
+            Detector detector = outcome.caughtBy();
+            if (detector == null) {
                 changed.remove(outcome.mutant().name());
             } else {
-                Finding finding = Objects.requireNonNull(outcome.findings().get(catcher));
-                changed.put(outcome.mutant().name(), Catch.of(catcher, finding));
+                Finding finding = Objects.requireNonNull(outcome.findings().get(detector));
+                changed.put(outcome.mutant().name(), Catch.of(detector, finding));
             }
         }
         return new LastCatches(changed);
@@ -66,7 +66,7 @@ record LastCatches(Map<String, Catch> byName) {
     void write(Path root) throws IOException {
         List<String> lines = new ArrayList<>();
         byName.forEach((name, last) ->
-                lines.add(String.join(BETWEEN, name, last.catcher().label(), last.place())));
+                lines.add(String.join(SEPARATOR, name, last.detector().label(), last.place())));
         Files.write(root.resolve(FILE), lines);
     }
 }

@@ -4,35 +4,35 @@ import static dev.pando.mutants.SourceModule.RAFT;
 
 import java.util.List;
 
-/** Of state machines: each command once, its result, and reads. */
+/** Mutants of state machines: snapshots, command results and reads. */
 final class MachineMutants {
     private MachineMutants() {}
 
     static final List<Mutant> ALL = List.of(
             Mutant.of(
                     "s18-machines-begin-empty",
-                    "Machines that begin from a snapshot begin with nothing.",
+                    "State machines skip restoring their snapshot.",
                     RAFT.edit(
                             "runtime/statemachine/HostedMachines",
                             "machine.restore(content, reader.checkpoints().hasCheckpointOf(id));",
                             "content.skip(0);")),
             Mutant.of(
                     "s19-read-before-it-was-carried-out",
-                    "A read is answered when its index is committed, carried out here or not.",
+                    "A read is served once its index is committed, even if it is not applied locally.",
                     RAFT.edit("runtime/statemachine/MachineReader", "waiters.await(index,", "waiters.await(0,")),
             Mutant.of(
                     "s19-read-does-not-ask-the-leader",
-                    "A linearizable read is answered at what this member knows to be committed.",
+                    "A linearizable read is served from local state.",
                     RAFT.edit(
                             "runtime/local/LocalQueries",
                             "if (consistency == Consistency.LOCAL) {",
                             "if (!machine.name().isEmpty()) {")),
             Mutant.of(
                     "s26-machines-snapshot-has-later-sessions",
-                    "What a snapshot of machines holds of sessions goes on while it is written.",
+                    "A snapshot's session table keeps changing while the snapshot is written.",
                     RAFT.edit("runtime/statemachine/SnapshotJob", "state.sessions().copy();", "state.sessions();")),
             Mutant.of(
                     "s26-results-are-not-in-the-snapshot",
-                    "Whoever sends a command again after a snapshot gets no result.",
+                    "A command that is retried after a snapshot gets no result.",
                     RAFT.edit("runtime/statemachine/SnapshotJob", "machines.results().all();", "new ArrayList<>();")));
 }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The {@code mutants} program: tries all mutants, and says which of them nobody notices. */
+/** The {@code mutants} command: runs the mutants and reports which survive. */
 @Command(
         name = "mutants",
         usageHelpWidth = 100,
@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:every mutant was caught, three quarters of the simulated ones without the rule tests",
-            "1:a mutant survived, applies no more or does not compile, or too few were caught without the rule tests",
+            "1:a mutant survived, is outdated or does not compile, or too few were caught without the rule tests",
             "2:wrong usage"
         })
 final class Main implements Callable<Integer> {
@@ -33,36 +33,36 @@ final class Main implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
-    @Option(names = "--root", hidden = true, defaultValue = ".", description = "The folder of the project, built.")
+    @Option(names = "--root", hidden = true, defaultValue = ".", description = "The root of the built project.")
     @SuppressWarnings("NullAway.Init") // set by picocli
     private Path root;
 
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "Show this help message and end.")
+            description = "Show this help message and exit.")
     void help(boolean asked) {
-        // picocli shows it
+        // picocli prints the help
     }
 
-    @Option(names = "--list", description = "Say what mutants there are, and what each breaks; try none.")
+    @Option(names = "--list", description = "List the mutants and their bugs without running them.")
     private boolean list;
 
     @Option(
             names = "--only",
             paramLabel = "PATTERN",
             defaultValue = "",
-            description = "Only mutants in whose name this regular expression is found.")
+            description = "Run only mutants whose names contain a match of this regular expression.")
     private String only = "";
 
-    @Option(names = "--rule-tests-only", description = "Ask neither exploration nor simulation.")
+    @Option(names = "--rule-tests-only", description = "Run only the mutated modules' own tests.")
     private boolean ruleTestsOnly;
 
-    @Option(names = "--no-rule-tests", description = "Ask exploration and simulation alone.")
+    @Option(names = "--no-rule-tests", description = "Run only exploration, simulation and scenarios.")
     private boolean noRuleTests;
 
-    @Option(names = "--all-catchers", description = "Ask all of them, also when one has noticed.")
-    private boolean allCatchers;
+    @Option(names = "--all-catchers", description = "Run every detector, even after a catch.")
+    private boolean allDetectors;
 
     @Option(
             names = "--last-catch-only",
@@ -73,36 +73,36 @@ final class Main implements Callable<Integer> {
             names = "--seeds",
             paramLabel = "N",
             defaultValue = "200",
-            description = "Seeds of the simulation for each mutant, at most. ${DEFAULT-VALUE} if not given.")
+            description = "Maximum simulation seeds per mutant. Default: ${DEFAULT-VALUE}.")
     private int seeds;
 
     @Option(
             names = "--states",
             paramLabel = "N",
             defaultValue = "8000000",
-            description = "States of the exploration for each mutant, at most. ${DEFAULT-VALUE} if not given.")
+            description = "Maximum explored states per mutant. Default: ${DEFAULT-VALUE}.")
     private long states;
 
     @Option(
             names = "--seconds",
             paramLabel = "N",
             defaultValue = "600",
-            description = "Seconds after which exploration, or simulation, of a mutant ends although it is not through."
-                    + " ${DEFAULT-VALUE} if not given.")
+            description = "Timeout in seconds for each exploration or simulation of a mutant."
+                    + " Default: ${DEFAULT-VALUE}.")
     private int seconds;
 
     @Option(
             names = "--jobs",
             paramLabel = "N",
-            description = "Mutants that are tried at once. One for each processor if not given.")
+            description = "Number of mutants to run in parallel. Default: one per CPU.")
     private int jobs = Runtime.getRuntime().availableProcessors();
 
     @Option(
             names = "--remember",
-            description = "Note who caught each and where, in dev/mutants/last-catches.txt, to ask there first.")
+            description = "Record each catch in dev/mutants/last-catches.txt, so that its check runs first.")
     private boolean remember;
 
-    @Option(names = "--json", description = "Write an object for each mutant, one a line, and one for all of them.")
+    @Option(names = "--json", description = "Print one JSON line per mutant, and one for the totals.")
     private boolean json;
 
     private Main() {}
@@ -119,7 +119,7 @@ final class Main implements Callable<Integer> {
             return 0;
         }
         List<Outcome> outcomes = run(
-                mutants, new RunOptions(catchers(), allCatchers, lastCatchOnly, new Budget(seeds, states, seconds)));
+                mutants, new RunOptions(detectors(), allDetectors, lastCatchOnly, new Budget(seeds, states, seconds)));
         if (remember) {
             LastCatches.read(root).with(outcomes).write(root);
         }
@@ -142,7 +142,7 @@ final class Main implements Callable<Integer> {
     private List<Mutant> chosen() {
         if (seeds < 1 || states < 1 || seconds < 1 || jobs < 1) {
             throw new ParameterException(
-                    spec.commandLine(), "Numbers of seeds, states, seconds and jobs are 1 or more");
+                    spec.commandLine(), "--seeds, --states, --seconds and --jobs must be at least 1");
         }
         Pattern pattern;
         try {
@@ -154,19 +154,19 @@ final class Main implements Callable<Integer> {
                 .filter(mutant -> pattern.matcher(mutant.name()).find())
                 .toList();
         if (mutants.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "There is no mutant like " + only);
+            throw new ParameterException(spec.commandLine(), "No mutant matches " + only);
         }
         return mutants;
     }
 
-    private Set<Catcher> catchers() {
+    private Set<Detector> detectors() {
         if (ruleTestsOnly && noRuleTests) {
-            throw new ParameterException(spec.commandLine(), "With neither rule tests nor the others nobody is asked");
+            throw new ParameterException(spec.commandLine(), "--rule-tests-only conflicts with --no-rule-tests");
         }
         if (ruleTestsOnly) {
-            return EnumSet.of(Catcher.RULE_TESTS);
+            return EnumSet.of(Detector.RULE_TESTS);
         }
-        return noRuleTests ? EnumSet.complementOf(EnumSet.of(Catcher.RULE_TESTS)) : EnumSet.allOf(Catcher.class);
+        return noRuleTests ? EnumSet.complementOf(EnumSet.of(Detector.RULE_TESTS)) : EnumSet.allOf(Detector.class);
     }
 
     private List<Outcome> run(List<Mutant> mutants, RunOptions options) throws IOException, InterruptedException {
@@ -174,14 +174,14 @@ final class Main implements Callable<Integer> {
         Thread atExit = new Thread(() -> close(runner));
         Runtime.getRuntime().addShutdownHook(atExit);
         try {
-            return runner.runAll(mutants, jobs, this::tell);
+            return runner.runAll(mutants, jobs, this::report);
         } finally {
             Runtime.getRuntime().removeShutdownHook(atExit);
             close(runner);
         }
     }
 
-    private void tell(Outcome outcome) {
+    private void report(Outcome outcome) {
         if (json) {
             out(ResultJson.line(outcome));
         } else {

@@ -5,7 +5,7 @@ import static dev.pando.mutants.SourceModule.RAFT;
 
 import java.util.List;
 
-/** Of joining, leaving, and who belongs. */
+/** Mutants of joining, leaving and member identity. */
 final class MembershipMutants {
     private MembershipMutants() {}
 
@@ -63,14 +63,14 @@ final class MembershipMutants {
                             """)),
             Mutant.of(
                     "s2-new-leader-never-leaves-a-joint-configuration",
-                    "A new leader that finds a joint configuration takes it for somebody else's business.",
+                    "A new leader never leaves a joint configuration from an earlier term.",
                     CORE.edit(
                             "Membership",
                             "&& commitment.hasCommittedInTerm(leader)) {",
                             "&& state.log.termAt(current.index()) == leader.term) {")),
             Mutant.of(
                     "s2-recovered-joint-configuration-is-taken-for-the-new-one",
-                    "A member that starts again with a joint configuration goes by C_new alone.",
+                    "A member that restarts in a joint configuration uses only C_new.",
                     CORE.edit("RaftLog", "stored.configurations(), stored.snapshot().removed());", """
                             stored.configurations().stream()
                                     .map(at -> new ConfigurationAt(
@@ -80,7 +80,7 @@ final class MembershipMutants {
                             """)),
             Mutant.of(
                     "s3-promotion-bypasses-the-guards",
-                    "The leader's own promotions wait for nothing that other changes wait for.",
+                    "Automatic promotions skip the preconditions of membership changes.",
                     CORE.edit("Membership", "if (obstacle(leader) != null) {", "if (false) {")),
             Mutant.of(
                     "s3-removal-bypasses-the-guards",
@@ -119,32 +119,32 @@ final class MembershipMutants {
                             """)),
             Mutant.of(
                     "s9-cut-configuration-stays-in-effect",
-                    "When a configuration is cut from the log, the rules still go by it.",
+                    "The Raft core keeps using a configuration that was truncated.",
                     CORE.edit("RaftLog", "configurations.truncate(from);", "")),
             Mutant.of(
                     "s9-leave-is-answered-before-it-commits",
-                    "Who leaves is told so when its removal is appended, and goes; then the removal is replaced.",
+                    "A leave is acknowledged before its entry commits, and the entry can be overwritten.",
                     RAFT.edit(
                             "runtime/membership/ConfigChangeQueue",
                             "if (first == null || appendedIndex == 0 || node.commitIndex() < appendedIndex) {",
                             "if (first == null || appendedIndex == 0) {")),
             Mutant.of(
                     "s9-leave-is-answered-in-joint-consensus",
-                    "Who leaves is told so when the joint configuration is committed, in which it still counts.",
+                    "A leave is acknowledged in the joint configuration, in which the member still counts.",
                     RAFT.edit(
                             "runtime/membership/ConfigChangeQueue",
                             "if (isAppendedJoint && committed.configuration().isJoint()) {",
                             "if (false) {")),
             Mutant.of(
                     "s9-removed-member-may-come-back",
-                    "A member that was removed does not note it on disk, and can be resumed.",
+                    "A member does not persist its removal, and can be resumed.",
                     RAFT.edit(
                             "runtime/context/IdentityStore",
                             "save(identity.asRemoved(mayRejoin), () -> {}, full -> {});",
                             "")),
             Mutant.of(
                             "s10-other-clusters-are-welcome",
-                            "Whoever connects is taken in, whatever cluster it belongs to.",
+                            "A member accepts connections from members of other clusters.",
                             RAFT.edit(
                                     "runtime/node/ConnectionAcceptor",
                                     "if (!anyClusterWillDo && !hello.cluster().equals(cluster)) {",
@@ -152,7 +152,7 @@ final class MembershipMutants {
                     .ruleTestsAlone("A simulation has one cluster."),
             Mutant.of(
                     "s10-ids-coincide",
-                    "Members draw their ids from so few bits that two get the same.",
+                    "Member ids have so few random bits that they collide.",
                     RAFT.edit(
                             "runtime/bootstrap/IdentityResolver",
                             "MemberId id = new MemberId(environment.random(), environment.random());",
@@ -166,7 +166,7 @@ final class MembershipMutants {
                             "MemberId id = new MemberId(1, advertised.hashCode());")),
             Mutant.of(
                     "s28-change-is-answered-by-whatever-commits-there",
-                    "A change is taken for committed when any entry is, at the index where it once stood.",
+                    "A change counts as committed when any entry commits at its index.",
                     RAFT.edit("runtime/membership/ConfigChangeQueue", """
                             if (!node.core().matches(appendedIndex, appendedTerm)) {
                                 return; // another leader overwrote the entry; leaderChanged() rejects the request
@@ -187,14 +187,14 @@ final class MembershipMutants {
                             "")),
             Mutant.of(
                     "s28-retried-join-is-refused",
-                    "A joiner that asks again since it got no answer is told that its id is taken.",
+                    "A retried join is rejected because the joiner's id is in use.",
                     CORE.edit(
                             "Target",
                             "if (current.servers().contains(server)) {",
                             "if (current.isVoter(server.id())) {")),
             Mutant.of(
                     "s28-joiner-gives-up-when-an-entry-names-it",
-                    "A joiner asks no more once it has an entry that names it, though that may be replaced.",
+                    "A joiner stops retrying once an uncommitted configuration includes it.",
                     RAFT.edit(
                             "runtime/node/CommitPipeline",
                             "identity.established(node.configuration().contains(node.self()));",
@@ -215,14 +215,14 @@ final class MembershipMutants {
                             "return identity.state() == Identity.State.JOINING && !wasAdmitted;")),
             Mutant.of(
                     "s28-replica-takes-itself-for-let-in",
-                    "A read replica that was let in by an entry that was replaced does not ask again.",
+                    "A read replica does not retry its join after the entry that added it is overwritten.",
                     RAFT.edit(
                             "runtime/bootstrap/IdentityResolver",
                             "c.configuration().isReplica(identity.member()) && c.index() <= log.commitIndex()",
                             "c.configuration().isReplica(identity.member())")),
             Mutant.of(
                     "s10-recovery-changes-the-log-first",
-                    "A member that is recovered goes by a configuration of itself alone while it has the old cluster's id.",
+                    "Recovery writes the single-member configuration before the new cluster id.",
                     RAFT.edit("runtime/bootstrap/LocalRecovery", """
                             directory.save(identity.withCluster(cluster).withAdmission(Admission.NONE));
                             store.write(List.of(singleMemberWrite(store)));
@@ -232,29 +232,29 @@ final class MembershipMutants {
                             """)),
             Mutant.of(
                     "s10-copies-are-welcome",
-                    "Whoever connects as a member is taken for it, also if that runs elsewhere.",
+                    "A copy of a running member is accepted as that member.",
                     RAFT.edit(
                             "runtime/peer/IncarnationRegistry",
                             "if (known == null || known == incarnation) {",
                             "if (true) {")),
             Mutant.of(
                     "s10-former-address-is-not-asked",
-                    "A member that comes back at another address takes part before it has asked at the former one.",
+                    "A member that restarts at a new address participates without probing its former address.",
                     RAFT.edit("runtime/bootstrap/MemberBootstrap", "former == null", "true")),
             Mutant.of(
                     "s5-lost-acknowledgements-count",
-                    "A follower that lacks what it had acknowledged goes on as if nothing were.",
+                    "A follower's loss of acknowledged entries is ignored.",
                     CORE.edit("Replication", "progress.isLacking = true;", "if (true) {\nreturn;\n}")),
             Mutant.of(
                     "s5-late-refusal-is-taken-for-a-loss",
-                    "A follower is told that it lacks what it had acknowledged when a late refusal comes.",
+                    "A delayed rejection is mistaken for the loss of acknowledged entries.",
                     CORE.edit(
                             "Replication",
                             "if (progress.lossCheckRound == 0 || response.index() > progress.lossCheckIndex) {",
                             "if (progress.lossCheckRound == 0) {")),
             Mutant.of(
                     "l1-unreached-address-is-noted",
-                    "A new address is noted although nobody has reached the member there.",
+                    "A new address is recorded although no probe reached the member there.",
                     RAFT.edit("runtime/membership/ConfigChangeQueue", "if (incarnation == null) {", "if (false) {"),
                     RAFT.edit(
                             "runtime/membership/ConfigChangeQueue",
@@ -262,7 +262,7 @@ final class MembershipMutants {
                             "long incarnation = probe.incarnation() == null ? 0 : probe.incarnation();")),
             Mutant.of(
                     "l1-moved-members-hear-of-nothing",
-                    "Nobody speaks to a member that has moved before its address is noted.",
+                    "A member that has moved receives no messages until its new address is recorded.",
                     RAFT.edit("runtime/peer/PeerConnections", """
                             if (isOpen(message.to())) {
                                 send(message.to(), packet);
@@ -272,7 +272,7 @@ final class MembershipMutants {
                             """, "send(message.to(), packet);")),
             Mutant.of(
                     "l1-live-member-is-replaced",
-                    "A joiner that names a member that is there takes its place.",
+                    "A joiner replaces a member that is still responsive.",
                     RAFT.edit(
                             "runtime/membership/ConfigChangeQueue",
                             "if (node.isResponsive(replaced)) {",
@@ -286,21 +286,21 @@ final class MembershipMutants {
                             "&& !isTransient(refused.reason())) {")),
             Mutant.of(
                     "l1-learner-is-promoted-unheard",
-                    "A learner is made a voter before it has answered: a wrong address takes the quorum away.",
+                    "A learner is promoted before it responds, so a wrong address can cost the quorum.",
                     CORE.edit(
                             "Membership",
                             "if (progress != null && progress.catchUp.isCaughtUp() && liveness.mayBeVoter(progress)) {",
                             "if (progress != null) {")),
             Mutant.of(
                     "l1-change-takes-the-quorum-away",
-                    "A member may leave although those who stay and answer are no quorum.",
+                    "A member may leave although the remaining responsive voters are not a quorum.",
                     CORE.edit(
                             "Membership",
                             "if (obstacle == null && !event.reconfiguration().isForced()) {",
                             "if (false) {")),
             Mutant.of(
                     "l2-removed-leader-leads-on",
-                    "A leader whose removal is committed goes on as if nothing had happened.",
+                    "A leader keeps leading after its removal is committed.",
                     CORE.edit("RaftCore", "if (membership.isRemoved()) {", "if (false) {")),
             Mutant.of(
                     "l2-leader-resigns-before-its-removal-commits",
@@ -311,43 +311,43 @@ final class MembershipMutants {
                             "return !state.isVoter();")),
             Mutant.of(
                     "p3-removed-member-is-told-by-leaders-only",
-                    "A member that was cut off while it was removed asks those for votes for ever who do not tell it why not.",
+                    "Only leaders notify a removed member, so one that reaches only followers campaigns forever.",
                     CORE.edit(
                             "RaftCore",
                             "membership.notifyIfRemoved(request.from());",
                             "whenLeading(leader -> membership.notifyIfRemoved(request.from()));")),
             Mutant.of(
                     "p7-replica-does-not-inquire",
-                    "A read replica that was cut off while it was removed waits for a leader for ever.",
+                    "A read replica that was removed during a partition waits for a leader forever.",
                     CORE.edit(
                             "Elections",
                             "if (!campaigns || state.role instanceof CandidateState) {",
                             "if (campaigns && state.role instanceof CandidateState) {")),
             Mutant.of(
                     "p18-voter-inquires-of-voters-only",
-                    "A voter that was cut off while it was removed, and all other voters moved, is told by no replica.",
+                    "A voter that missed its removal does not query read replicas after all other voters have moved.",
                     CORE.edit(
                             "Elections",
                             "if (!campaigns || state.role instanceof CandidateState) {",
                             "if (!campaigns) {")),
             Mutant.of(
                     "p19-who-may-be-removed-is-not-looked-for",
-                    "Whoever has moved does not look for a member whose removal is in its log alone, and that one can't find it.",
+                    "A member that has moved does not contact a peer whose removal is only in its own log.",
                     CORE.edit("RaftCore", "return state.log.servers();", "return state.configuration().servers();")),
             Mutant.of(
                     "p6-removed-member-is-told-in-a-term",
-                    "A removed member whose term is above the others' does not hear of its removal.",
+                    "A removed member ignores a removal notice from a lower term.",
                     CORE.edit("Elections", "if (message.index() > state.log.committedConfiguration().index()) {", """
                             if (message.index() > state.log.committedConfiguration().index()
                                     && message.term() >= state.term()) {
                             """)),
             Mutant.of(
                     "p5-late-join-brings-a-removed-member-back",
-                    "A request to join that comes late adds a member that has left meanwhile.",
+                    "A delayed join request adds a member that has since left.",
                     CORE.edit("ConfigurationHistory", "return removed.contains(id);", "return false;")),
             Mutant.of(
                     "p4-clients-hear-of-no-other-members",
-                    "A client that stays connected to one member knows no other when that leaves.",
+                    "A client gets no roster updates, so it knows no other member when its own leaves.",
                     RAFT.edit(
                             "runtime/node/StateChangeNotifier",
                             "components.packetRouter.rosterChanged(components.statusPublisher.statusReply(UNSOLICITED));",

@@ -9,20 +9,20 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * A deliberate bug, as others have had it. It is put into a copy of the sources, never into what is built.
+ * A deliberate bug, which is patched into a copy of the sources.
  *
- * <p>The compiler copies a constant into the classes that use it, and only the edited files are compiled: an edit of a
- * constant that other files use has no effect there.
+ * <p>Only the edited files are compiled, and javac inlines constants, so editing a constant has no effect on other
+ * files.
  *
- * @param name begins with the mutant's row, if it has one: a row of the list of pitfalls, or P and the number of a bug
- *     that simulation found in Pando (docs/internals/testing.md)
- * @param rows of these lists; empty for a mutant that guards a gap in the tests rather than a known bug
- * @param breaks one sentence: what no longer holds
- * @param edits of the sources, at least one
- * @param catchers who may be asked
- * @param note why not all of them are; empty if all are
+ * @param name starts with the mutant's row, if any, in the tables of pitfalls and Pando bugs
+ *     (docs/internals/testing.md)
+ * @param rows the rows of those tables; empty if the mutant guards a gap in the tests rather than a known bug
+ * @param breaks one sentence that describes the bug
+ * @param edits at least one source edit
+ * @param detectors the detectors that may run
+ * @param note why only the rule tests run; otherwise empty
  */
-record Mutant(String name, List<String> rows, String breaks, List<Edit> edits, Set<Catcher> catchers, String note) {
+record Mutant(String name, List<String> rows, String breaks, List<Edit> edits, Set<Detector> detectors, String note) {
     private static final Pattern NAME = Pattern.compile("[a-z0-9]+(-[a-z0-9]+)+");
     private static final Pattern ROW = Pattern.compile("[SLP]\\d+");
 
@@ -33,37 +33,37 @@ record Mutant(String name, List<String> rows, String breaks, List<Edit> edits, S
         }
         rows = List.copyOf(rows);
         edits = List.copyOf(edits);
-        catchers = Collections.unmodifiableSet(EnumSet.copyOf(catchers));
+        detectors = Collections.unmodifiableSet(EnumSet.copyOf(detectors));
     }
 
-    /** A mutant for every catcher that runs its code. If its name begins with a row, it belongs to that row. */
+    /** Creates a mutant for all detectors that run its code. A row at the start of its name becomes its row. */
     static Mutant of(String name, String breaks, Edit... edits) {
         String prefix = name.split("-", 2)[0].toUpperCase(Locale.ROOT);
         List<String> rows = ROW.matcher(prefix).matches() ? List.of(prefix) : List.of();
         List<Edit> all = List.of(edits);
-        Set<Catcher> catchers = EnumSet.of(Catcher.SIMULATION, Catcher.SCENARIOS, Catcher.RULE_TESTS);
+        Set<Detector> detectors = EnumSet.of(Detector.SIMULATION, Detector.SCENARIOS, Detector.RULE_TESTS);
         if (all.stream().allMatch(edit -> edit.module() == SourceModule.CORE)) {
-            catchers.add(Catcher.EXPLORATION);
+            detectors.add(Detector.EXPLORATION);
         }
-        Mutant mutant = new Mutant(name, rows, breaks, all, catchers, "");
+        Mutant mutant = new Mutant(name, rows, breaks, all, detectors, "");
         return all.stream().anyMatch(edit -> edit.module().isSimulated())
                 ? mutant
                 : mutant.ruleTestsAlone("The simulator does not run this module.");
     }
 
-    /** Belongs to other rows too. */
+    /** Returns a copy that also belongs to these rows. */
     Mutant alsoOf(String... more) {
         List<String> all = new ArrayList<>(rows);
         all.addAll(List.of(more));
-        return new Mutant(name, all, breaks, edits, catchers, note);
+        return new Mutant(name, all, breaks, edits, detectors, note);
     }
 
-    /** Can't be seen from outside, for this reason. */
+    /** Returns a copy that only the rule tests check, for the given reason. */
     Mutant ruleTestsAlone(String why) {
-        return new Mutant(name, rows, breaks, edits, EnumSet.of(Catcher.RULE_TESTS), why);
+        return new Mutant(name, rows, breaks, edits, EnumSet.of(Detector.RULE_TESTS), why);
     }
 
-    /** Whose tests are its rule tests. */
+    /** Returns the modules whose tests are this mutant's rule tests. */
     Set<SourceModule> modules() {
         EnumSet<SourceModule> modules = EnumSet.noneOf(SourceModule.class);
         edits.forEach(edit -> modules.add(edit.module()));

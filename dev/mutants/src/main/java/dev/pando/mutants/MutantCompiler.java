@@ -16,14 +16,14 @@ import javax.tools.JavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/** Makes a mutant's classes: of the edited files alone, against everything else as it was built. */
+/** Compiles a mutant's edited files against the built project. */
 final class MutantCompiler {
     private final Path root;
     private final String classPath;
 
     /**
-     * @param root of the project
-     * @param classPath on which all of its modules are, built
+     * @param root the project root
+     * @param classPath the built classes of all modules
      */
     MutantCompiler(Path root, String classPath) {
         this.root = root;
@@ -33,9 +33,9 @@ final class MutantCompiler {
     /**
      * Compiles a mutant.
      *
-     * @param folder an empty one, for its sources and classes
-     * @return where its classes are
-     * @throws UnusableMutantException if it applies no more, or doesn't compile
+     * @param folder an empty directory for the sources and classes
+     * @return the class directory
+     * @throws UnusableMutantException if the mutant no longer applies or does not compile
      */
     Path compile(Mutant mutant, Path folder) throws IOException, UnusableMutantException {
         List<Path> sources = writeSources(mutant, folder.resolve("sources"));
@@ -105,6 +105,6 @@ final class MutantCompiler {
                 .filter(diagnostic -> diagnostic.getKind() == Diagnostic.Kind.ERROR)
                 .map(Object::toString)
                 .findFirst()
-                .orElse("The compiler does not say why.");
+                .orElse("The compiler reported no error message.");
     }
 }

@@ -16,13 +16,10 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/**
- * Tries one mutant: makes its classes, and asks the catchers, one after the other, until one notices. May be used by
- * several threads.
- */
+/** Compiles each mutant and runs the detectors in turn until one catches it. Thread-safe. */
 final class MutantRunner implements AutoCloseable {
-    private static final int SEED_SILENCE_SECONDS = 30;
-    private static final int TEST_SILENCE_SECONDS = 60;
+    private static final int SEED_TIMEOUT_SECONDS = 30;
+    private static final int TEST_TIMEOUT_SECONDS = 60;
 
     private final Path root;
     private final RunOptions options;
@@ -33,8 +30,8 @@ final class MutantRunner implements AutoCloseable {
     private final LastCatches lastCatches;
 
     /**
-     * @param root of the project
-     * @param classPath on which all of its modules are, built, and this one
+     * @param root the project root
+     * @param classPath the built classes of all modules
      */
     MutantRunner(Path root, String classPath, RunOptions options) throws IOException {
         this.root = root;
@@ -47,11 +44,11 @@ final class MutantRunner implements AutoCloseable {
     }
 
     /**
-     * Tries mutants, some at once.
+     * Runs mutants in parallel.
      *
-     * @param jobs how many at once
-     * @param onOutcome hears of each when it is there, on any thread
-     * @return in the order of the mutants
+     * @param jobs the number of mutants that run at once
+     * @param onOutcome receives each outcome as it completes, on any thread
+     * @return the outcomes, in the order of the mutants
      */
     List<Outcome> runAll(List<Mutant> mutants, int jobs, Consumer<Outcome> onOutcome)
             throws IOException, InterruptedException {
@@ -80,7 +77,7 @@ final class MutantRunner implements AutoCloseable {
     Outcome run(Mutant mutant) throws IOException, InterruptedException {
         Path own = Files.createTempDirectory(folder, mutant.name());
         try {
-            return ask(mutant, compiler.compile(mutant, own), own);
+            return check(mutant, compiler.compile(mutant, own), own);
         } catch (UnusableMutantException e) {
             return Outcome.unusable(mutant, e);
         } finally {
@@ -88,18 +85,18 @@ final class MutantRunner implements AutoCloseable {
         }
     }
 
-    private Outcome ask(Mutant mutant, Path classes, Path own) throws IOException, InterruptedException {
-        Map<Catcher, Finding> findings = new EnumMap<>(Catcher.class);
+    private Outcome check(Mutant mutant, Path classes, Path own) throws IOException, InterruptedException {
+        Map<Detector, Finding> findings = new EnumMap<>(Detector.class);
         String trouble = "";
-        for (Turn turn : turns(mutant)) {
-            Catcher catcher = turn.catcher();
-            if (isOver(catcher, findings)) {
+        for (Attempt attempt : attempts(mutant)) {
+            Detector detector = attempt.detector();
+            if (isOver(detector, findings)) {
                 continue;
             }
-            for (Question question : questions(mutant, turn)) {
-                Finding finding = forks.run(question.task(List.of(classes), turn.place()), own);
-                findings.merge(catcher, finding, Finding::then);
-                trouble += trouble(catcher, question, finding);
+            for (TaskFactory factory : taskFactories(mutant, attempt)) {
+                Finding finding = forks.run(factory.task(List.of(classes), attempt.place()), own);
+                findings.merge(detector, finding, Finding::then);
+                trouble += trouble(detector, factory, finding);
                 if (isCaught(finding)) {
                     break;
                 }
@@ -108,19 +105,19 @@ final class MutantRunner implements AutoCloseable {
         return new Outcome(mutant, state(findings, trouble), findings, trouble);
     }
 
-    private boolean isOver(Catcher catcher, Map<Catcher, Finding> findings) {
-        Finding own = findings.get(catcher);
-        boolean hasNoticed = own != null && isCaught(own);
-        return hasNoticed || (!options.askAll() && findings.values().stream().anyMatch(MutantRunner::isCaught));
+    private boolean isOver(Detector detector, Map<Detector, Finding> findings) {
+        Finding own = findings.get(detector);
+        boolean hasCaught = own != null && isCaught(own);
+        return hasCaught || (!options.runAllDetectors() && findings.values().stream().anyMatch(MutantRunner::isCaught));
     }
 
-    /** Who is asked, and with how much to spend. */
-    private List<Turn> turns(Mutant mutant) {
+    /** Returns the attempts that both the options and the mutant allow, in order. */
+    private List<Attempt> attempts(Mutant mutant) {
         Catch last = lastCatches.of(mutant);
-        return Turn.inOrder(last, options.budget()).stream()
-                .filter(turn -> !options.lastCatchOnly() || new Catch(turn.catcher(), turn.place()).equals(last))
-                .filter(turn -> options.catchers().contains(turn.catcher())
-                        && mutant.catchers().contains(turn.catcher()))
+        return Attempt.inOrder(last, options.budget()).stream()
+                .filter(attempt -> !options.lastCatchOnly() || new Catch(attempt.detector(), attempt.place()).equals(last))
+                .filter(attempt -> options.detectors().contains(attempt.detector())
+                        && mutant.detectors().contains(attempt.detector()))
                 .toList();
     }
 
@@ -128,23 +125,23 @@ final class MutantRunner implements AutoCloseable {
         return finding.kind() == Finding.Kind.CAUGHT;
     }
 
-    /** Why what was found says nothing of the mutant; empty if it does. */
-    private String trouble(Catcher catcher, Question question, Finding finding)
+    /** Returns why the finding is inconclusive, or an empty string if it is conclusive. */
+    private String trouble(Detector detector, TaskFactory factory, Finding finding)
             throws IOException, InterruptedException {
         if (finding.kind() == Finding.Kind.FAILED) {
-            return catcher.label() + ": " + finding.said();
+            return detector.label() + ": " + finding.message();
         }
         if (!isCaught(finding)) {
             return "";
         }
-        Finding asItIs =
-                baseline.ask(question.task(List.of(), Catch.of(catcher, finding).place()));
-        return asItIs.kind() == Finding.Kind.NOTHING
+        Finding unmodified =
+                baseline.check(factory.task(List.of(), Catch.of(detector, finding).place()));
+        return unmodified.kind() == Finding.Kind.NOTHING
                 ? ""
-                : "%s says of the code as it is, too: %s, %s".formatted(catcher.label(), asItIs.where(), asItIs.said());
+                : "%s also fails on the unmodified code: %s, %s".formatted(detector.label(), unmodified.where(), unmodified.message());
     }
 
-    private static Outcome.State state(Map<Catcher, Finding> findings, String trouble) {
+    private static Outcome.State state(Map<Detector, Finding> findings, String trouble) {
         if (!trouble.isEmpty()) {
             return Outcome.State.UNDECIDED;
         }
@@ -152,63 +149,63 @@ final class MutantRunner implements AutoCloseable {
         return isCaught ? Outcome.State.CAUGHT : Outcome.State.SURVIVED;
     }
 
-    /** What a catcher is asked, of a mutant and, in the same words, of the code as it is. */
-    private interface Question {
-        /** @param changed folders of classes that stand before the real ones */
+    /** Creates the same worker task for a mutant and for the unmodified code. */
+    private interface TaskFactory {
+        /** @param changed the class directories that override the unmodified classes */
         Forks.Task task(List<Path> changed, String place);
     }
 
-    private List<Question> questions(Mutant mutant, Turn turn) {
-        return switch (turn.catcher()) {
-            case EXPLORATION -> List.of(exploration(turn.budget()));
-            case SIMULATION -> List.of(simulation(turn.budget()));
-            case SCENARIOS -> tests(turn, List.of(SourceModule.TESTKIT));
-            case RULE_TESTS -> tests(turn, mutant.modules());
+    private List<TaskFactory> taskFactories(Mutant mutant, Attempt attempt) {
+        return switch (attempt.detector()) {
+            case EXPLORATION -> List.of(exploration(attempt.budget()));
+            case SIMULATION -> List.of(simulation(attempt.budget()));
+            case SCENARIOS -> tests(attempt, List.of(SourceModule.TESTKIT));
+            case RULE_TESTS -> tests(attempt, mutant.modules());
         };
     }
 
-    private Question exploration(Budget budget) {
+    private TaskFactory exploration(Budget budget) {
         return (changed, bound) -> {
             List<String> arguments = List.of(
-                    Catcher.EXPLORATION.name(),
+                    Detector.EXPLORATION.name(),
                     bound,
                     Long.toString(budget.states()),
                     Integer.toString(budget.seconds()));
-            return new Forks.Task(root, changed, arguments, SEED_SILENCE_SECONDS);
+            return new Forks.Task(root, changed, arguments, SEED_TIMEOUT_SECONDS);
         };
     }
 
-    private Question simulation(Budget budget) {
+    private TaskFactory simulation(Budget budget) {
         return (changed, seed) -> {
             boolean isAny = seed.equals(Catch.ANYWHERE);
             List<String> arguments = List.of(
-                    Catcher.SIMULATION.name(),
+                    Detector.SIMULATION.name(),
                     isAny ? "1" : seed,
                     isAny ? Integer.toString(budget.seeds()) : seed,
                     Integer.toString(budget.seconds()));
-            return new Forks.Task(root, changed, arguments, SEED_SILENCE_SECONDS);
+            return new Forks.Task(root, changed, arguments, SEED_TIMEOUT_SECONDS);
         };
     }
 
-    /** A class that has caught the mutant before may be gone since. */
-    private List<Question> tests(Turn turn, Collection<SourceModule> modules) {
+    /** Skips modules that lack the recorded test class, which may have been renamed or deleted. */
+    private List<TaskFactory> tests(Attempt attempt, Collection<SourceModule> modules) {
         return modules.stream()
-                .filter(module -> turn.place().equals(Catch.ANYWHERE) || module.hasTest(root, turn.place()))
-                .map(module -> tests(turn.catcher(), module))
+                .filter(module -> attempt.place().equals(Catch.ANYWHERE) || module.hasTest(root, attempt.place()))
+                .map(module -> tests(attempt.detector(), module))
                 .toList();
     }
 
-    private Question tests(Catcher catcher, SourceModule module) {
+    private TaskFactory tests(Detector detector, SourceModule module) {
         return (changed, testClass) -> {
             List<Path> path = new ArrayList<>(changed);
             path.addAll(module.testClassPath(root));
             List<String> arguments =
-                    List.of(catcher.name(), module.testClasses(root).toString(), testClass);
-            return new Forks.Task(module.directory(root), path, arguments, TEST_SILENCE_SECONDS);
+                    List.of(detector.name(), module.testClasses(root).toString(), testClass);
+            return new Forks.Task(module.directory(root), path, arguments, TEST_TIMEOUT_SECONDS);
         };
     }
 
-    /** Ends what runs, and leaves nothing behind. */
+    /** Kills the running workers and deletes the temporary files. */
     @Override
     public void close() throws IOException {
         forks.close();

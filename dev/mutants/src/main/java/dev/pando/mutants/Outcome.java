@@ -5,20 +5,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of one mutant.
+ * The result for one mutant.
  *
- * @param state in the end
- * @param findings of those who were asked, in their order
- * @param trouble why it could not be tried; empty if it was
+ * @param state the verdict
+ * @param findings the finding of each detector that ran
+ * @param trouble why the mutant is unusable or undecided; otherwise empty
  */
-record Outcome(Mutant mutant, State state, Map<Catcher, Finding> findings, String trouble) {
-    /** In the end. */
+record Outcome(Mutant mutant, State state, Map<Detector, Finding> findings, String trouble) {
+    /** The verdict on a mutant. */
     enum State {
         CAUGHT("caught"),
         SURVIVED("SURVIVED"),
         APPLIES_NO_MORE("APPLIES NO MORE"),
         DOES_NOT_COMPILE("DOES NOT COMPILE"),
-        /** A catcher broke, or says the same of the code as it is. */
+        /** A detector failed, or reports a failure for the unmodified code too. */
         UNDECIDED("UNDECIDED");
 
         private final String label;
@@ -40,12 +40,12 @@ record Outcome(Mutant mutant, State state, Map<Catcher, Finding> findings, Strin
         return new Outcome(mutant, why.state(), Map.of(), String.valueOf(why.getMessage()));
     }
 
-    /** The first who noticed, null unless it is caught. */
-    @Nullable Catcher caughtBy() {
+    /** Returns the first detector that caught the mutant, or null if the state is not {@code CAUGHT}. */
+    @Nullable Detector caughtBy() {
         if (state != State.CAUGHT) {
             return null;
         }
-        for (Map.Entry<Catcher, Finding> entry : findings.entrySet()) {
+        for (Map.Entry<Detector, Finding> entry : findings.entrySet()) {
             if (entry.getValue().kind() == Finding.Kind.CAUGHT) {
                 return entry.getKey();
             }
@@ -54,17 +54,17 @@ record Outcome(Mutant mutant, State state, Map<Catcher, Finding> findings, Strin
     }
 
     boolean isCaughtWithoutRuleTests() {
-        Catcher catcher = caughtBy();
-        return catcher != null && catcher != Catcher.RULE_TESTS;
+        Detector detector = caughtBy();
+        return detector != null && detector != Detector.RULE_TESTS;
     }
 
-    /** No other rule test has noticed: the net comes last. */
+    /** Returns whether a seeded test in the core's {@code net} package, which runs last, made the catch. */
     boolean isCaughtByNetAlone() {
-        Finding finding = caughtBy() == Catcher.RULE_TESTS ? findings.get(Catcher.RULE_TESTS) : null;
+        Finding finding = caughtBy() == Detector.RULE_TESTS ? findings.get(Detector.RULE_TESTS) : null;
         return finding != null && finding.where().contains(".net.");
     }
 
-    /** Of all who were asked. */
+    /** Returns the total time of all detectors. */
     double seconds() {
         return findings.values().stream().mapToDouble(Finding::seconds).sum();
     }

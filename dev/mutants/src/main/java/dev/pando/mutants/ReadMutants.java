@@ -5,7 +5,7 @@ import static dev.pando.mutants.SourceModule.RAFT;
 
 import java.util.List;
 
-/** Of linearizable reads. */
+/** Mutants of linearizable reads and leases. */
 final class ReadMutants {
     private ReadMutants() {}
 
@@ -16,7 +16,7 @@ final class ReadMutants {
                     CORE.edit("Reads", "} else if (!commitment.hasCommittedInTerm(leader)) {", "} else if (false) {")),
             Mutant.of(
                     "s19-late-replies-confirm-a-later-read",
-                    "Any answer counts for the latest round, also one to a request that came before the read.",
+                    "A response to an earlier request confirms the latest read round.",
                     CORE.edit(
                             "Replication",
                             "progress.responded(response.round());",
@@ -33,14 +33,14 @@ final class ReadMutants {
                             """)),
             Mutant.of(
                     "s17-read-asks-nobody",
-                    "A leader takes its own word for it that it still leads.",
+                    "A leader confirms reads without a quorum.",
                     CORE.edit(
                             "Reads",
                             "long confirmed = Quorum.agreed(state.configuration(), id -> acknowledgedRound(leader, id));",
                             "long confirmed = acknowledgedRound(leader, state.self);")),
             Mutant.of(
                     "s17-read-quorum-is-one-short",
-                    "A read is confirmed when one fewer than a majority has answered.",
+                    "A read is confirmed by one response fewer than a majority.",
                     CORE.edit(
                             "Reads",
                             "long confirmed = Quorum.agreed(state.configuration(), id -> acknowledgedRound(leader, id));",
@@ -53,7 +53,7 @@ final class ReadMutants {
                             """)),
             Mutant.of(
                     "s20-lease-from-the-answer-on",
-                    "A lease lasts from when a quorum's answers have come, however long they took.",
+                    "A lease starts when the quorum's responses arrive, not when the requests were sent.",
                     RAFT.edit(
                             "runtime/read/ReadIndexHandler",
                             "lease.extend(roundScope, roundStartNanos);",
@@ -67,11 +67,11 @@ final class ReadMutants {
                             "durationNanos = electionTicks * (tickMs * 1_000_000L);")),
             Mutant.of(
                     "s20-lease-outlives-an-order-to-campaign",
-                    "A leader that has told another one to campaign, which gets votes at once, goes on by its lease.",
+                    "A leader keeps using its lease after it has sent TimeoutNow.",
                     CORE.edit("RaftCore", "&& !leader.hasSentTimeoutNow;", "&& leader.term > 0;")),
             Mutant.of(
                     "s20-vote-right-after-a-start",
-                    "Whoever has just started gives votes, although it may have heard from a leader just before.",
+                    "A member votes right after a restart, although a leader's lease may depend on it.",
                     CORE.edit("ElectionTimer", """
                             this.electionTicks = electionTicks;
                             start(random);
@@ -93,7 +93,7 @@ final class ReadMutants {
                             "tailing.begin(Math.min(reply.index(), node.appliedIndex()));")),
             Mutant.of(
                     "s19-read-after-the-question",
-                    "A read is served by the answer to a question that was put before it began.",
+                    "A read uses a read index that was requested before the read began.",
                     RAFT.edit("runtime/read/ReadIndexBatcher", "inFlight.remove(batch);", """
                             inFlight.remove(batch);
                             batch.callbacks.addAll(waiting);

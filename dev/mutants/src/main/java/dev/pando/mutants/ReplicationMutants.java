@@ -4,7 +4,7 @@ import static dev.pando.mutants.SourceModule.CORE;
 
 import java.util.List;
 
-/** Of how entries get into logs and are committed. */
+/** Mutants of log replication and commitment. */
 final class ReplicationMutants {
     private ReplicationMutants() {}
 
@@ -18,14 +18,14 @@ final class ReplicationMutants {
                             "if (agreed > log.commitIndex()) {")),
             Mutant.of(
                     "s14-hint-becomes-the-match-index",
-                    "Where a follower's log may agree is taken for where it does.",
+                    "A follower's rejection hint is used as its match index.",
                     CORE.edit(
                             "Replication",
                             "progress.probeFrom(Math.min(response.index(), agreeing + 1));",
                             "progress.accepted(agreeing);")),
             Mutant.of(
                     "s15-late-request-cuts-the-suffix",
-                    "A request that brings nothing new cuts what the follower has beyond it.",
+                    "A request without new entries truncates the follower's later entries.",
                     CORE.edit("Following", """
                             if (existing == entries.size()) {
                                 return false;
@@ -40,14 +40,14 @@ final class ReplicationMutants {
                             """)),
             Mutant.of(
                     "s15-repeated-request-is-appended-anew",
-                    "What a request brings replaces what is there, be it the same or not.",
+                    "A duplicate request overwrites matching uncommitted entries.",
                     CORE.edit(
                             "Following",
                             "if (!state.log.matches(entry.index(), entry.term())) {",
                             "if (entry.index() > state.log.commitIndex()) {")),
             Mutant.of(
                     "s16-acknowledges-an-unverified-suffix",
-                    "A follower acknowledges all that is durable in its log, also what the leader may not have.",
+                    "A follower acknowledges durable entries that may not match the leader's log.",
                     CORE.edit(
                             "Following",
                             "return Math.min(durableIndex, follower.verifiedIndex);",
@@ -65,14 +65,14 @@ final class ReplicationMutants {
                             "follower.isResponseDue = isNew || !isNew || isNewRound;")),
             Mutant.of(
                     "s16-commits-an-unverified-suffix",
-                    "A follower commits as far as the leader has, also what the request did not reach.",
+                    "A follower commits entries beyond those that the request verified.",
                     CORE.edit(
                             "Following",
                             "Math.min(request.commitIndex(), request.lastIndex())",
                             "Math.min(request.commitIndex(), state.log.lastIndex())")),
             Mutant.of(
                     "s16-replaced-write-counts-as-durable",
-                    "That an entry was written is taken for that of the one that has replaced it.",
+                    "The write of a truncated entry marks its replacement as durable.",
                     CORE.edit(
                             "RaftLog",
                             "boolean isInCurrentLog = matches(index, term);",
@@ -84,7 +84,7 @@ final class ReplicationMutants {
                             """, "")),
             Mutant.of(
                     "s16-consistency-check-ignores-terms",
-                    "A follower takes entries wherever its log is long enough.",
+                    "The consistency check ignores the previous entry's term.",
                     CORE.edit(
                             "Following",
                             "if (!state.log.matches(request.previousIndex(), request.previousTerm())) {",
@@ -95,7 +95,7 @@ final class ReplicationMutants {
                     CORE.edit("membership/Quorum", "return sorted[(size - 1) / 2];", "return sorted[size / 2];")),
             Mutant.of(
                     "s18-cut-leaves-the-term-behind",
-                    "A cut at the first entry of a term leaves that term where other entries come to stand.",
+                    "Truncating at a term's first entry leaves that term recorded for the index.",
                     CORE.edit(
                             "TermRuns",
                             "while (count > 0 && firsts[count - 1] >= from) {",
@@ -109,7 +109,7 @@ final class ReplicationMutants {
                             "return passedMs;")),
             Mutant.of(
                     "p20-time-of-what-was-cut-stays",
-                    "A member that leads goes on from the latest time that was ever in its log, be that cut since.",
+                    "A leader continues replicated time from an entry that was truncated.",
                     CORE.edit(
                             "RaftLog",
                             "lastTimeMs = entry.timeMs();",
@@ -131,20 +131,20 @@ final class ReplicationMutants {
                             """)),
             Mutant.of(
                     "l6-stalled-follower-wedges-the-others",
-                    "One follower that has not answered keeps the others from getting entries.",
+                    "One unresponsive follower blocks replication to the others.",
                     CORE.edit("Replication", "&& progress.hasCapacity(state.options);", """
                                     && state.role instanceof LeaderState leader
                                     && leader.followers.values().stream().allMatch(p -> p.hasCapacity(state.options));
                             """)),
             Mutant.of(
                     "l7-window-is-never-given-back",
-                    "Requests that were answered still count as under way, until no more may go.",
+                    "Acknowledged requests still count as in flight, until the window is full.",
                     CORE.edit("Progress", "inflight.freeUpTo(index);", "")),
             Mutant.of(
                             "l7-uncommitted-bytes-are-never-given-back",
-                            "What is committed counts as uncommitted as long as it is in memory, until nothing is taken any more.",
+                            "Cached committed entries count as uncommitted, until all appends are rejected.",
                             CORE.edit("RaftLog", "return cache.bytesAfter(commitIndex);", "return cache.bytes();"))
-                    .ruleTestsAlone("With the options of production less is kept in memory than may be uncommitted."),
+                    .ruleTestsAlone("With production options, the cache is smaller than the uncommitted limit."),
             Mutant.of(
                     "l8-heartbeat-names-what-was-acknowledged",
                     "A heartbeat does not show that a request was lost: a follower is never probed again.",
@@ -159,7 +159,7 @@ final class ReplicationMutants {
                     CORE.edit("Progress", "Math.min(commitIndex, lastIndex)", "Math.min(commitIndex, nextIndex - 1)")),
             Mutant.of(
                     "l8-lost-probe-is-not-sent-again",
-                    "Who does not answer a probe gets no heartbeats either, and stays out for ever.",
+                    "A follower that misses a probe gets no heartbeats, and never catches up.",
                     CORE.edit("Replication", """
                             if (progress.isHeartbeatDue) {
                                 return true;

@@ -8,7 +8,7 @@ import java.io.UncheckedIOException;
 import java.util.Locale;
 import java.util.Map;
 
-/** What became of mutants, for a program: an object for each, one a line, and one for all of them. */
+/** Formats results as JSON lines: one object per mutant, and one for the totals. */
 final class ResultJson {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -19,18 +19,18 @@ final class ResultJson {
         json.put("mutant", outcome.mutant().name());
         outcome.mutant().rows().forEach(json.putArray("rows")::add);
         json.put("state", name(outcome.state()));
-        Catcher catcher = outcome.caughtBy();
-        json.put("caughtBy", catcher == null ? null : name(catcher));
+        Detector detector = outcome.caughtBy();
+        json.put("caughtBy", detector == null ? null : name(detector));
         json.put("seconds", rounded(outcome.seconds()));
         ArrayNode asked = json.putArray("asked");
-        for (Map.Entry<Catcher, Finding> entry : outcome.findings().entrySet()) {
+        for (Map.Entry<Detector, Finding> entry : outcome.findings().entrySet()) {
             Finding finding = entry.getValue();
             asked.addObject()
                     .put("catcher", name(entry.getKey()))
                     .put("found", name(finding.kind()))
                     .put("where", finding.where())
                     .put("after", finding.after())
-                    .put("said", finding.said())
+                    .put("said", finding.message())
                     .put("seconds", rounded(finding.seconds()));
         }
         json.put("trouble", outcome.trouble());

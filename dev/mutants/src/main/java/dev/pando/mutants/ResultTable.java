@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** What became of mutants, for a person: a line for each, and what all of them come to. */
+/** Formats results as a text table with one line per mutant. */
 final class ResultTable {
-    private static final int MAX_SAID = 90;
-    private static final List<String> HEADINGS = List.of("mutant", "rows", "caught by", "after", "seconds", "said");
+    private static final int MAX_MESSAGE_LENGTH = 90;
+    private static final List<String> HEADINGS = List.of("mutant", "rows", "caught by", "after", "seconds", "message");
 
     private final List<Outcome> outcomes;
 
@@ -43,17 +43,17 @@ final class ResultTable {
     }
 
     private static List<String> cells(Outcome outcome) {
-        Catcher catcher = outcome.caughtBy();
-        Finding finding = catcher == null ? null : outcome.findings().get(catcher);
-        return catcher == null || finding == null
+        Detector detector = outcome.caughtBy();
+        Finding finding = detector == null ? null : outcome.findings().get(detector);
+        return detector == null || finding == null
                 ? cells(outcome, outcome.state().label(), tried(outcome), outcome.trouble())
-                : cells(outcome, catcher.label(), finding.after(), said(catcher, finding));
+                : cells(outcome, detector.label(), finding.after(), message(detector, finding));
     }
 
-    private static List<String> cells(Outcome outcome, String caughtBy, String after, String said) {
+    private static List<String> cells(Outcome outcome, String caughtBy, String after, String message) {
         Mutant mutant = outcome.mutant();
         String seconds = String.format(Locale.ROOT, "%.1f", outcome.seconds());
-        return List.of(mutant.name(), String.join(" ", mutant.rows()), caughtBy, after, seconds, shortened(said));
+        return List.of(mutant.name(), String.join(" ", mutant.rows()), caughtBy, after, seconds, shortened(message));
     }
 
     private static String tried(Outcome outcome) {
@@ -63,8 +63,8 @@ final class ResultTable {
                 .collect(Collectors.joining(", "));
     }
 
-    private static String said(Catcher catcher, Finding finding) {
-        return catcher.isTests() ? simpleName(finding.where()) : finding.where() + ": " + finding.said();
+    private static String message(Detector detector, Finding finding) {
+        return detector.isTests() ? simpleName(finding.where()) : finding.where() + ": " + finding.message();
     }
 
     /** Class and method, without the package. */
@@ -74,6 +74,6 @@ final class ResultTable {
     }
 
     private static String shortened(String text) {
-        return text.length() <= MAX_SAID ? text : text.substring(0, MAX_SAID - 1) + "…";
+        return text.length() <= MAX_MESSAGE_LENGTH ? text : text.substring(0, MAX_MESSAGE_LENGTH - 1) + "…";
     }
 }

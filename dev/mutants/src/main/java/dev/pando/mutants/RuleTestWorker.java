@@ -19,14 +19,14 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/** Asks a module's tests, class by class, and ends the process at the first that fails. */
+/** Runs a module's tests class by class, and halts the process at the first failure. */
 final class RuleTestWorker {
     private RuleTestWorker() {}
 
     /**
-     * @param testClasses of a module
-     * @param prefixes of the names of those classes that are asked
-     * @param which one class of them, or {@link Catch#ANYWHERE}
+     * @param testClasses the module's directory of test classes
+     * @param prefixes the name prefixes of the classes to run
+     * @param which one class, or {@link Catch#ANYWHERE}
      */
     static void run(Path testClasses, List<String> prefixes, String which, WorkerReport report) {
         Launcher launcher = LauncherFactory.create();
@@ -42,8 +42,8 @@ final class RuleTestWorker {
     }
 
     /**
-     * Of the test classes, those first that are about the list of pitfalls, and last those that run many rules together
-     * under seeds, and then whole members. Architecture tests and browser tests are left out.
+     * Returns the test classes in running order: pitfall tests, other unit tests, seeded network tests, and tests of
+     * whole members. Omits architecture and browser tests.
      */
     private static List<String> names(Path testClasses, List<String> prefixes) {
         try (Stream<Path> files = Files.walk(testClasses)) {

@@ -5,21 +5,21 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * How mutants are tried.
+ * The options of a run.
  *
- * @param catchers who is asked at all
- * @param askAll whether all of them are asked, also after one has noticed
+ * @param detectors the enabled detectors
+ * @param runAllDetectors whether the remaining detectors run after a catch
  * @param lastCatchOnly whether only the check in {@link LastCatches} runs
- * @param budget of each
+ * @param budget the budget of each detector
  */
-record RunOptions(Set<Catcher> catchers, boolean askAll, boolean lastCatchOnly, Budget budget) {
-    static final RunOptions DEFAULT = new RunOptions(EnumSet.allOf(Catcher.class), false, false, Budget.DEFAULT);
+record RunOptions(Set<Detector> detectors, boolean runAllDetectors, boolean lastCatchOnly, Budget budget) {
+    static final RunOptions DEFAULT = new RunOptions(EnumSet.allOf(Detector.class), false, false, Budget.DEFAULT);
 
     RunOptions {
-        catchers = Collections.unmodifiableSet(EnumSet.copyOf(catchers));
+        detectors = Collections.unmodifiableSet(EnumSet.copyOf(detectors));
     }
 
-    RunOptions of(Set<Catcher> chosen) {
-        return new RunOptions(chosen, askAll, lastCatchOnly, budget);
+    RunOptions of(Set<Detector> chosen) {
+        return new RunOptions(chosen, runAllDetectors, lastCatchOnly, budget);
     }
 }

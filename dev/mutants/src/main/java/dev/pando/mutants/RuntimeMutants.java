@@ -4,7 +4,7 @@ import static dev.pando.mutants.SourceModule.RAFT;
 
 import java.util.List;
 
-/** Of how the runtime carries out what the rules say. */
+/** Mutants of how the runtime processes the Raft core's output. */
 final class RuntimeMutants {
     private RuntimeMutants() {}
 
@@ -21,19 +21,19 @@ final class RuntimeMutants {
                             """)),
             Mutant.of(
                             "s12-lost-vote-is-given-again",
-                            "A member that has lost its vote takes the term of whoever leads, and waits for nothing.",
+                            "A member that has lost its vote adopts the leader's term without waiting for a new commit.",
                             RAFT.edit(
                                     "runtime/repair/SafeTermFinder",
                                     "reply.commitIndex() > lastIndex",
                                     "reply.commitIndex() > 0"))
-                    .ruleTestsAlone("It takes a candidate that a leader does not hear of, with that very vote."),
+                    .ruleTestsAlone("It needs a candidate that holds the lost vote and cannot reach the leader."),
             Mutant.of(
                     "restored-vote-takes-no-term-from-the-poll",
                     "A lost vote is restored in the term of the last log entry, not in the term that the peers report.",
                     RAFT.edit("runtime/repair/StartupRepair", "repair.restoreVote(safeTerm,", "repair.restoreVote(0,")),
             Mutant.of(
                     "s16-runtime-reports-before-the-write",
-                    "The rules are told that something is durable when it is asked for.",
+                    "The runtime reports a write to the Raft core as durable when the write starts.",
                     RAFT.edit("runtime/log/AsyncLogWriter", """
                             onWritten.accept(persists);
                             node.executeHere(() -> written(batch, persists));
@@ -46,7 +46,7 @@ final class RuntimeMutants {
                             """)),
             Mutant.of(
                     "s17-applies-what-is-durable-here",
-                    "A member applies, and acknowledges, what is durable on itself alone.",
+                    "A member applies and acknowledges uncommitted entries.",
                     RAFT.edit(
                             "runtime/node/RaftNode",
                             "components.applier.advance(ready.commitIndex(), ready.committed());",
@@ -60,6 +60,6 @@ final class RuntimeMutants {
                             "long to = committed;")),
             Mutant.of(
                     "s23-failed-store-goes-unnoticed",
-                    "A member whose storage has failed goes on, and never stores anything any more.",
+                    "A member keeps running after its storage has failed.",
                     RAFT.edit("runtime/log/AsyncLogWriter", "onFailure.accept(cause);", "")));
 }

@@ -5,46 +5,46 @@ import static dev.pando.mutants.SourceModule.RAFT;
 
 import java.util.List;
 
-/** Of sessions: each append takes effect once. */
+/** Mutants of sessions, which make each append take effect once. */
 final class SessionMutants {
     private SessionMutants() {}
 
     static final List<Mutant> ALL = List.of(
             Mutant.of(
                     "s24-repeat-is-appended-again",
-                    "What a session sends again gets new numbers and goes into the log once more.",
+                    "A retried append gets new sequence numbers and is appended twice.",
                     RAFT.edit(
                             "runtime/append/AppendAdmission",
                             "(int) Math.min(next - append.firstSequence(), payloads.size());",
                             "0;")),
             Mutant.of(
                     "s24-run-counts-as-one-entry",
-                    "Of entries that are applied together, a session takes note of the first alone.",
+                    "A session records only the first entry of an applied batch.",
                     RAFT.edit("runtime/session/SessionTable", "entry.sequence(), run.size(),", "entry.sequence(), 1,")),
             Mutant.of(
                     "s24-run-has-entries-of-several-sessions",
-                    "Entries that stand next to each other are taken for those of the first one's session.",
+                    "Adjacent entries are attributed to the first entry's session.",
                     CORE.edit("entry/LogEntry", """
                             && longAt(bytes, other + SESSION) == session()
                             && longAt(bytes, other + SEQUENCE) == (sequence() == 0 ? 0 : sequence() + distance);
                             """, ";")),
             Mutant.of(
                     "s24-new-leader-takes-appends-too-early",
-                    "A new leader takes appends before it has applied what earlier leaders appended.",
+                    "A new leader accepts appends before it has applied the entries of earlier terms.",
                     RAFT.edit(
                             "runtime/append/AppendAdmission",
                             "if (latestSessions != null || !node.isLeader() || !node.hasAppliedOwnTerm()) {",
                             "if (latestSessions != null || !node.isLeader()) {")),
             Mutant.of(
                     "s24-table-outlives-its-leadership",
-                    "A leader that comes back goes on with the sessions of its earlier leadership.",
+                    "A re-elected leader reuses the session table of its earlier term.",
                     RAFT.edit("runtime/append/AppendAdmission", """
                             latestSessions = null;
                             waiting.clear();
                             """, "waiting.clear();")),
             Mutant.of(
                     "s24-client-retries-in-a-new-session",
-                    "A client that connects again sends what is not acknowledged in a new session.",
+                    "A client that reconnects retries unacknowledged appends in a new session.",
                     RAFT.edit("client/append/ClientAppender", "pacer.connected(!window.isEmpty());", """
                             List<ClientAppend> again = window.reset();
                             for (int i = again.size() - 1; i >= 0; i--) {
@@ -60,14 +60,14 @@ final class SessionMutants {
                             "return state.compareAndSet(State.WAITING, State.SENT) || state.get() == State.SENT;")),
             Mutant.of(
                     "s24-late-opening-brings-a-session-back",
-                    "An append of a session that is gone goes into one that a late request has opened under its id.",
+                    "An append from a closed session enters a new one that a delayed request opened with its id.",
                     RAFT.edit(
                             "runtime/append/AppendAdmission",
                             "return known != null && known.openedIndex() == append.opened() ? known : null;",
                             "return known;")),
             Mutant.of(
                     "s24-member-retries-in-a-new-session",
-                    "A member sends what a former leader may have appended to the next one in a new session.",
+                    "A member retries unacknowledged appends in a new session after a leader change.",
                     RAFT.edit("runtime/append/MemberSession", """
                             void leaderChanged() {
                                 ticksUntilRetry = 0;

@@ -5,14 +5,14 @@ import dev.pando.testkit.SimulationOptions;
 import dev.pando.testkit.Violation;
 import java.util.concurrent.TimeUnit;
 
-/** Asks the simulator: one seed after the other, until something is found or the budget is spent. */
+/** Simulates consecutive seeds until one fails or the budget is exhausted. */
 final class SimulatingWorker {
     private SimulatingWorker() {}
 
     /**
-     * @param first seed
-     * @param last seed
-     * @param seconds to begin no seed after
+     * @param first the first seed
+     * @param last the last seed, inclusive
+     * @param seconds the time after which no further seed starts
      */
     static void run(long first, long last, int seconds, WorkerReport report) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
@@ -24,7 +24,7 @@ final class SimulatingWorker {
             try {
                 violation = Simulation.run(SimulationOptions.DEFAULT, seed).violation();
             } catch (RuntimeException | Error e) {
-                report.broke(where, tried(first, seed), e);
+                report.threw(where, tried(first, seed), e);
                 return;
             }
             if (violation != null) {

@@ -6,7 +6,7 @@ import static dev.pando.mutants.SourceModule.STORAGE;
 
 import java.util.List;
 
-/** Of logs that lose their beginning, and of the snapshots that take its place. */
+/** Mutants of snapshots and log compaction. */
 final class SnapshotMutants {
     private SnapshotMutants() {}
 
@@ -25,22 +25,22 @@ final class SnapshotMutants {
                                     state.point().removed()))""")),
             Mutant.of(
                     "s7-install-brings-an-old-configuration-back",
-                    "Who installs a snapshot goes on with the configuration that its own log had up to there.",
+                    "A member keeps its old configuration after installing a snapshot.",
                     CORE.edit("ConfigurationHistory", """
                             history.clear();
                             history.add(point.configuration());
                             """, "truncate(point.index() + 1);")),
             Mutant.of(
                     "s7-compaction-forgets-who-was-removed",
-                    "A snapshot does not say who was removed before it.",
+                    "A snapshot omits the list of removed members.",
                     RAFT.edit("runtime/snapshot/AppliedState", "List.copyOf(removed));", "List.of());")),
             Mutant.of(
                     "s15-former-leader-cuts-what-a-snapshot-covers",
-                    "Who has a snapshot takes entries that conflict with it from a leader whose term is over.",
+                    "A member accepts a deposed leader's entries that conflict with its snapshot.",
                     CORE.edit("Following", "state.installedIndex = point.index();", "")),
             Mutant.of(
                     "s16-snapshot-counts-before-it-is-durable",
-                    "Who installs a snapshot acknowledges it before its log begins after it.",
+                    "A member acknowledges an installed snapshot before the reset of its log is durable.",
                     CORE.edit("RaftLog", """
                             durableIndex = 0;
                             requestedIndex = point.index();
@@ -50,33 +50,33 @@ final class SnapshotMutants {
                             """)),
             Mutant.of(
                     "s18-base-has-no-term",
-                    "The term of the last entry that was dropped is 0.",
+                    "The term of the last compacted entry is 0.",
                     CORE.edit(
                             "TermRuns", "return run < 0 ? baseTerm : terms[run];", "return run < 0 ? 0 : terms[run];")),
             Mutant.of(
                     "s18-dropped-entries-have-the-term-of-the-base",
-                    "Before the log's beginning nothing agrees but entries of the term that the base has.",
+                    "A compacted entry matches only if it has the term of the log's base.",
                     CORE.edit(
                             "TermRuns",
                             "(index < baseIndex || termAt(index) == term)",
                             "(index < baseIndex ? baseTerm : termAt(index)) == term")),
             Mutant.of(
                     "s18-newest-snapshot-is-deleted-at-a-start",
-                    "A start deletes the snapshot that the log goes on from.",
+                    "Start-up deletes the snapshot that covers the compacted log.",
                     STORAGE.edit(
                             "snapshot/SnapshotDirectory",
                             "(snapshot != null && isStale(snapshot, index))",
                             "(snapshot != null && snapshot.index() <= index)")),
             Mutant.of(
                     "s18-log-is-dropped-before-its-snapshot-is-durable",
-                    "A snapshot has its name before its content is synced.",
+                    "A snapshot is renamed before its content is synced.",
                     STORAGE.edit("snapshot/format/SnapshotOutput", """
                             }
                             file.sync();
                             """, "}")),
             Mutant.of(
                     "s18-log-is-dropped-before-the-name-is-durable",
-                    "The folder with a snapshot's name is not synced before the log that it covers is dropped.",
+                    "The log is compacted before the snapshot's directory is synced.",
                     STORAGE.edit(
                             "snapshot/FileSnapshotWriter",
                             "directory.renameDurably(path,",
@@ -94,28 +94,28 @@ final class SnapshotMutants {
                             """)),
             Mutant.of(
                     "s26-sessions-are-not-restored",
-                    "Who installs a snapshot goes on without the sessions that it holds.",
+                    "A member does not restore the sessions of an installed snapshot.",
                     RAFT.edit(
                             "runtime/snapshot/AppliedState",
                             "new SnapshotCodec.Input(reader).sessions());",
                             "SessionTable.of(List.of()));")),
             Mutant.of(
                     "l10-leader-keeps-nothing-for-followers",
-                    "A leader drops what a snapshot covers although a follower that answers lacks it.",
+                    "A leader compacts entries that a responsive follower still needs.",
                     RAFT.edit(
                             "runtime/snapshot/LogCompactor",
                             "Math.max(previousSnapshotIndex, Math.min(snapshotIndex, minFollowerMatchIndex()));",
                             "snapshotIndex;")),
             Mutant.of(
                     "l10-transfer-starts-over",
-                    "What came of a snapshot before a crash is fetched again.",
+                    "A snapshot transfer restarts from the beginning after a crash.",
                     STORAGE.edit(
                             "snapshot/SnapshotTransfers",
                             "IncomingSnapshot.resume(disk, directory.folder, directory.group, snapshot, syncBytes, notices);",
                             "null;")),
             Mutant.of(
                     "l10-who-has-no-snapshot-is-asked-again",
-                    "Who was named, and has no snapshot, is asked for it again at each heartbeat, instead of the leader.",
+                    "A member keeps retrying a source that has no snapshot, instead of fetching from the leader.",
                     RAFT.edit(
                             "runtime/snapshot/SnapshotSourceFailover",
                             "failedFollower = source.equals(leader) ? null : source;",
@@ -126,14 +126,14 @@ final class SnapshotMutants {
                             "if (false) {")),
             Mutant.of(
                     "p13-snapshot-that-waits-is-dropped",
-                    "A newer snapshot is fetched over one that is about to take the place of the log.",
+                    "Fetching a newer snapshot overwrites one that is about to be installed.",
                     RAFT.edit(
                             "runtime/node/RaftNode",
                             "if (!components.installer.isPending()) {",
                             "if (!isStopped()) {")),
             Mutant.of(
                     "p15-full-disk-ends-a-fetch-for-good",
-                    "A snapshot is taken for whole although there was no room for its last pieces.",
+                    "A snapshot counts as complete although its last chunks did not fit on the disk.",
                     RAFT.edit(
                             "runtime/snapshot/SnapshotReceiver",
                             "transfer().received() < snapshot.fileBytes() ? null : transfer().complete();",

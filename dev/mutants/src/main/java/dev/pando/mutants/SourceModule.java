@@ -12,7 +12,7 @@ enum SourceModule {
     RAFT("pando-raft", "dev/pando"),
     RECIPES("pando-recipes", "dev/pando/recipes"),
     HTTP("pando-http", "dev/pando/http"),
-    /** Nobody mutates it: its tests are the scenarios that mutants of the others are put to. */
+    /** Never mutated. Its tests are the scenarios. */
     TESTKIT("pando-testkit", "dev/pando/testkit");
 
     private final String folder;
@@ -24,20 +24,20 @@ enum SourceModule {
     }
 
     /**
-     * A change of one of its classes.
+     * Creates an edit of one of this module's classes.
      *
-     * @param name of the class below the module's base package, such as {@code wal/VoteFile}
+     * @param name the class, relative to the module's base package, such as {@code wal/format/VoteFile}
      */
     Edit edit(String name, String original, String replacement) {
         return new Edit(this, name, original, replacement);
     }
 
-    /** Relative to the root of the project. */
+    /** Returns the source file's path relative to the project root. */
     Path source(String name) {
         return Path.of(folder, "src", "main", "java").resolve(relative(name));
     }
 
-    /** Relative to a folder of sources. */
+    /** Returns the source file's path relative to a source directory. */
     Path relative(String name) {
         return Path.of(basePackage).resolve(name + ".java");
     }
@@ -60,7 +60,7 @@ enum SourceModule {
         return Files.exists(testClasses(root).resolve(className.replace('.', '/') + ".class"));
     }
 
-    /** What its tests need beside the class path: their own classes, and those of tests that they build on. */
+    /** Returns this module's test classes, and those of the modules whose fixtures they use. */
     List<Path> testClassPath(Path root) {
         return switch (this) {
             case RAFT -> List.of(testClasses(root), STORAGE.testClasses(root), TRANSPORT.testClasses(root));

@@ -5,14 +5,14 @@ import static dev.pando.mutants.SourceModule.STORAGE;
 
 import java.util.List;
 
-/** Of what is on disk. */
+/** Mutants of the log, vote and identity files. */
 final class StorageMutants {
     private StorageMutants() {}
 
     static final List<Mutant> ALL = List.of(
             Mutant.of(
                             "s5-empty-disk-is-taken-for-a-new-members",
-                            "A member that has been at work goes on although its log and vote are gone.",
+                            "An established member starts although its log and vote are missing.",
                             STORAGE.edit(
                                     "directory/DataDirectory",
                                     "SegmentedLog.open(disk, folder, group, options, identity.hasHistory(), format, check);",
@@ -20,7 +20,7 @@ final class StorageMutants {
                     .ruleTestsAlone("A simulated disk is wiped as a whole, never in part."),
             Mutant.of(
                             "s8-vote-is-forgotten-at-a-restart",
-                            "Of two stored states of one term the first is taken, not the one with the vote.",
+                            "A restart loads a term's first stored state instead of the one with the vote.",
                             STORAGE.edit(
                                     "wal/format/VoteFile",
                                     ".max((a, b) -> Long.compare(a.number(), b.number()))",
@@ -28,7 +28,7 @@ final class StorageMutants {
                     .alsoOf("S12"),
             Mutant.of(
                     "s9-cut-configuration-comes-back",
-                    "A configuration that was cut from the log is in effect again after a restart.",
+                    "A truncated configuration takes effect again after a restart.",
                     STORAGE.edit(
                             "wal/format/SegmentIndex",
                             "configurations.removeIf(place -> place.index() >= firstIndex);",
@@ -46,7 +46,7 @@ final class StorageMutants {
                             """)),
             Mutant.of(
                             "s12-a-crash-tears-both-copies-of-a-vote",
-                            "Both copies of term and vote are synced together, so that what rots looks like a torn write.",
+                            "Both copies of the term and vote share one fsync, so corruption looks like a torn write.",
                             STORAGE.edit("wal/format/VoteFile", """
                             file.sync();
                             }
@@ -56,10 +56,10 @@ final class StorageMutants {
                             file.sync();
                             current = next;
                             """))
-                    .ruleTestsAlone("Where both are torn the member has them made anew, as if they had rotted."),
+                    .ruleTestsAlone("A member repairs two torn copies as if they were corrupt."),
             Mutant.of(
                     "s12-vote-overwrites-itself",
-                    "Term and vote are written over the only copies that there are.",
+                    "The term and vote overwrite their only copies.",
                     STORAGE.edit(
                             "wal/format/VoteFile",
                             "int block = copy * SLOTS + (int) (next.number() % SLOTS);",
@@ -73,7 +73,7 @@ final class StorageMutants {
                             """, "flush();")),
             Mutant.of(
                     "s18-cut-deletes-before-it-is-durable",
-                    "Files of a suffix that is cut are deleted before what says so is durable.",
+                    "Truncated segments are deleted before the truncation is durable.",
                     STORAGE.edit("wal/write/BatchWriter", "ActiveSegment next = create(header, encoded, spare);", """
                             for (SealedSegment doomed : chain.sealedFrom(firstIndex)) {
                                 disk.delete(doomed.path());
@@ -112,7 +112,7 @@ final class StorageMutants {
                             """)),
             Mutant.of(
                     "s21-commit-index-ahead-of-the-log",
-                    "What is stored as committed may go beyond what is stored.",
+                    "The stored commit index may exceed the stored log.",
                     CORE.edit(
                             "RaftLog",
                             "long hint = Math.min(commitIndex, requestedIndex);",
@@ -127,7 +127,7 @@ final class StorageMutants {
                             "boolean commits = true;")),
             Mutant.of(
                     "s23-failed-sync-of-the-log-is-tried-again",
-                    "When a sync of the log fails it is tried once more, and succeeds with the data gone.",
+                    "A failed fsync of the log is retried, and succeeds although the data is lost.",
                     STORAGE.edit("wal/write/FrameWriter", """
                             flush();
                             segment.file().file().sync();
@@ -141,7 +141,7 @@ final class StorageMutants {
                             """)),
             Mutant.of(
                     "s23-failed-sync-of-the-vote-is-tried-again",
-                    "When a sync of term and vote fails it is tried once more, and succeeds with the data gone.",
+                    "A failed fsync of the vote is retried, and succeeds although the data is lost.",
                     STORAGE.edit("wal/format/VoteFile", """
                             file.sync();
                             }
@@ -157,32 +157,32 @@ final class StorageMutants {
                             """)),
             Mutant.of(
                     "s23-cached-tail-is-trusted",
-                    "What is read back at a start is taken for durable, though the sync for it may have failed.",
+                    "The log's tail counts as durable at start-up, although its fsync may have failed.",
                     STORAGE.edit(
                             "wal/recovery/TornWriteCleaner",
                             "rewrite(file, path, new FrameCursor(file, key, from, tail.end()), tail.end());",
                             "")),
             Mutant.of(
                     "s25-corrupt-record-is-taken-for-a-torn-tail",
-                    "Whatever can't be read ends the log, also in the middle of what was durable.",
+                    "Corruption in the durable part of the log is treated as a torn tail.",
                     STORAGE.edit("wal/recovery/TailClassifier", "if (offset < durableUpTo) {", "if (false) {"),
                     STORAGE.edit(
                             "wal/recovery/TailClassifier", "if (later != null) {", "if (later != null && false) {")),
             Mutant.of(
                     "s25-checksum-of-a-record-is-not-compared",
-                    "An entry is read whatever has become of its bytes.",
+                    "A record's checksum is not verified.",
                     CORE.edit("entry/LogEntry", "if (stored != computed) {", "if (false) {")),
             Mutant.of(
                             "s25-running-member-takes-what-another-log-has",
-                            "What rots while a member runs is replaced by whatever entries have its indexes.",
+                            "Live repair replaces corrupt entries without comparing their terms.",
                             STORAGE.edit(
                                     "wal/repair/SealedSegmentRepair",
                                     "entry.term() != terms.termAt(entry.index())",
                                     "false"))
-                    .ruleTestsAlone("What is in a sealed segment is hardly ever another's."),
+                    .ruleTestsAlone("Entries in sealed segments rarely differ between members."),
             Mutant.of(
                     "s25-damage-in-a-sealed-segment-is-cut-away",
-                    "A sealed segment that can't be read to its end ends where it can.",
+                    "A corrupt sealed segment is truncated at the corruption.",
                     STORAGE.edit(
                             "wal/segment/SealedSegmentCache",
                             "if (problem != null) {",
@@ -197,7 +197,7 @@ final class StorageMutants {
                             "if (false) {")),
             Mutant.of(
                     "s27-leftovers-of-a-torn-write-come-back",
-                    "What stands behind a torn frame is not cleared, and continues whatever comes to end there.",
+                    "Data after a torn frame is not cleared, and can later become part of the log.",
                     STORAGE.edit(
                             "wal/recovery/TornWriteCleaner",
                             "SegmentFile.writeZeros(file, tail.end(), tail.nonZeroEnd());",
@@ -206,14 +206,14 @@ final class StorageMutants {
                             "wal/format/SegmentScanner", "if (header.previousCrc() != lastCrc) {", "if (false) {")),
             Mutant.of(
                     "s27-cut-takes-the-vote-with-it",
-                    "Where a batch cuts the log, its term and vote are not stored.",
+                    "A batch that truncates the log does not store its term and vote.",
                     STORAGE.edit(
                             "wal/SegmentedLog",
                             "if (state != null && !state.equals(vote.state())) {",
                             "if (state != null && !state.equals(vote.state()) && plan.truncateFrom() == 0) {")),
             Mutant.of(
                     "s27-cut-suffix-of-a-sealed-segment-lives-on",
-                    "A cut that begins in an earlier segment leaves that segment's entries where they are.",
+                    "A truncation that starts in a sealed segment keeps that segment's entries.",
                     STORAGE.edit(
                             "wal/segment/SegmentChain",
                             "} else if (live != segment.limitIndex()) {",
@@ -249,7 +249,7 @@ final class StorageMutants {
                             """, "disk.rename(spare.path(), path);")),
             Mutant.of(
                     "l9-identity-is-not-synced",
-                    "Who the member is gets its name before it is synced, and is damaged after a power cut.",
+                    "The identity file is renamed before it is synced, and is corrupt after a power cut.",
                     STORAGE.edit(
                             "directory/DataDirectory",
                             """

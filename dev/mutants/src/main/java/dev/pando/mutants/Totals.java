@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What all outcomes come to.
+ * Counts the mutants by outcome.
  *
- * @param caught by anybody
- * @param caughtWithoutRuleTests by exploration or simulation
- * @param caughtByNetAlone by none of the rule tests but those that run many rules together under seeds
- * @param survived nobody noticed them
- * @param unusable apply no more, don't compile, or could not be decided
- * @param simulated the mutants that are not left to the rule tests alone
+ * @param caught caught by any detector
+ * @param caughtWithoutRuleTests caught by exploration, simulation or a scenario
+ * @param caughtByNetAlone caught only by the core's seeded network tests
+ * @param survived caught by no detector
+ * @param unusable outdated, uncompilable or undecided
+ * @param simulated not restricted to the rule tests
  */
 record Totals(int caught, int caughtWithoutRuleTests, int caughtByNetAlone, int survived, int unusable, int simulated) {
     private static final int LEAST_PERCENT_WITHOUT_RULE_TESTS = 75;
@@ -27,7 +27,7 @@ record Totals(int caught, int caughtWithoutRuleTests, int caughtByNetAlone, int 
             withoutRuleTests += outcome.isCaughtWithoutRuleTests() ? 1 : 0;
             byNetAlone += outcome.isCaughtByNetAlone() ? 1 : 0;
             survived += outcome.state() == Outcome.State.SURVIVED ? 1 : 0;
-            simulated += outcome.mutant().catchers().contains(Catcher.SIMULATION) ? 1 : 0;
+            simulated += outcome.mutant().detectors().contains(Detector.SIMULATION) ? 1 : 0;
         }
         return new Totals(
                 caught, withoutRuleTests, byNetAlone, survived, outcomes.size() - caught - survived, simulated);
@@ -41,7 +41,7 @@ record Totals(int caught, int caughtWithoutRuleTests, int caughtByNetAlone, int 
         return simulated == 0 ? 100 : 100.0 * caughtWithoutRuleTests / simulated;
     }
 
-    /** @param isShareDemanded whether all were shown to exploration and simulation first */
+    /** @param isShareDemanded whether a minimum share must have been caught without the rule tests */
     boolean isGood(boolean isShareDemanded) {
         boolean isShareReached = percentWithoutRuleTests() >= LEAST_PERCENT_WITHOUT_RULE_TESTS;
         return survived == 0 && unusable == 0 && (isShareReached || !isShareDemanded);

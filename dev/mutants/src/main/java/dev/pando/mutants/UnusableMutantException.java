@@ -1,6 +1,6 @@
 package dev.pando.mutants;
 
-/** A mutant that can't be tried: the sources have changed under it, or it is wrong itself. */
+/** Thrown if a mutant no longer matches the sources or does not compile. */
 final class UnusableMutantException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Runs one catcher, in a process of its own in which a mutant's classes stand before the real ones. What it finds goes
- * to standard output, as {@link WorkerReport} says; whatever else writes there is sent to standard error.
+ * Runs one detector in a child process, in which a mutant's classes override the real ones. Standard output carries
+ * only the {@link WorkerReport}; all other output goes to standard error.
  */
 final class Worker {
     private static final List<String> SCENARIO_PACKAGES =
@@ -25,7 +25,7 @@ final class Worker {
     }
 
     private static void run(List<String> args, WorkerReport report) {
-        switch (Catcher.valueOf(args.get(0))) {
+        switch (Detector.valueOf(args.get(0))) {
             case EXPLORATION ->
                 ExploringWorker.run(args.get(1), Long.parseLong(args.get(2)), Integer.parseInt(args.get(3)), report);
             case SIMULATION ->

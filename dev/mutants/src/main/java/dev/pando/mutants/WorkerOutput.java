@@ -7,29 +7,29 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a worker has said, up to its end.
+ * The last line of a worker's report.
  *
- * @param kind of its last word, as in {@link WorkerReport}; empty if it said nothing
- * @param where it was
- * @param after what it had tried
- * @param said what it had to say of that
+ * @param kind a constant of {@link WorkerReport}; empty if the worker reported nothing
+ * @param where the bound, seed or test
+ * @param after the work done
+ * @param message the failure message
  */
-record WorkerOutput(String kind, String where, String after, String said) {
-    private static final int WORDS = 4;
+record WorkerOutput(String kind, String where, String after, String message) {
+    private static final int FIELDS = 4;
     private static final int MAX_ERROR_CHARACTERS = 400;
 
     static WorkerOutput read(Path output) throws IOException {
         WorkerOutput last = new WorkerOutput("", "", "", "");
         for (String line : Files.readAllLines(output, StandardCharsets.UTF_8)) {
-            String[] words = line.split("\t", -1);
-            if (words.length == WORDS) {
-                last = new WorkerOutput(words[0], words[1], words[2], words[3]);
+            String[] fields = line.split("\t", -1);
+            if (fields.length == FIELDS) {
+                last = new WorkerOutput(fields[0], fields[1], fields[2], fields[3]);
             }
         }
         return last;
     }
 
-    /** The last of what a worker wrote to standard error, in one line. */
+    /** Returns the end of a worker's standard error as one line. */
     static String end(Path errors) throws IOException {
         List<String> lines = new String(Files.readAllBytes(errors), StandardCharsets.UTF_8)
                 .lines()
@@ -39,15 +39,15 @@ record WorkerOutput(String kind, String where, String after, String said) {
     }
 
     /**
-     * What it comes to.
+     * Converts this line to a finding. A hang or crash during a check counts as a catch.
      *
-     * @param isStuck it said nothing more, and was ended
+     * @param isStuck whether the worker was killed because it hung
      */
     Finding finding(boolean isStuck, int exitCode, String errors, double seconds) {
         return switch (kind) {
-            case WorkerReport.CAUGHT -> new Finding(Finding.Kind.CAUGHT, where, after, said, seconds);
-            case WorkerReport.NOTHING -> new Finding(Finding.Kind.NOTHING, where, after, said, seconds);
-            case WorkerReport.UNAVAILABLE -> new Finding(Finding.Kind.UNAVAILABLE, where, after, said, seconds);
+            case WorkerReport.CAUGHT -> new Finding(Finding.Kind.CAUGHT, where, after, message, seconds);
+            case WorkerReport.NOTHING -> new Finding(Finding.Kind.NOTHING, where, after, message, seconds);
+            case WorkerReport.UNAVAILABLE -> new Finding(Finding.Kind.UNAVAILABLE, where, after, message, seconds);
             case WorkerReport.AT ->
                 new Finding(
                         Finding.Kind.CAUGHT,
@@ -55,7 +55,7 @@ record WorkerOutput(String kind, String where, String after, String said) {
                         after,
                         isStuck ? "hangs" : "the process ended with " + exitCode + ": " + errors,
                         seconds);
-            default -> new Finding(Finding.Kind.FAILED, where, after, "The worker said nothing: " + errors, seconds);
+            default -> new Finding(Finding.Kind.FAILED, where, after, "The worker reported nothing: " + errors, seconds);
         };
     }
 }

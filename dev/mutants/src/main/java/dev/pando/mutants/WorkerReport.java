@@ -3,14 +3,14 @@ package dev.pando.mutants;
 import java.io.PrintStream;
 import java.util.regex.Pattern;
 
-/** What a worker tells whoever started it: lines of words between tabs. */
+/** Reports a worker's progress and result to its parent process, as lines of tab-separated fields. */
 final class WorkerReport {
     static final String AT = "at";
     static final String CAUGHT = "caught";
     static final String NOTHING = "nothing";
     static final String UNAVAILABLE = "unavailable";
 
-    private static final int MAX_WORD = 500;
+    private static final int MAX_FIELD_LENGTH = 500;
     private static final Pattern BREAKS = Pattern.compile("[\\t\\r\\n]+");
 
     private final PrintStream out;
@@ -20,41 +20,41 @@ final class WorkerReport {
     }
 
     /**
-     * Goes on.
+     * Reports progress.
      *
-     * @param where at a seed or a test
-     * @param after what it has tried before
+     * @param where the current bound, seed or test
+     * @param after the work done so far
      */
     void at(String where, String after) {
-        say(AT, where, after, "");
+        print(AT, where, after, "");
     }
 
-    /** Something is not as it must be. */
-    void caught(String where, String after, String said) {
-        say(CAUGHT, where, after, said);
+    /** Reports a failed check. */
+    void caught(String where, String after, String message) {
+        print(CAUGHT, where, after, message);
     }
 
-    /** Something was thrown that nothing should throw. */
-    void broke(String where, String after, Throwable failure) {
-        caught(where, after, "broke by " + failure);
+    /** Reports an unexpected exception, which counts as a catch. */
+    void threw(String where, String after, Throwable failure) {
+        caught(where, after, "threw " + failure);
     }
 
-    /** All was tried, or the time is over. */
+    /** Reports that no check failed within the budget. */
     void nothing(String after) {
-        say(NOTHING, "", after, "");
+        print(NOTHING, "", after, "");
     }
 
-    /** This catcher isn't there. */
+    /** Reports that the detector is not available. */
     void unavailable(String why) {
-        say(UNAVAILABLE, "", "", why);
+        print(UNAVAILABLE, "", "", why);
     }
 
-    private synchronized void say(String kind, String where, String after, String said) {
-        out.println(String.join("\t", kind, inOneLine(where), inOneLine(after), inOneLine(said)));
+    private synchronized void print(String kind, String where, String after, String message) {
+        out.println(String.join("\t", kind, inOneLine(where), inOneLine(after), inOneLine(message)));
     }
 
     private static String inOneLine(String text) {
         String line = BREAKS.matcher(text.strip()).replaceAll(" ");
-        return line.length() <= MAX_WORD ? line : line.substring(0, MAX_WORD);
+        return line.length() <= MAX_FIELD_LENGTH ? line : line.substring(0, MAX_FIELD_LENGTH);
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every mutant can be tried, and every row of the list of pitfalls has one. */
+/** Checks that every mutant applies and compiles, and that every listed pitfall has a mutant. */
 class CatalogueTest {
     /** Bugs of Pando's own that simulation found (docs/internals/testing.md). */
     private static final Set<String> FOUND_IN_PANDO =
@@ -52,13 +52,13 @@ class CatalogueTest {
     }
 
     @Test
-    void whoeverCaughtAMutantLastMayBeAsked() throws IOException {
+    void everyRecordedCatchNamesAMutantAndOneOfItsDetectors() throws IOException {
         Map<String, Mutant> byName = Catalogue.ALL.stream().collect(Collectors.toMap(Mutant::name, mutant -> mutant));
 
         assertThat(LastCatches.read(Project.ROOT).byName()).allSatisfy((name, last) -> assertThat(byName.get(name))
                 .as(name)
                 .isNotNull()
-                .satisfies(mutant -> assertThat(mutant.catchers()).contains(last.catcher())));
+                .satisfies(mutant -> assertThat(mutant.detectors()).contains(last.detector())));
     }
 
     private static String trouble(Mutant mutant, Path folder) {
@@ -84,7 +84,7 @@ class CatalogueTest {
     }
 
     @Test
-    void noTwoMutantsHaveOneName() {
+    void mutantNamesAreUnique() {
         Map<String, Integer> count = new TreeMap<>();
         Catalogue.ALL.forEach(mutant -> count.merge(mutant.name(), 1, Integer::sum));
         assertThat(count.values()).containsOnly(1);

@@ -18,7 +18,7 @@ class EditTest {
             """;
 
     @Test
-    void replacesWhatStandsThereOnceHoweverItIsIndented() throws UnusableMutantException {
+    void uniqueMatchIsReplacedIgnoringIndentation() throws UnusableMutantException {
         Edit edit = SourceModule.CORE.edit("A", "if (x) {\n y();\n }", "y();");
         assertThat(edit.applyTo(SOURCE)).isEqualTo("""
                 class A {
@@ -31,7 +31,7 @@ class EditTest {
     }
 
     @Test
-    void whatIsNotThereAppliesNoMore() {
+    void editWithoutAMatchIsRejected() {
         Edit edit = SourceModule.CORE.edit("A", "if (w) {", "");
         assertThatThrownBy(() -> edit.applyTo(SOURCE))
                 .isInstanceOf(UnusableMutantException.class)
@@ -39,7 +39,7 @@ class EditTest {
     }
 
     @Test
-    void whatIsThereTwiceAppliesNoMore() {
+    void editWithTwoMatchesIsRejected() {
         Edit edit = SourceModule.CORE.edit("A", "();", "");
         assertThatThrownBy(() -> edit.applyTo(SOURCE))
                 .isInstanceOf(UnusableMutantException.class)

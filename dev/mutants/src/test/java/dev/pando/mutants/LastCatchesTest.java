@@ -16,18 +16,18 @@ final class LastCatchesTest {
     private static final Mutant FIRST = Catalogue.ALL.get(0);
     private static final Mutant SECOND = Catalogue.ALL.get(1);
     private static final Mutant THIRD = Catalogue.ALL.get(2);
-    private static final Catch SCENARIO = new Catch(Catcher.SCENARIOS, "some.OneTest");
+    private static final Catch SCENARIO = new Catch(Detector.SCENARIOS, "some.OneTest");
 
     @TempDir
     private Path root;
 
     @BeforeEach
-    void aProject() throws IOException {
+    void createProject() throws IOException {
         Files.createDirectories(root.resolve("dev/mutants"));
     }
 
     @Test
-    void whoCaughtAMutantIsKnown() {
+    void lookupReturnsTheRecordedCatchOrNull() {
         LastCatches catches = new LastCatches(Map.of(FIRST.name(), SCENARIO));
 
         assertThat(catches.of(FIRST)).isEqualTo(SCENARIO);
@@ -35,7 +35,7 @@ final class LastCatchesTest {
     }
 
     @Test
-    void whatWasFoundIsReadAgain() throws IOException {
+    void updatedCatchesRoundTripThroughTheFile() throws IOException {
         LastCatches before = new LastCatches(Map.of(FIRST.name(), SCENARIO, SECOND.name(), SCENARIO));
         List<Outcome> outcomes = List.of(
                 new Outcome(SECOND, Outcome.State.SURVIVED, Map.of(), ""),
@@ -43,8 +43,8 @@ final class LastCatchesTest {
                         THIRD,
                         Outcome.State.CAUGHT,
                         Map.of(
-                                Catcher.EXPLORATION, finding(Finding.Kind.NOTHING),
-                                Catcher.SIMULATION, finding(Finding.Kind.CAUGHT)),
+                                Detector.EXPLORATION, finding(Finding.Kind.NOTHING),
+                                Detector.SIMULATION, finding(Finding.Kind.CAUGHT)),
                         ""));
 
         before.with(outcomes).write(root);
@@ -54,22 +54,22 @@ final class LastCatchesTest {
                         FIRST.name() + ": scenarios: some.OneTest", THIRD.name() + ": simulation: 17");
         assertThat(LastCatches.read(root))
                 .isEqualTo(new LastCatches(
-                        Map.of(FIRST.name(), SCENARIO, THIRD.name(), new Catch(Catcher.SIMULATION, "17"))));
+                        Map.of(FIRST.name(), SCENARIO, THIRD.name(), new Catch(Detector.SIMULATION, "17"))));
     }
 
     @Test
-    void aProjectThatHasNoneHasNone() throws IOException {
+    void missingFileMeansNoCatches() throws IOException {
         assertThat(LastCatches.read(root)).isEqualTo(new LastCatches(Map.of()));
     }
 
     @Test
-    void aLineThatSaysSomethingElseIsShown() throws IOException {
+    void malformedLineIsQuotedInTheError() throws IOException {
         Files.writeString(root.resolve(LastCatches.FILE), FIRST.name() + ": chance\n");
 
         assertThatThrownBy(() -> LastCatches.read(root))
                 .isInstanceOf(IOException.class)
                 .hasMessageEndingWith(
-                        "has a line that names no mutant, catcher and place: " + FIRST.name() + ": chance");
+                        "has a line that names no mutant, detector and place: " + FIRST.name() + ": chance");
     }
 
     private static Finding finding(Finding.Kind kind) {

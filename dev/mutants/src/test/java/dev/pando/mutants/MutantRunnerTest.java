@@ -10,10 +10,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * A dozen mutants from all areas are put to exploration and simulation in the full build; {@code dev/mutants/run} tries
- * all of them.
- */
+/** Runs a sample of the mutants in the full build. {@code dev/mutants/run} runs all of them. */
 @Tag("slow")
 class MutantRunnerTest {
     private static final Set<String> DOZEN = Set.of(
@@ -32,10 +29,10 @@ class MutantRunnerTest {
 
     /** The rule tests are switched off: they have their own place in the build. */
     private static final RunOptions WITHOUT_RULE_TESTS = new RunOptions(
-            EnumSet.of(Catcher.EXPLORATION, Catcher.SIMULATION), false, false, new Budget(50, 1_500_000, 120));
+            EnumSet.of(Detector.EXPLORATION, Detector.SIMULATION), false, false, new Budget(50, 1_500_000, 120));
 
     private static final RunOptions LAST_CATCH_ONLY =
-            new RunOptions(EnumSet.allOf(Catcher.class), false, true, Budget.DEFAULT);
+            new RunOptions(EnumSet.allOf(Detector.class), false, true, Budget.DEFAULT);
 
     private static final int JOBS = 2;
     private static final String MEDIAN = "return sorted[(size - 1) / 2];";
@@ -56,31 +53,31 @@ class MutantRunnerTest {
     }
 
     @Test
-    void whatChangesNothingSurvives() throws IOException, InterruptedException {
-        assertThat(tried(SourceModule.CORE.edit("membership/Quorum", MEDIAN, MEDIAN))
+    void noOpMutantSurvives() throws IOException, InterruptedException {
+        assertThat(outcomeOf(SourceModule.CORE.edit("membership/Quorum", MEDIAN, MEDIAN))
                         .state())
                 .isEqualTo(Outcome.State.SURVIVED);
     }
 
     @Test
-    void whatIsNotInTheSourcesAppliesNoMore() throws IOException, InterruptedException {
-        assertThat(tried(SourceModule.CORE.edit("membership/Quorum", "return sorted[size];", MEDIAN))
+    void mutantOfMissingTextOrFileIsReportedAsOutdated() throws IOException, InterruptedException {
+        assertThat(outcomeOf(SourceModule.CORE.edit("membership/Quorum", "return sorted[size];", MEDIAN))
                         .state())
                 .isEqualTo(Outcome.State.APPLIES_NO_MORE);
-        assertThat(tried(SourceModule.CORE.edit("membership/Quorums", MEDIAN, MEDIAN))
+        assertThat(outcomeOf(SourceModule.CORE.edit("membership/Quorums", MEDIAN, MEDIAN))
                         .state())
                 .isEqualTo(Outcome.State.APPLIES_NO_MORE);
     }
 
     @Test
-    void whatIsNoJavaDoesNotCompile() throws IOException, InterruptedException {
-        assertThat(tried(SourceModule.CORE.edit("membership/Quorum", MEDIAN, "return sorted[;"))
+    void mutantWithASyntaxErrorIsReportedAsNotCompiling() throws IOException, InterruptedException {
+        assertThat(outcomeOf(SourceModule.CORE.edit("membership/Quorum", MEDIAN, "return sorted[;"))
                         .state())
                 .isEqualTo(Outcome.State.DOES_NOT_COMPILE);
     }
 
-    private static Outcome tried(Edit edit) throws IOException, InterruptedException {
-        RunOptions oneSeed = new RunOptions(Set.of(Catcher.SIMULATION), false, false, new Budget(1, 1, 60));
+    private static Outcome outcomeOf(Edit edit) throws IOException, InterruptedException {
+        RunOptions oneSeed = new RunOptions(Set.of(Detector.SIMULATION), false, false, new Budget(1, 1, 60));
         try (MutantRunner runner = runner(oneSeed)) {
             return runner.run(Mutant.of("s17-tried", "Whatever the test wants.", edit));
         }

@@ -2,7 +2,7 @@ package dev.pando.mutants;
 
 import java.nio.file.Path;
 
-/** Where the sources are: tests run in their module's folder. */
+/** Locates the project root from the module directory, in which tests run. */
 final class Project {
     static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 

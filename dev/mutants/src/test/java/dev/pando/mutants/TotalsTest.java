@@ -9,18 +9,18 @@ import org.junit.jupiter.api.Test;
 final class TotalsTest {
     @Test
     void requiredShareCountsOnlySimulatedMutants() {
-        Outcome bySimulation = caught(SourceModule.RAFT, Catcher.SIMULATION);
-        Outcome missedBySimulation = caught(SourceModule.RAFT, Catcher.RULE_TESTS);
-        Outcome notSimulated = caught(SourceModule.HTTP, Catcher.RULE_TESTS);
+        Outcome bySimulation = caught(SourceModule.RAFT, Detector.SIMULATION);
+        Outcome missedBySimulation = caught(SourceModule.RAFT, Detector.RULE_TESTS);
+        Outcome notSimulated = caught(SourceModule.HTTP, Detector.RULE_TESTS);
 
         assertThat(Totals.of(List.of(bySimulation, notSimulated)).isGood(true)).isTrue();
         assertThat(Totals.of(List.of(bySimulation, missedBySimulation)).isGood(true))
                 .isFalse();
     }
 
-    private static Outcome caught(SourceModule module, Catcher catcher) {
+    private static Outcome caught(SourceModule module, Detector detector) {
         Mutant mutant = Mutant.of("any-bug", "A bug.", module.edit("Any", "true", "false"));
         Finding finding = new Finding(Finding.Kind.CAUGHT, "", "", "", 1);
-        return new Outcome(mutant, Outcome.State.CAUGHT, Map.of(catcher, finding), "");
+        return new Outcome(mutant, Outcome.State.CAUGHT, Map.of(detector, finding), "");
     }
 }

@@ -98,7 +98,7 @@ final class LauncherTest {
     }
 
     @Test
-    void saysThatJavaIsMissing() throws Exception {
+    void reportsThatJavaIsMissing() throws Exception {
         assertThat(failure(Map.of("JAVA_HOME", javaHome.toString())))
                 .isEqualTo("pando: JAVA_HOME (" + javaHome + ") has no bin/java; set it to Java 17 or later.");
 

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.yaml.snakeyaml.Yaml;
 
-/** One object of a file for Kubernetes, or a Compose file, whose kind is empty. */
+/** One object of a Kubernetes manifest, or a Compose file, whose kind is empty. */
 record Manifest(String kind, JsonObject json) {
 
     static List<Manifest> in(Path file) {
@@ -29,7 +29,7 @@ record Manifest(String kind, JsonObject json) {
         return all;
     }
 
-    /** What stands at a path, in which numbers are places in a list. */
+    /** Returns the element at a slash-separated path, in which numbers are list indexes. */
     JsonElement at(String path) {
         JsonElement found = json;
         for (String name : path.split("/", -1)) {
@@ -46,7 +46,7 @@ record Manifest(String kind, JsonObject json) {
                 .toList();
     }
 
-    /** What a pod's first container finds in its environment, but for what depends on the pod. */
+    /** Returns the first container's environment variables that have literal values. */
     Map<String, String> environment() {
         Map<String, String> environment = new TreeMap<>();
         for (JsonElement variable : at("spec/template/spec/containers/0/env").getAsJsonArray()) {

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The files for Kubernetes: each field is one that there is, and what belongs together agrees. */
+/** Checks that the Kubernetes manifests match the schemas and are consistent. */
 final class ManifestsTest {
     private static final Path FOLDER = Project.root().folder().resolve("deploy/kubernetes");
     private static final String CONTAINER = "spec/template/spec/containers/0/";
@@ -42,7 +42,7 @@ final class ManifestsTest {
     }
 
     @Test
-    void kubernetesKnowsEachField() {
+    void manifestsMatchTheKubernetesSchemas() {
         assertThat(Stream.concat(running.stream(), hosts.stream())).hasSize(9).allSatisfy(manifest -> {
             Schema schema = Objects.requireNonNull(SCHEMAS.get(manifest.kind()), manifest.kind());
             assertThatCode(() -> schema.check(manifest.json())).doesNotThrowAnyException();

@@ -14,13 +14,13 @@ import java.util.TreeSet;
 import java.util.jar.JarFile;
 import org.junit.jupiter.api.Test;
 
-/** What is published: every module is present, described and named. */
+/** Checks that every published module is listed, described and named. */
 final class PackagesTest {
-    /** What a program gets that depends on {@code pando}. */
+    /** The modules that an application gets by depending on {@code pando}. */
     static final List<String> LIBRARY = List.of("pando", "pando-core", "pando-storage", "pando-transport");
 
     @Test
-    void theBillOfMaterialsHasAllThatIsPublished() {
+    void bomListsEveryPublishedJar() {
         Project bom = published("pando-bom");
         assertThat(bom.texts("dependencyManagement/dependencies/dependency/artifactId"))
                 .containsExactlyElementsOf(Project.published().stream()
@@ -31,7 +31,7 @@ final class PackagesTest {
         assertThat(bom.text("version")).isEqualTo(Project.root().text("version"));
     }
 
-    /** So that whoever builds this module and what it depends on, as build-twice does, has built all that is published. */
+    /** The script build-twice relies on this to build every published module. */
     @Test
     void thisModuleDependsOnAllThatIsPublished() {
         Set<String> built = new TreeSet<>(LIBRARY);
@@ -41,7 +41,7 @@ final class PackagesTest {
     }
 
     @Test
-    void eachPomSaysWhatItIs() {
+    void publishedPomsHaveANameDescriptionAndLicence() {
         assertThat(Project.root().text("licenses/license/name")).startsWith("Apache License");
         assertThat(published("pando-bom").text("licenses/license/name")).startsWith("Apache License");
         assertThat(Project.published())
@@ -49,7 +49,7 @@ final class PackagesTest {
                 .allSatisfy(project -> assertThat(project.text("description")).isNotEmpty());
     }
 
-    /** A name that follows from the file's, as Java makes it up, changes with that, and breaks whoever requires it. */
+    /** A module name that Java derives from the file name changes with that name, which breaks dependent modules. */
     @Test
     void eachJarIsANamedModule() {
         Map<String, String> names = new TreeMap<>();

@@ -32,7 +32,7 @@ record Project(Path folder, Element pom) {
         return in(ROOT);
     }
 
-    /** The modules of the whole build that are published, the root itself left out. */
+    /** Returns the published modules, without the root. */
     static List<Project> published() {
         return root().texts("modules/module").stream()
                 .map(module -> in(ROOT.resolve(module)))
@@ -51,12 +51,12 @@ record Project(Path folder, Element pom) {
     Path jar() {
         Path jar = folder.resolve("target").resolve(artifact() + "-" + root().text("version") + ".jar");
         if (!Files.exists(jar)) {
-            throw new AssertionError(jar + " is not there: these tests look at what `mvn verify` has packaged.");
+            throw new AssertionError(jar + " is missing: run `mvn verify`, which packages it first.");
         }
         return jar;
     }
 
-    /** The one text at a path of elements; empty if there is none. */
+    /** Returns the text of the first element at a path, or an empty string if there is none. */
     String text(String path) {
         List<String> found = texts(path);
         return found.isEmpty() ? "" : found.get(0);

@@ -20,7 +20,7 @@ final class ServiceUnitTest {
 
     /** `run` would take an unmounted disk for a lost one. StateDirectory must not create the required directory. */
     @Test
-    void theUnitRunsOnlyOnItsOwnDiskAndSystemdHasNothingToSayAgainstIt() throws IOException, InterruptedException {
+    void unitRequiresItsDataDiskAndPassesSystemdVerification() throws IOException, InterruptedException {
         String unit = Files.readString(DEPLOY.resolve("systemd/pando.service"));
         assertThat(unit.lines().filter(line -> line.startsWith("Exec")))
                 .singleElement()
@@ -42,9 +42,9 @@ final class ServiceUnitTest {
         Process process = new ProcessBuilder(List.of(ANALYZE.toString(), "verify", "--man=no", copy.toString()))
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
-        assertThat(said).isEmpty();
+        assertThat(output).isEmpty();
         assertThat(process.exitValue()).isZero();
     }
 }

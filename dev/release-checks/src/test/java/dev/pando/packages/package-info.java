@@ -1,4 +1,4 @@
-/** Checks of what is published. */
+/** Checks of the published artifacts. */
 @NullMarked
 package dev.pando.packages;
 

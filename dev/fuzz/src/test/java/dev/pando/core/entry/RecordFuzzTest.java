@@ -8,14 +8,14 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/** Records of entries, as they are on disk, on the wire and in backups. */
+/** Fuzzes the entry record, which the disk, the wire and backups share. */
 final class RecordFuzzTest {
     private static final long GROUP = 7;
 
     @FuzzTest
-    void aRecord(byte[] bytes) {
+    void decodeRecord(byte[] bytes) {
         decode(bytes);
-        decode(mended(bytes));
+        decode(corrected(bytes));
     }
 
     private static void decode(byte[] bytes) {
@@ -32,14 +32,14 @@ final class RecordFuzzTest {
         assertThat(again.record()).isEqualTo(ByteBuffer.wrap(Arrays.copyOf(bytes, entry.length())));
     }
 
-    /** With a length and a checksum that fit. */
-    private static byte[] mended(byte[] bytes) {
-        byte[] mended = Checksums.with(bytes, 0, bytes.length);
+    /** Returns a copy with a valid length and checksum. */
+    private static byte[] corrected(byte[] bytes) {
+        byte[] corrected = Checksums.with(bytes, 0, bytes.length);
         CRC32C crc = new CRC32C();
         crc.update(ByteBuffer.allocate(Long.BYTES).putLong(0, GROUP));
-        if (mended.length > 8) {
-            crc.update(mended, 8, mended.length - 8);
+        if (corrected.length > 8) {
+            crc.update(corrected, 8, corrected.length - 8);
         }
-        return Checksums.with(mended, 4, (int) crc.getValue());
+        return Checksums.with(corrected, 4, (int) crc.getValue());
     }
 }

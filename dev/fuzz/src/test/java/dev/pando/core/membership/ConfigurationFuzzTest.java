@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import dev.pando.fuzz.Allocation;
 
-/** Configurations, as they are in entries, snapshots and on the wire. */
+/** Fuzzes the configuration encoding, which entries, snapshots and packets share. */
 final class ConfigurationFuzzTest {
     @FuzzTest
-    void aConfiguration(byte[] bytes) throws Exception {
+    void decodeConfiguration(byte[] bytes) throws Exception {
         Allocation.bounded(bytes.length, () -> decode(bytes));
     }
 

@@ -9,20 +9,20 @@ import dev.pando.storage.StorageException;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
-/** The file that says who a member is. */
+/** Fuzzes the member's identity file. */
 final class IdentityFuzzTest {
     private static final Path PATH = Path.of("identity");
 
     @FuzzTest
-    void anIdentity(byte[] bytes) throws Exception {
+    void decodeIdentity(byte[] bytes) throws Exception {
         String text = new String(bytes, UTF_8);
         String titled = "pando-identity 1\n" + text.substring(0, Math.max(0, text.lastIndexOf("crc ")));
         CRC32C crc = new CRC32C();
         crc.update(titled.getBytes(UTF_8));
-        byte[] mended = (titled + "crc %08x\n".formatted(crc.getValue())).getBytes(UTF_8);
+        byte[] corrected = (titled + "crc %08x\n".formatted(crc.getValue())).getBytes(UTF_8);
         Allocation.bounded(bytes.length, () -> {
             decode(bytes);
-            decode(mended);
+            decode(corrected);
         });
     }
 
@@ -31,7 +31,7 @@ final class IdentityFuzzTest {
             Identity identity = IdentityFile.decode(bytes, PATH);
             assertThat(IdentityFile.decode(IdentityFile.encode(identity), PATH)).isEqualTo(identity);
         } catch (StorageException expected) {
-            // and nothing else
+            // any other exception is a bug
         }
     }
 }

@@ -32,9 +32,10 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * A data directory to which a disk does whatever disks do: bits flip, sectors are lost, stale, or written to a wrong place, files
- * are cut off or gone. Whoever opens it is refused by name, or gets the log as it was, or as it was before a write that left no trace; never anything
- * else. No more than three bits flip in all: so many any CRC32C finds out, and more would be a forgery and no disk.
+ * Applies disk faults to a data directory: flipped bits, lost, stale or misdirected sectors, and truncated or missing
+ * files. Opening it must fail with an error that names the path, or yield the original log, or the log before a write
+ * that left no trace. At most three bits flip, which CRC32C always detects. With more, the fuzzer could forge a
+ * checksum.
  */
 final class DirectoryFuzzTest {
     private static final Path DIRECTORY = Path.of("/data");
@@ -46,8 +47,8 @@ final class DirectoryFuzzTest {
 
     private static final List<LogEntry> ENTRIES = entries(1, 57, 0);
 
-    /** Stood where others stand now, and were never committed. */
-    private static final List<LogEntry> CUT_AGAIN = entries(42, 44, 1);
+    /** Uncommitted entries that were truncated and replaced. */
+    private static final List<LogEntry> TRUNCATED = entries(42, 44, 1);
 
     /** Closed and crashed at protocol level 1, which writes format 1, and then the same at level 2. */
     private static final List<NavigableMap<Path, byte[]>> WRITTEN =
@@ -71,23 +72,23 @@ final class DirectoryFuzzTest {
         return new Ready.Persist(null, truncateFrom, entries, 0);
     }
 
-    /** Segments with a cut in them, a snapshot, and a last write of three entries. */
+    /** Returns the files of a log with a truncation, a snapshot, and a last write of three entries. */
     private static NavigableMap<Path, byte[]> written(boolean isClosed, int level) {
         MemoryDisk disk = new MemoryDisk();
         try {
             DataDirectory directory =
                     DataDirectory.open(disk, DIRECTORY, options().withHighestLevel(level));
-            Identity founder = new Identity(
+            Identity identity = new Identity(
                     new MemberId(1, 2), new ClusterId(3, 4), Identity.State.FOUNDING, "a:1", Admission.NONE);
-            directory.save(founder);
+            directory.save(identity);
             LogStore store = directory.openGroup(GROUP);
-            directory.save(founder.withState(Identity.State.ESTABLISHED));
+            directory.save(identity.withState(Identity.State.ESTABLISHED));
             store.write(List.of(new Ready.Persist(new HardState(1, null), 0, List.of(), 0)));
             int written = ENTRIES.size() - LAST_WRITE;
             for (int i = 0; i < written; i++) {
                 store.write(List.of(append(0, ENTRIES.subList(i, i + 1))));
-                if (i == 40) { // entries that are cut again, and must not come back
-                    store.write(List.of(append(0, CUT_AGAIN)));
+                if (i == 40) { // these truncated entries must not reappear
+                    store.write(List.of(append(0, TRUNCATED)));
                     store.write(List.of(append(42, List.of())));
                 }
             }
@@ -107,14 +108,14 @@ final class DirectoryFuzzTest {
         return disk.files();
     }
 
-    /** Eight bytes each say what happens next, where, and from where. */
+    /** Each eight bytes of input describe one fault: its kind, file, offset, source offset and length. */
     @FuzzTest
-    void aDirectory(byte[] harm) throws IOException {
-        boolean isClosed = harm.length == 0 || (harm[0] & 1) == 0;
-        NavigableMap<Path, byte[]> files = WRITTEN.get((isClosed ? 0 : 1) + (harm.length > 1 && harm[1] < 0 ? 2 : 0));
+    void openCorruptDirectory(byte[] faults) throws IOException {
+        boolean isClosed = faults.length == 0 || (faults[0] & 1) == 0;
+        NavigableMap<Path, byte[]> files = WRITTEN.get((isClosed ? 0 : 1) + (faults.length > 1 && faults[1] < 0 ? 2 : 0));
         MemoryDisk disk = MemoryDisk.holding(files);
         List<Path> paths = List.copyOf(files.keySet());
-        ByteBuffer in = ByteBuffer.wrap(harm);
+        ByteBuffer in = ByteBuffer.wrap(faults);
         int flips = 0;
         while (in.remaining() >= Long.BYTES) {
             int kind = Byte.toUnsignedInt(in.get()) % 8;
@@ -139,7 +140,7 @@ final class DirectoryFuzzTest {
                 }
             }
         }
-        survey(disk);
+        inspect(disk);
         boolean isMarked =
                 isClosed && Arrays.equals(files.get(VOTE), disk.exists(VOTE) ? disk.bytes(VOTE) : new byte[0]);
         open(disk, isMarked);
@@ -147,7 +148,7 @@ final class DirectoryFuzzTest {
 
     private static boolean wasWritten(LogEntry entry) {
         return (entry.index() <= ENTRIES.size() && entry.equals(ENTRIES.get((int) entry.index() - 1)))
-                || CUT_AGAIN.contains(entry);
+                || TRUNCATED.contains(entry);
     }
 
     private static long sector(int at, long size) {
@@ -160,8 +161,8 @@ final class DirectoryFuzzTest {
         }
     }
 
-    /** Whoever looks at it is told something, and shown nothing that was never written. */
-    private static void survey(MemoryDisk disk) throws IOException {
+    /** Checks that offline inspection completes and returns only entries that were written. */
+    private static void inspect(MemoryDisk disk) throws IOException {
         try (OfflineDirectory directory = OfflineDirectory.open(disk, DIRECTORY)) {
             directory.verify();
             directory.read(1, Long.MAX_VALUE, new LogVisitor() {
@@ -176,15 +177,15 @@ final class DirectoryFuzzTest {
                 }
             });
         } catch (StorageException expected) {
-            // there is nothing left that could be looked at
+            // too little is left to inspect
         }
     }
 
     /**
-     * Starts it.
+     * Opens the log and checks its entries.
      *
-     * @param isMarked whether it still says up to where it was durable: then nothing may be missing. If not, as after a crash, whole
-     *     writes that are gone without a trace can't be missed, and the log is what it was before them
+     * @param isMarked whether the record of the log's durable end is intact, so that no entry may be missing.
+     *     Otherwise, as after a crash, the loss of whole writes at the end is undetectable
      */
     private static void open(MemoryDisk disk, boolean isMarked) throws IOException {
         try (DataDirectory directory = DataDirectory.openExisting(disk, DIRECTORY, options())) {

@@ -22,7 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** Files of snapshots: headers, chunks, and what tells of a transfer. */
+/** Fuzzes snapshot files: headers, chunks and transfer checkpoints. */
 final class SnapshotFuzzTest {
     private static final Path GROUP_FOLDER = Path.of("/group");
     private static final Path FOLDER = GROUP_FOLDER.resolve("snapshots");
@@ -32,13 +32,13 @@ final class SnapshotFuzzTest {
             new SnapshotHeader(GROUP, 0x1d, new SnapshotPoint(5, 1, 50, ConfigurationAt.NONE, List.of()));
 
     @FuzzTest
-    void aHeader(byte[] bytes) throws Exception {
+    void decodeHeader(byte[] bytes) throws Exception {
         byte[] whole = Arrays.copyOf(bytes, Math.max(80, bytes.length));
         ByteBuffer.wrap(whole)
                 .putLong(0, 0x50414e444f534e50L)
                 .putInt(12, whole.length)
                 .putLong(24, GROUP);
-        for (byte[] each : new byte[][] {bytes, Checksums.mended(whole, 16)}) {
+        for (byte[] each : new byte[][] {bytes, Checksums.corrected(whole, 16)}) {
             Allocation.bounded(each.length, () -> readHeader(each));
         }
     }
@@ -51,11 +51,11 @@ final class SnapshotFuzzTest {
                 assertThat(SnapshotHeader.read(copy, PATH, GROUP).header()).isEqualTo(found.header());
             }
         } catch (StorageException expected) {
-            // and nothing else
+            // any other exception is a bug
         }
     }
 
-    /** Chunks behind a sound header, each given the checksum that it needs to be believed. */
+    /** Reads chunks after a valid header, with and without corrected checksums. */
     @FuzzTest
     void chunks(byte[] bytes) throws Exception {
         ByteBuffer header = HEADER.encode();
@@ -63,20 +63,20 @@ final class SnapshotFuzzTest {
                 .put(header)
                 .put(bytes)
                 .array();
-        byte[] mended = whole.clone();
-        mendChunks(ByteBuffer.wrap(mended), header.capacity());
-        for (byte[] each : new byte[][] {whole, mended}) {
+        byte[] corrected = whole.clone();
+        correctChunkChecksums(ByteBuffer.wrap(corrected), header.capacity());
+        for (byte[] each : new byte[][] {whole, corrected}) {
             Allocation.bounded(each.length, () -> readContent(each));
         }
     }
 
-    private static void mendChunks(ByteBuffer in, int from) {
+    private static void correctChunkChecksums(ByteBuffer in, int from) {
         int at = from;
         int number = 0;
         while (at + ChunkFormat.HEADER_BYTES <= in.capacity()) {
             ChunkFormat.Header head = ChunkFormat.header(in, at);
-            int room = in.capacity() - at - ChunkFormat.HEADER_BYTES;
-            if (!head.isPlausible() || head.length() > room) {
+            int available = in.capacity() - at - ChunkFormat.HEADER_BYTES;
+            if (!head.isPlausible() || head.length() > available) {
                 return;
             }
             ChunkFormat.putHeader(in, at, head.length(), head.contentLength(), head.kind(), number++, HEADER.id());
@@ -93,25 +93,25 @@ final class SnapshotFuzzTest {
                 }
             }
         } catch (StorageException expected) {
-            // and nothing else
+            // any other exception is a bug
         }
     }
 
     @FuzzTest
-    void aTransfer(byte[] bytes) throws Exception {
+    void readTransferCheckpoint(byte[] bytes) throws Exception {
         byte[] whole = Arrays.copyOf(bytes, Math.max(48, bytes.length));
         ByteBuffer.wrap(whole)
                 .putLong(0, 0x50414e444f494e43L)
                 .putInt(12, whole.length)
                 .putLong(24, GROUP);
         Path path = FOLDER.resolve(SnapshotNames.INCOMING_STATE);
-        for (byte[] each : new byte[][] {bytes, Checksums.mended(whole, 16)}) {
+        for (byte[] each : new byte[][] {bytes, Checksums.corrected(whole, 16)}) {
             MemoryDisk disk = MemoryDisk.holding(Map.of(path, each));
             Allocation.bounded(each.length, () -> {
                 try {
                     TransferCheckpoint.indexIn(disk, path, GROUP);
                 } catch (StorageException expected) {
-                    // and nothing else
+                    // any other exception is a bug
                 }
             });
         }

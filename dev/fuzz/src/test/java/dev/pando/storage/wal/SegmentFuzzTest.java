@@ -31,7 +31,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** The parts of a log's files: headers, frames, sidecars, term and vote; as they are, and with checksums that fit. */
+/** Fuzzes the log's segment headers, frames, index files and vote file, with and without corrected checksums. */
 final class SegmentFuzzTest {
     private static final Path PATH = Path.of("/log/0000000000000001.log");
     private static final long GROUP = 7;
@@ -43,12 +43,12 @@ final class SegmentFuzzTest {
     }
 
     @FuzzTest
-    void aHeader(byte[] bytes) throws Exception {
+    void decodeHeader(byte[] bytes) throws Exception {
         byte[] block = Arrays.copyOf(bytes, Math.max(BLOCK_BYTES, bytes.length / BLOCK_BYTES * BLOCK_BYTES));
-        byte[] mended = Checksums.mended(Checksums.with(block, 12, block.length), 16);
+        byte[] corrected = Checksums.corrected(Checksums.with(block, 12, block.length), 16);
         Allocation.bounded(block.length, () -> {
             readHeader(block);
-            readHeader(mended);
+            readHeader(corrected);
         });
     }
 
@@ -64,20 +64,20 @@ final class SegmentFuzzTest {
                 assertThat(found.header().segmentBytes()).isGreaterThan(again.length);
             }
         } catch (StorageException expected) {
-            // and nothing else
+            // any other exception is a bug
         }
     }
 
-    /** Frames one after the other, each given the checksum that it needs to be believed. */
+    /** Reads consecutive frames, with and without corrected checksums. */
     @FuzzTest
     void frames(byte[] bytes) throws Exception {
         for (SegmentFormat format : SegmentFormat.values()) {
             SegmentKey key = new SegmentKey(GROUP, KEY.salt(), format);
-            byte[] mended = bytes.clone();
-            mendFrames(mended, format);
+            byte[] corrected = bytes.clone();
+            correctFrameChecksums(corrected, format);
             Allocation.bounded((int) format.encoding().maxRecordBytes(bytes.length), () -> {
                 follow(bytes, key);
-                follow(mended, key);
+                follow(corrected, key);
             });
         }
     }
@@ -94,7 +94,7 @@ final class SegmentFuzzTest {
         }
     }
 
-    private static void mendFrames(byte[] bytes, SegmentFormat format) {
+    private static void correctFrameChecksums(byte[] bytes, SegmentFormat format) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         long at = 0;
         while (at + FrameHeader.BYTES <= bytes.length) {
@@ -125,12 +125,12 @@ final class SegmentFuzzTest {
                         .isEqualTo(frame.header().term()));
             }
         } catch (BadFrameException expected) {
-            // and nothing else
+            // any other exception is a bug
         }
     }
 
     @FuzzTest
-    void aSidecar(byte[] bytes) throws Exception {
+    void readIndexFile(byte[] bytes) throws Exception {
         SegmentHeader header =
                 new SegmentHeader(KEY, 1, 1 << 20, LogEnd.EMPTY, SegmentHeader.Predecessor.NONE, 0, null);
         SealedSegment segment = new SealedSegment(PATH, header, BLOCK_BYTES, 1 << 20, 99, 1000);
@@ -143,7 +143,7 @@ final class SegmentFuzzTest {
                 .putLong(32, KEY.salt())
                 .putLong(40, 1 << 20)
                 .putInt(48, 99);
-        for (byte[] each : new byte[][] {bytes, Checksums.mended(sidecar, 12)}) {
+        for (byte[] each : new byte[][] {bytes, Checksums.corrected(sidecar, 12)}) {
             MemoryDisk disk = MemoryDisk.holding(Map.of(segment.indexFile(), each));
             Allocation.bounded(each.length, () -> {
                 SegmentIndex index = IndexFile.read(disk, segment);
@@ -159,7 +159,7 @@ final class SegmentFuzzTest {
             int from = Math.min(bytes.length, block * bytes.length / 4);
             int length = Math.min(BLOCK_BYTES, bytes.length / 4);
             byte[] one = Arrays.copyOf(Arrays.copyOfRange(bytes, from, from + length), BLOCK_BYTES);
-            System.arraycopy(Checksums.mended(one, 12), 0, blocks, block * BLOCK_BYTES, BLOCK_BYTES);
+            System.arraycopy(Checksums.corrected(one, 12), 0, blocks, block * BLOCK_BYTES, BLOCK_BYTES);
         }
         for (byte[] each : new byte[][] {bytes, blocks}) {
             Path path = Path.of("/group/vote");
@@ -171,7 +171,7 @@ final class SegmentFuzzTest {
                         assertThat(again.state()).isEqualTo(vote.state());
                     }
                 } catch (StorageException expected) {
-                    // and nothing else
+                    // any other exception is a bug
                 }
             });
         }

@@ -13,16 +13,16 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.util.Arrays;
 
-/** What comes over a connection: greetings, frames, and streams of them. */
+/** Fuzzes the wire format: handshakes, frames and streams of frames. */
 final class WireFuzzTest {
     private static final Hello OFFER = new Hello(1, 3, ClusterId.UNKNOWN, null, null, 0, 0, 0);
 
     @FuzzTest
-    void aFrame(byte[] content) throws Exception {
+    void decodeFrame(byte[] content) throws Exception {
         Allocation.bounded(content.length, () -> decode(content));
     }
 
-    /** Whatever is taken for a packet is written as the same bytes. */
+    /** A decoded packet must re-encode to the same bytes. */
     private static void decode(byte[] content) {
         FrameCodec.Frame frame;
         try {
@@ -39,36 +39,36 @@ final class WireFuzzTest {
     }
 
     @FuzzTest
-    void aHello(byte[] content) throws Exception {
+    void decodeClientHello(byte[] content) throws Exception {
         Allocation.bounded(content.length, () -> {
             try {
                 Hello hello = Handshake.decodeHello(content);
                 assertThat(Handshake.decodeHello(content(Handshake.encode(hello))))
                         .isEqualTo(hello);
             } catch (WireFormatException expected) {
-                // and nothing else
+                // any other exception is a bug
             }
         });
     }
 
     @FuzzTest
-    void anAnswerToAHello(byte[] content) throws Exception {
+    void decodeServerVerdict(byte[] content) throws Exception {
         Allocation.bounded(content.length, () -> {
             try {
                 Verdict verdict = Handshake.decodeVerdict(OFFER, content);
                 assertThat(Handshake.encode(verdict)).hasSizeLessThan(FrameBound.HANDSHAKE_BYTES);
             } catch (WireFormatException expected) {
-                // and nothing else
+                // any other exception is a bug
             }
         });
     }
 
-    private static byte[] content(byte[] greeting) {
-        return Arrays.copyOfRange(greeting, Handshake.magic().length + FrameCodec.LENGTH_BYTES, greeting.length);
+    private static byte[] content(byte[] handshake) {
+        return Arrays.copyOfRange(handshake, Handshake.magic().length + FrameCodec.LENGTH_BYTES, handshake.length);
     }
 
     @FuzzTest
-    void aStream(byte[] stream) throws Exception {
+    void readStream(byte[] stream) throws Exception {
         Allocation.bounded(stream.length, () -> readAll(stream));
     }
 
@@ -79,7 +79,7 @@ final class WireFuzzTest {
                 decode(frame);
             }
         } catch (WireFormatException | EOFException expected) {
-            // it is cut short
+            // any other exception is a bug
         }
     }
 }

@@ -13,83 +13,84 @@ import java.nio.ByteBuffer;
 import java.util.Set;
 
 /**
- * What a stranger says to a member, out of a fuzzer's bytes. A first byte says whether it greets as a client does; if not, all that
- * follows is sent as it is. If so, frames follow: a type, two bytes of length, and the body; so that a mutation stays within its frame.
+ * Sends a fuzzer's input to a member over one connection. The first byte selects whether to complete a client's
+ * handshake. Without a handshake, the rest is sent unchanged. With one, the rest is read as frames (a type, a two-byte
+ * length and a body), so that a mutation stays within its frame.
  */
-final class Conversation {
+final class FuzzConnection {
     private static final int STATUS = 64;
     private static final int STATUS_REPLY = 65;
 
-    /** Join, and reconfigure: a member asks who is at the addresses in them, and these could be anybody's. */
+    /** Join and Reconfigure are never sent, because the member would connect to the arbitrary addresses in them. */
     private static final Set<Integer> WITH_ADDRESSES = Set.of(48, 50);
 
-    private static final int GREETING_BYTES = 4 << 10;
+    private static final int HANDSHAKE_BYTES = 4 << 10;
     private static final int MAX_FRAME_BYTES = 32 << 20;
 
-    /** What the last question is known by. */
+    /** The id of the final status request. */
     private static final long LAST_REQUEST = 0x1a57;
 
-    /** A member that says nothing for so long hangs. */
+    /** A member that is unresponsive for this long counts as hung. */
     private static final int TIMEOUT_MS = 20_000;
 
-    private Conversation() {}
+    private FuzzConnection() {}
 
     /**
-     * Holds it, to its end: until the member has answered what was asked last, or has closed the connection.
+     * Sends the input, and waits until the member responds to the final request or closes the connection.
      *
-     * @throws java.net.SocketTimeoutException if it does neither
+     * @throws java.net.SocketTimeoutException if the member does neither
      */
-    static void hold(int port, byte[] said) throws IOException {
+    static void exchange(int port, byte[] input) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(TIMEOUT_MS);
             socket.setTcpNoDelay(true);
             DataInputStream in = new DataInputStream(socket.getInputStream());
             try {
-                if (said.length == 0 || (said[0] & 1) == 0) {
-                    greet(socket, in);
-                    socket.getOutputStream().write(frames(said));
-                    awaitAnswer(in);
+                if (input.length == 0 || (input[0] & 1) == 0) {
+                    handshake(socket, in);
+                    socket.getOutputStream().write(frames(input));
+                    awaitResponse(in);
                 } else {
-                    socket.getOutputStream().write(noise(said));
+                    socket.getOutputStream().write(noise(input));
                     socket.shutdownOutput();
                     in.readAllBytes();
                 }
             } catch (EOFException | SocketException expected) {
-                // the member has closed the connection, as it may
+                // the member may close the connection
             }
-            socket.setSoLinger(true, 0); // so many connections would leave no port to the next
+            socket.setSoLinger(true, 0); // sockets in TIME_WAIT would exhaust the ports
         }
     }
 
-    private static void greet(Socket socket, DataInputStream in) throws IOException {
+    private static void handshake(Socket socket, DataInputStream in) throws IOException {
         socket.getOutputStream().write(Handshake.encode(Hello.client(ClusterId.UNKNOWN)));
         in.readNBytes(Handshake.magic().length);
-        in.readNBytes(length(in, GREETING_BYTES));
+        in.readNBytes(length(in, HANDSHAKE_BYTES));
     }
 
-    private static int length(DataInputStream in, int most) throws IOException {
+    private static int length(DataInputStream in, int maxBytes) throws IOException {
         int length = in.readInt();
-        if (length < 0 || length > most) {
+        if (length < 0 || length > maxBytes) {
             throw new AssertionError("The member sent a frame that claims " + length + " bytes.");
         }
         return length;
     }
 
-    /** Nobody greets by accident, and has the member take the rest for frames. */
-    private static byte[] noise(byte[] said) {
-        byte[] noise = said.clone();
+    /** Overwrites the first byte, so that the input cannot start with a valid handshake. */
+    private static byte[] noise(byte[] input) {
+        byte[] noise = input.clone();
         noise[0] = 'X';
         return noise;
     }
 
-    private static byte[] frames(byte[] said) {
-        ByteBuffer out = ByteBuffer.allocate(said.length * 5 + 64);
+    private static byte[] frames(byte[] input) {
+        ByteBuffer out = ByteBuffer.allocate(input.length * 5 + 64);
         int at = 1;
-        while (at + 3 <= said.length) {
-            int type = Byte.toUnsignedInt(said[at]);
-            int length = Math.min(said.length - at - 3, ((said[at + 1] & 0xff) << 8) | (said[at + 2] & 0xff));
+        while (at + 3 <= input.length) {
+            int type = Byte.toUnsignedInt(input[at]);
+            int length = Math.min(input.length - at - 3, ((input[at + 1] & 0xff) << 8) | (input[at + 2] & 0xff));
             if (!WITH_ADDRESSES.contains(type)) {
-                out.putInt(Long.BYTES + 1 + length).putLong(0).put((byte) type).put(said, at + 3, length);
+                out.putInt(Long.BYTES + 1 + length).putLong(0).put((byte) type).put(input, at + 3, length);
             }
             at += 3 + length;
         }
@@ -103,7 +104,7 @@ final class Conversation {
         return bytes;
     }
 
-    private static void awaitAnswer(DataInputStream in) throws IOException {
+    private static void awaitResponse(DataInputStream in) throws IOException {
         while (true) {
             int length = length(in, MAX_FRAME_BYTES);
             ByteBuffer frame = ByteBuffer.wrap(in.readNBytes(length));

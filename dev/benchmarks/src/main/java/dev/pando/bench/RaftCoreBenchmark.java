@@ -29,15 +29,14 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * The rules of three voters that agree on some entries, until all of them know that these are committed: with all their messages, and
- * with disks that are done at once. Nothing else.
+ * Measures the Raft core alone: three voters commit a batch of entries. Messages and disk writes complete immediately.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
-public class RulesBenchmark {
+public class RaftCoreBenchmark {
     private static final int VOTERS = 3;
-    private static final HardState BEGINNING = new HardState(1, null);
+    private static final HardState INITIAL_STATE = new HardState(1, null);
 
     /** How many entries are proposed together. */
     @Param({"1", "64"})
@@ -69,7 +68,7 @@ public class RulesBenchmark {
                             CoreOptions.DEFAULT,
                             Entries.GROUP,
                             server.id(),
-                            BEGINNING,
+                            INITIAL_STATE,
                             log,
                             server.id().low()));
         }
@@ -81,11 +80,11 @@ public class RulesBenchmark {
     }
 
     @Benchmark
-    public long agree() {
+    public long commit() {
         RaftCore leader = leader();
         leader.step(new Event.Propose(++requests, proposal));
         exchange();
-        // A heartbeat would tell the others what is committed; the next entries do that, too.
+        // The followers learn the commit index from the next batch, so no heartbeat is needed.
         return leader.commitIndex();
     }
 
@@ -95,7 +94,7 @@ public class RulesBenchmark {
                 return core;
             }
         }
-        throw new IllegalStateException("Nobody leads.");
+        throw new IllegalStateException("There is no leader.");
     }
 
     private void exchange() {
@@ -105,13 +104,13 @@ public class RulesBenchmark {
             for (RaftCore core : members.values()) {
                 if (core.hasReady()) {
                     isQuiet = false;
-                    carryOut(core, core.ready());
+                    process(core, core.ready());
                 }
             }
         }
     }
 
-    private void carryOut(RaftCore core, Ready ready) {
+    private void process(RaftCore core, Ready ready) {
         send(ready.messages());
         send(ready.messagesAfterPersist());
         Ready.Persist persist = ready.persist();
@@ -123,7 +122,7 @@ public class RulesBenchmark {
             List<LogEntry> entries = persist.entries();
             LogEntry last = entries.isEmpty() ? null : entries.get(entries.size() - 1);
             core.step(new Event.Persisted(
-                    stored.getOrDefault(core.self(), BEGINNING),
+                    stored.getOrDefault(core.self(), INITIAL_STATE),
                     last == null ? 0 : last.index(),
                     last == null ? 0 : last.term()));
         }
