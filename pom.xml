@@ -99,7 +99,7 @@
     <!-- The javac warnings that the profile "lint" turns into errors. A module may exclude more. -->
     <pando.xlint>all,-processing</pando.xlint>
 
-    <!-- True for what is not published: it gets no sources and Javadoc jars either. -->
+    <!-- True for unpublished modules, which also get no sources and Javadoc jars. -->
     <maven.deploy.skip>false</maven.deploy.skip>
   </properties>
 
@@ -408,7 +408,7 @@
         <version>3.6.2</version>
         <executions>
           <execution>
-            <id>what-the-build-needs</id>
+            <id>enforce-build-requirements</id>
             <goals>
               <goal>enforce</goal>
             </goals>
@@ -595,7 +595,7 @@
                 </goals>
                 <configuration>
                   <skip>${maven.deploy.skip}</skip>
-                  <!-- What a name says needs no sentence; what is said has to be right. -->
+                  <!-- Javadoc may be omitted where a name suffices, but must be valid where present. -->
                   <doclint>all,-missing</doclint>
                   <failOnWarnings>true</failOnWarnings>
                   <tags>
@@ -607,7 +607,7 @@
                   </tags>
                   <quiet>true</quiet>
                   <detectOfflineLinks>false</detectOfflineLinks>
-                  <!-- It does not read all sources by the encoding that it is given. -->
+                  <!-- The javadoc tool does not apply its encoding option to all sources. -->
                   <additionalJOption>-J-Dfile.encoding=UTF-8</additionalJOption>
                 </configuration>
               </execution>
@@ -616,7 +616,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- A release: refused while something is missing that whoever gets it needs to know, or that a registry asks for. -->
+    <!-- Builds a release. Fails if metadata that users or registries need is missing. -->
     <profile>
       <id>release</id>
       <build>
@@ -625,23 +625,23 @@
             <artifactId>maven-enforcer-plugin</artifactId>
             <executions>
               <execution>
-                <id>what-a-release-needs</id>
+                <id>enforce-release-requirements</id>
                 <goals>
                   <goal>enforce</goal>
                 </goals>
                 <configuration>
                   <rules>
                     <requireReleaseVersion>
-                      <message>A release has no -SNAPSHOT in its version: see docs/releasing.md.</message>
+                      <message>A release version must not end in -SNAPSHOT: see docs/releasing.md.</message>
                     </requireReleaseVersion>
                     <requireReleaseDeps/>
                     <requireProperty>
                       <property>project.url</property>
-                      <message>Say in pom.xml, as url, where the project is at home.</message>
+                      <message>A release needs the project's home page: set url in pom.xml.</message>
                     </requireProperty>
                     <requireProperty>
                       <property>project.scm.url</property>
-                      <message>Say in pom.xml, as scm, where the sources are.</message>
+                      <message>A release needs the source repository: set scm in pom.xml.</message>
                     </requireProperty>
                   </rules>
                 </configuration>

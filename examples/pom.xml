@@ -12,7 +12,7 @@
   <artifactId>pando-examples</artifactId>
 
   <name>Pando examples</name>
-  <description>Programs that use Pando, as users would write and test them. Not published.</description>
+  <description>Example applications and their tests. Not published.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -49,7 +49,7 @@
 
   <build>
     <plugins>
-      <!-- The projects in the folders have no parent, so that they can be copied; they are formatted here all the same. -->
+      <!-- Also formats the example projects, which have no parent so that they can be copied. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>

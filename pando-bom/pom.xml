@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Has no parent: whoever imports it would get the parent's versions of everything else as well. -->
+<!-- Has no parent, because importing the BOM would also import the parent's dependency versions. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -11,7 +11,7 @@
   <packaging>pom</packaging>
 
   <name>Pando bill of materials</name>
-  <description>The modules of Pando, in versions that belong together: to be imported into dependencyManagement.</description>
+  <description>Matching versions of all Pando modules, for import into dependencyManagement.</description>
 
   <licenses>
     <license>
@@ -92,7 +92,7 @@
   </build>
 
   <profiles>
-    <!-- As in the parent of the other modules: a registry takes nothing that is not signed. -->
+    <!-- Repeats the parent POM's signing, because registries reject unsigned artifacts. -->
     <profile>
       <id>release</id>
       <build>

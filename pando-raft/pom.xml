@@ -91,7 +91,7 @@
   </build>
 
   <profiles>
-    <!-- So that the program can be built without compiling any test: -Dmaven.test.skip leaves no test-jars to depend on. -->
+    <!-- Lets the CLI be built without compiling tests: -Dmaven.test.skip leaves no test-jars to depend on. -->
     <profile>
       <id>tests</id>
       <activation>

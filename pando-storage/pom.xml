@@ -36,7 +36,7 @@
 
   <build>
     <plugins>
-      <!-- The simulated disk: a test's here, part of pando-testkit there (docs/internals/decisions.md). -->
+      <!-- The simulated disk is test code here and ships in pando-testkit (docs/internals/decisions.md). -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
@@ -57,7 +57,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <!-- Tests crash and damage thousands of logs, each of which says so. -->
+            <!-- The tests cause thousands of crashes and corruptions, each of which would be logged. -->
             <org.slf4j.simpleLogger.defaultLogLevel>error</org.slf4j.simpleLogger.defaultLogLevel>
           </systemPropertyVariables>
         </configuration>

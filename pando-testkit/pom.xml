@@ -50,7 +50,8 @@
 
   <build>
     <plugins>
-      <!-- The simulated disk and network stand with what they simulate, whose tests use them too (docs/internals/decisions.md). -->
+      <!-- The simulated disk and network are in the modules that they simulate, whose tests also use them
+           (docs/internals/decisions.md). -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
@@ -83,10 +84,10 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- As everywhere, but what is allocated does not depend on what is compiled by then: GuardTest counts it. -->
+          <!-- The usual flags, but allocation must not depend on JIT compilation, because GuardTest counts it. -->
           <argLine>-Xmx1g -ea -Djava.net.preferIPv4Stack=true ${pando.testJvm} -XX:-DoEscapeAnalysis</argLine>
           <systemPropertyVariables>
-            <!-- Members crash and are cut off thousands of times, each of which they say. -->
+            <!-- The tests cause thousands of crashes and partitions, each of which would be logged. -->
             <org.slf4j.simpleLogger.defaultLogLevel>off</org.slf4j.simpleLogger.defaultLogLevel>
           </systemPropertyVariables>
         </configuration>

@@ -13,7 +13,7 @@
   <artifactId>pando-benchmarks</artifactId>
 
   <name>Pando benchmarks</name>
-  <description>JMH benchmarks of the parts. (compare, in this folder, is a build of its own.)</description>
+  <description>Benchmarks of Pando's components. The directory compare is a separate build.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -38,7 +38,7 @@
 
   <build>
     <plugins>
-      <!-- JMH writes code, which need not keep to what this project's has to. -->
+      <!-- JMH generates code that does not pass this project's static checks. -->
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
@@ -51,7 +51,7 @@
           </annotationProcessorPaths>
         </configuration>
       </plugin>
-      <!-- For dev/benchmarks/run, which runs this module straight from the tree. -->
+      <!-- Writes the class path for dev/benchmarks/run. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

@@ -13,7 +13,7 @@
   <artifactId>pando-fuzz</artifactId>
 
   <name>Pando fuzzers</name>
-  <description>Bytes that nobody meant, for everything that reads bytes.</description>
+  <description>Coverage-guided fuzz tests of Pando's decoders and servers.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -59,17 +59,17 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Jazzer tells of each class that it looks at. -->
+          <!-- Jazzer logs every class that it instruments. -->
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <systemPropertyVariables>
-            <!-- Damaged logs and strangers on sockets, each of which is told of. -->
+            <!-- Each corrupt log and invalid connection would be logged. -->
             <org.slf4j.simpleLogger.defaultLogLevel>off</org.slf4j.simpleLogger.defaultLogLevel>
             <!-- Replaying stored inputs needs no instrumentation. dev/fuzz/run does not use this setting. -->
             <jazzer.hooks>false</jazzer.hooks>
           </systemPropertyVariables>
         </configuration>
       </plugin>
-      <!-- For dev/fuzz/run, which runs this module straight from the tree. -->
+      <!-- Writes the class path for dev/fuzz/run. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

@@ -40,7 +40,7 @@
       <artifactId>junit-platform-launcher</artifactId>
     </dependency>
 
-    <!-- What the rule tests of the other modules need when they are run here. -->
+    <!-- Test dependencies of the other modules, whose tests run against the mutants. -->
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-recipes</artifactId>
@@ -95,7 +95,7 @@
 
   <build>
     <plugins>
-      <!-- For dev/mutants/run, which runs this module straight from the tree. -->
+      <!-- Writes the class path for dev/mutants/run. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

@@ -13,7 +13,7 @@
   <artifactId>pando-release-checks</artifactId>
 
   <name>Pando packages</name>
-  <description>Checks what is published, as a program gets it that depends on it. Not published itself.</description>
+  <description>Checks the published artifacts as an application receives them. Not published.</description>
 
   <properties>
     <pando.testJvm>${pando.quickJvm}</pando.testJvm>
@@ -29,12 +29,12 @@
   </properties>
 
   <dependencies>
-    <!-- What a program depends on that uses the library: the rule below is about this, and what comes with it. -->
+    <!-- The library as an application declares it. The enforcer rule below checks its transitive dependencies. -->
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando</artifactId>
     </dependency>
-    <!-- The others are built before they are looked at. -->
+    <!-- The other modules must be built before they are checked. -->
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-recipes</artifactId>
@@ -94,7 +94,7 @@
       <version>${asm.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Knows each field that Kubernetes does. -->
+    <!-- Provides the Kubernetes schemas. -->
     <dependency>
       <groupId>io.kubernetes</groupId>
       <artifactId>client-java-api</artifactId>
@@ -120,7 +120,7 @@
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
           <execution>
-            <id>what-the-library-brings-along</id>
+            <id>enforce-library-dependencies</id>
             <goals>
               <goal>enforce</goal>
             </goals>
@@ -136,7 +136,7 @@
                     <include>org.jspecify:jspecify</include>
                     <include>*:*:*:*:test</include>
                   </includes>
-                  <message>A program that depends on pando gets slf4j-api with it (and JSpecify's annotations), and nothing else.</message>
+                  <message>The only third-party dependencies that pando may have are slf4j-api and JSpecify's annotations.</message>
                 </bannedDependencies>
               </rules>
             </configuration>
@@ -149,7 +149,7 @@
           <skipIfEmpty>true</skipIfEmpty>
         </configuration>
       </plugin>
-      <!-- Tests look at jars, which are there when all has been packaged. -->
+      <!-- The tests inspect jars, so they run after packaging. -->
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>

@@ -8,7 +8,7 @@
   <artifactId>work-queue</artifactId>
   <version>1.0-SNAPSHOT</version>
 
-  <name>Example: work that is shared out</name>
+  <name>Example: a work queue</name>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>

@@ -14,7 +14,7 @@
   <packaging>pom</packaging>
 
   <name>Comparison of Raft libraries</name>
-  <description>A build of its own, so that what it needs stays out of everything else.</description>
+  <description>A separate build, which keeps the compared libraries out of Pando's own.</description>
 
   <modules>
     <module>../../../pando-core</module>
@@ -42,7 +42,7 @@
     <microraft.version>0.7</microraft.version>
     <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
     <jetcd.version>0.8.6</jetcd.version>
-    <!-- What JRaft and MicroRaft are built against. -->
+    <!-- The version that JRaft and MicroRaft are built against. -->
     <slf4j1.version>1.7.36</slf4j1.version>
   </properties>
 
@@ -52,7 +52,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <id>libraries-beside-the-classes</id>
+            <id>copy-libraries</id>
             <phase>package</phase>
             <goals>
               <goal>copy-dependencies</goal>
