@@ -13,7 +13,7 @@ import java.util.Set;
  * copy of a deleted replica that an operator puts back.
  *
  * @param id the cluster id of its metadata group
- * @param isDeclared whether a list of peers formed it, in which case it never merges
+ * @param isDeclared whether a list of peers formed it, in which case it is never dissolved
  * @param successor the fleet into which it was dissolved, or {@link ClusterId#UNKNOWN}
  * @param merged the fleets whose records it has absorbed
  * @param predecessors those and the fleets that it was rebuilt from. Their hosts belong to this fleet
