@@ -9,7 +9,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What members must not differ by, and what the layers are. */
+/** Checks the recipes' dependencies, and that their state machines use no source of nondeterminism. */
 @Tag("slow")
 final class ArchitectureTest {
     private static final JavaClasses RECIPES = new ClassFileImporter()
@@ -18,7 +18,7 @@ final class ArchitectureTest {
             .importPackages("dev.pando.recipes");
 
     @Test
-    void recipesNeedNothingButTheLibrarysApi() {
+    void recipesDependOnlyOnThePublicApi() {
         classes()
                 .should()
                 .onlyDependOnClassesThat()
@@ -27,7 +27,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void machinesDependOnNothingButTheirCommands() {
+    void stateMachinesUseNoClockRandomnessThreadsOrIo() {
         noClasses()
                 .that()
                 .doNotBelongToAnyOf(
@@ -51,7 +51,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void aLibraryDoesNotPrint() {
+    void recipesDoNotPrint() {
         noClasses()
                 .should()
                 .accessField(System.class, "out")

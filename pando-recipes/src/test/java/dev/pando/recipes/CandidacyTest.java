@@ -27,14 +27,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** One candidate, step by step, with a machine that answers when and as it is told to. */
+/** Runs one candidate in virtual time, against a fake lock whose responses the test controls. */
 final class CandidacyTest {
     private static final long LEASE_MS = 1_000;
     private static final long MILLI = 1_000_000;
 
     private final VirtualTimer timer = new VirtualTimer();
     private final FakeMachine machine = new FakeMachine();
-    private final List<String> heard = new ArrayList<>();
+    private final List<String> notifications = new ArrayList<>();
 
     private Candidacy run(ElectionListener listener, Executor executor) {
         return run(LEASE_MS, listener, executor);
@@ -49,68 +49,68 @@ final class CandidacyTest {
     }
 
     private Candidacy run() {
-        return run(new Hearing(), Runnable::run);
+        return run(new RecordingListener(), Runnable::run);
     }
 
     private @Nullable LockHolder holder() {
         return machine.locks.query(new LockCommand.Lookup("e")).holder();
     }
 
-    private class Hearing implements ElectionListener {
+    private class RecordingListener implements ElectionListener {
         @Override
         public void elected(long token) {
-            heard.add("elected " + token);
+            notifications.add("elected " + token);
         }
 
         @Override
         public void deposed() {
-            heard.add("deposed");
+            notifications.add("deposed");
         }
     }
 
     @Test
-    void itLeadsForAsLongAsItRenews() {
+    void candidateStaysElectedWhileItRenewsAndReleasesOnClose() {
         Candidacy candidacy = run();
         timer.runFor(60_000);
         assertThat(candidacy.token()).isEqualTo(OptionalLong.of(1));
-        assertThat(heard).containsExactly("elected 1");
+        assertThat(notifications).containsExactly("elected 1");
         candidacy.close();
         assertThat(candidacy.isElected()).isFalse();
         timer.runFor(0);
-        assertThat(heard).containsExactly("elected 1", "deposed");
+        assertThat(notifications).containsExactly("elected 1", "deposed");
         assertThat(holder()).isNull();
         assertThat(timer.hasEnded).isTrue();
     }
 
-    /** A step of replicated time and a tenth for the clocks are left of the lease. */
+    /** The rest of the lease is a margin: one step of replicated time, and a tenth for clock drift. */
     @Test
-    void withoutAnAnswerItLeadsForEightTenthsOfItsLease() {
+    void leaderWithoutResponsesIsDeposedAfterEightTenthsOfItsLease() {
         Candidacy candidacy = run();
-        machine.isSilent = true;
+        machine.isUnresponsive = true;
         timer.runFor(799);
         assertThat(candidacy.isElected()).isTrue();
         timer.runFor(1);
         assertThat(candidacy.isElected()).isFalse();
-        assertThat(heard).containsExactly("elected 1", "deposed");
+        assertThat(notifications).containsExactly("elected 1", "deposed");
     }
 
-    /** Whoever has seen that it leads no more has stopped, and is not told to go on. */
+    /** An application that has seen its leadership end has stopped its work, and needs a new election to resume it. */
     @Test
-    void itDoesNotLeadAgainUnderATokenThatHasEnded() {
+    void lateRenewalDoesNotReviveAnExpiredToken() {
         Candidacy candidacy = run();
-        machine.answersLate = true;
+        machine.delaysResponses = true;
         timer.runFor(799);
-        timer.comesLate(2, machine::answer); // before the end, and the timer's thread comes to it after that
+        timer.runAndStall(2, machine::deliverResponses); // arrives in time, but is handled too late
         assertThat(candidacy.isElected()).isFalse();
-        timer.runFor(0); // deposed, and elected anew
+        timer.runFor(0); // deposed, and elected again
         assertThat(candidacy.token()).isEqualTo(OptionalLong.of(4));
-        assertThat(heard).containsExactly("elected 1", "deposed", "elected 4");
+        assertThat(notifications).containsExactly("elected 1", "deposed", "elected 4");
     }
 
     @Test
-    void theLockIsGivenBackWhenTheListenerHasHeardThatItIsDeposed() {
+    void closeReleasesTheLockOnlyAfterTheListenerIsNotified() {
         Deque<Runnable> waiting = new ArrayDeque<>();
-        Candidacy candidacy = run(new Hearing(), waiting::add);
+        Candidacy candidacy = run(new RecordingListener(), waiting::add);
         waiting.remove().run();
         CompletableFuture<Void> closed = candidacy.closeAsync();
         timer.runFor(0);
@@ -119,15 +119,15 @@ final class CandidacyTest {
         assertThat(closed).isNotDone();
         waiting.remove().run();
         assertThat(closed).isCompleted();
-        assertThat(heard).containsExactly("elected 1", "deposed");
+        assertThat(notifications).containsExactly("elected 1", "deposed");
         assertThat(holder()).isNull();
     }
 
-    /** It has not been told that it leads, and must not lead without end, nor give up. */
+    /** The listener is never called, but the candidacy must still renew its lease and release it on close. */
     @Test
-    void anExecutorThatThrowsEndsNothing() {
-        Candidacy candidacy = run(new Hearing(), task -> {
-            throw new IllegalStateException("Nobody works here.");
+    void throwingExecutorDoesNotEndTheCandidacy() {
+        Candidacy candidacy = run(new RecordingListener(), task -> {
+            throw new IllegalStateException("The executor has stopped.");
         });
         assertThat(candidacy.trouble()).containsInstanceOf(IllegalStateException.class);
         timer.runFor(60_000);
@@ -139,24 +139,24 @@ final class CandidacyTest {
     }
 
     @Test
-    void whatItIsGivenAfterItWasClosedItGivesBack() {
-        machine.answersLate = true;
+    void lockGrantedAfterCloseIsReleased() {
+        machine.delaysResponses = true;
         Candidacy candidacy = run();
         CompletableFuture<Void> closed = candidacy.closeAsync();
         timer.runFor(0);
         assertThat(holder()).isNotNull();
         assertThat(closed).isNotDone();
-        machine.answer();
+        machine.deliverResponses();
         assertThat(closed).isCompleted();
         assertThat(holder()).isNull();
-        assertThat(heard).isEmpty();
+        assertThat(notifications).isEmpty();
         assertThat(timer.hasEnded).isTrue();
     }
 
-    /** It would keep the lock from the others, and not know that it has it. */
+    /** A blind attempt could take the lock from other candidates without this candidate learning of it. */
     @Test
-    void whoseMemberDoesNotAnswerTriesForNothing() {
-        machine.failure = new NoLeaderException("Nobody answers.");
+    void candidateSubmitsNoFurtherAttemptWhileItsMemberHasNoLeader() {
+        machine.failure = new NoLeaderException("No member responds.");
         Candidacy candidacy = run();
         timer.runFor(60_000);
         assertThat(machine.commands).hasSize(1);
@@ -168,11 +168,11 @@ final class CandidacyTest {
     }
 
     @Test
-    void itEndsWithItsMember() {
+    void candidacyEndsWhenItsMemberCloses() {
         Candidacy candidacy = run();
         machine.failure = new ClosedException("The member is closed.");
         timer.runFor(60_000);
-        assertThat(heard).containsExactly("elected 1", "deposed");
+        assertThat(notifications).containsExactly("elected 1", "deposed");
         assertThat(candidacy.isElected()).isFalse();
         assertThat(candidacy.trouble()).containsInstanceOf(ClosedException.class);
         assertThat(timer.hasEnded).isTrue();
@@ -185,7 +185,7 @@ final class CandidacyTest {
 
         timer.runFor(LEASE_MS / 3 + 1);
 
-        assertThat(heard).containsExactly("elected 1", "deposed");
+        assertThat(notifications).containsExactly("elected 1", "deposed");
         assertThat(candidacy.trouble()).containsSame(machine.failure);
         assertThat(candidacy.closeAsync()).isCompleted();
     }
@@ -206,7 +206,7 @@ final class CandidacyTest {
 
     @Test
     void closingWithoutAQuorumTimesOutAndStillReleases() {
-        Candidacy candidacy = run(60_000, new Hearing(), Runnable::run);
+        Candidacy candidacy = run(60_000, new RecordingListener(), Runnable::run);
         machine.failure = new OverloadedException("Too many commands are pending.");
         CompletableFuture<Void> closed = candidacy.closeAsync();
         timer.runFor(4_999);
@@ -223,21 +223,21 @@ final class CandidacyTest {
     @Test
     void closingDropsEveryElectedCallThatHasNotStarted() {
         Deque<Runnable> waiting = new ArrayDeque<>();
-        Candidacy candidacy = run(new Hearing(), waiting::add);
-        timer.comesLate(2 * LEASE_MS, () -> {});
+        Candidacy candidacy = run(new RecordingListener(), waiting::add);
+        timer.runAndStall(2 * LEASE_MS, () -> {});
         timer.runFor(5 * LEASE_MS);
         assertThat(waiting).as("elected, deposed and elected again").hasSize(3);
 
         assertThat(candidacy.closeAsync()).isCompleted();
         assertThat(holder()).isNull();
         waiting.forEach(Runnable::run);
-        assertThat(heard).isEmpty();
+        assertThat(notifications).isEmpty();
     }
 
     @Test
     void aStalledExecutorDelaysTheReleaseByTenSeconds() {
         Deque<Runnable> waiting = new ArrayDeque<>();
-        Candidacy candidacy = run(60_000, new Hearing(), waiting::add);
+        Candidacy candidacy = run(60_000, new RecordingListener(), waiting::add);
         waiting.remove().run();
         CompletableFuture<Void> closed = candidacy.closeAsync();
         timer.runFor(9_999);
@@ -251,18 +251,18 @@ final class CandidacyTest {
     void closingWhereBlockingIsRefusedFailsButStillReleases() {
         machine.refusesToBlock = true;
         Candidacy candidacy = run();
-        machine.answersLate = true;
+        machine.delaysResponses = true;
         assertThatIllegalStateException().isThrownBy(candidacy::close).withMessageContaining("closeAsync()");
-        assertThat(heard).containsExactly("elected 1", "deposed");
+        assertThat(notifications).containsExactly("elected 1", "deposed");
         assertThat(holder()).isNull();
     }
 
     @Test
     void anAttemptWithAnUnknownOutcomeHoldsTheLockForTenSecondsAtMost() {
         machine.losesResponses = true;
-        run(Long.MAX_VALUE, new Hearing(), Runnable::run).close();
+        run(Long.MAX_VALUE, new RecordingListener(), Runnable::run).close();
         assertThat(holder()).isEqualTo(new LockHolder("ann", 1, 10_000));
-        assertThat(heard).isEmpty();
+        assertThat(notifications).isEmpty();
         assertThat(timer.hasEnded).isTrue();
     }
 
@@ -277,7 +277,7 @@ final class CandidacyTest {
     @Test
     void anEndlessLeaseIsWonWithinASecondOfAVacancyAndKept() {
         machine.locks.apply(new ScriptedContext(77, 0), new LockCommand.TryLock("e", "bob", Long.MAX_VALUE));
-        Candidacy candidacy = run(Long.MAX_VALUE, new Hearing(), Runnable::run);
+        Candidacy candidacy = run(Long.MAX_VALUE, new RecordingListener(), Runnable::run);
         timer.runFor(30_000);
         assertThat(machine.commands).hasSize(1);
         machine.locks.apply(new ScriptedContext(78, 30_000), new LockCommand.Unlock("e", 77));
@@ -286,7 +286,7 @@ final class CandidacyTest {
         timer.runFor(TimeUnit.DAYS.toMillis(1));
         assertThat(candidacy.token()).hasValue(2);
         candidacy.close();
-        assertThat(heard).containsExactly("elected 2", "deposed");
+        assertThat(notifications).containsExactly("elected 2", "deposed");
         assertThat(holder()).isNull();
     }
 
@@ -307,7 +307,7 @@ final class CandidacyTest {
         private final PriorityQueue<Task> tasks =
                 new PriorityQueue<>(Comparator.comparingLong(Task::atNanos).thenComparingLong(Task::number));
         private long nowNanos;
-        private long made;
+        private long scheduled;
         private boolean hasEnded;
 
         private record Task(long atNanos, long number, Runnable work) {}
@@ -319,7 +319,7 @@ final class CandidacyTest {
 
         @Override
         public void after(long delayNanos, Runnable task) {
-            tasks.add(new Task(nowNanos + Math.max(0, delayNanos), made++, task));
+            tasks.add(new Task(nowNanos + Math.max(0, delayNanos), scheduled++, task));
         }
 
         @Override
@@ -328,9 +328,9 @@ final class CandidacyTest {
             tasks.clear();
         }
 
-        /** Something happens now, and what is due comes about so much later. */
-        void comesLate(long ms, Runnable what) {
-            what.run();
+        /** Runs an action now, and then advances the clock without running the tasks that fall due. */
+        void runAndStall(long ms, Runnable action) {
+            action.run();
             nowNanos += ms * MILLI;
         }
 
@@ -348,34 +348,34 @@ final class CandidacyTest {
     private final class FakeMachine implements Machine<LockCommand, LockCommand.Result> {
         private final LockMachine locks = new LockMachine();
         private final List<LockCommand> commands = new ArrayList<>();
-        private final Deque<Runnable> answers = new ArrayDeque<>();
-        private boolean answersLate;
-        private boolean isSilent;
+        private final Deque<Runnable> responses = new ArrayDeque<>();
+        private boolean delaysResponses;
+        private boolean isUnresponsive;
         private boolean refusesToBlock;
         private boolean losesResponses;
         private @Nullable RuntimeException failure;
 
-        void answer() {
-            answersLate = false;
-            while (!answers.isEmpty()) {
-                answers.remove().run();
+        void deliverResponses() {
+            delaysResponses = false;
+            while (!responses.isEmpty()) {
+                responses.remove().run();
             }
         }
 
-        private CompletableFuture<LockCommand.Result> answered(Supplier<LockCommand.Result> work) {
+        private CompletableFuture<LockCommand.Result> respond(Supplier<LockCommand.Result> work) {
             if (failure != null) {
                 return CompletableFuture.failedFuture(failure);
             }
             CompletableFuture<LockCommand.Result> result =
                     refusesToBlock ? new NonBlockingFuture<>() : new CompletableFuture<>();
-            if (!isSilent) {
+            if (!isUnresponsive) {
                 LockCommand.Result found = work.get();
                 if (losesResponses) {
                     return CompletableFuture.failedFuture(new OutcomeUnknownException("The response was lost."));
                 }
-                answers.add(() -> result.complete(found));
-                if (!answersLate) {
-                    answer();
+                responses.add(() -> result.complete(found));
+                if (!delaysResponses) {
+                    deliverResponses();
                 }
             }
             return result;
@@ -384,12 +384,12 @@ final class CandidacyTest {
         @Override
         public CompletableFuture<LockCommand.Result> submitAsync(LockCommand command) {
             commands.add(command);
-            return answered(() -> locks.apply(new ScriptedContext(commands.size(), timer.nowNanos / MILLI), command));
+            return respond(() -> locks.apply(new ScriptedContext(commands.size(), timer.nowNanos / MILLI), command));
         }
 
         @Override
         public CompletableFuture<LockCommand.Result> readAsync(LockCommand query, Consistency consistency) {
-            return answered(() -> locks.query(query));
+            return respond(() -> locks.query(query));
         }
 
         @Override

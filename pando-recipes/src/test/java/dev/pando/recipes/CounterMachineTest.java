@@ -24,7 +24,7 @@ final class CounterMachineTest {
     }
 
     @Test
-    void itIsAddedTo() {
+    void addReturnsTheNewValue() {
         assertThat(value()).isZero();
         assertThat(apply(new CounterCommand.Add(5))).isEqualTo(result(true, 5));
         assertThat(apply(new CounterCommand.Add(-7))).isEqualTo(result(true, -2));
@@ -32,7 +32,7 @@ final class CounterMachineTest {
     }
 
     @Test
-    void itIsSetWhereItIsWhatItShouldBe() {
+    void compareAndSetSucceedsOnlyFromTheExpectedValue() {
         assertThat(apply(new CounterCommand.CompareAndSet(1, 5))).isEqualTo(result(false, 0));
         assertThat(value()).isZero();
         assertThat(apply(new CounterCommand.CompareAndSet(0, 5))).isEqualTo(result(true, 5));
@@ -40,14 +40,14 @@ final class CounterMachineTest {
     }
 
     @Test
-    void aSumThatDoesNotFitIsRefused() {
+    void overflowingAddIsRejected() {
         apply(new CounterCommand.Add(Long.MAX_VALUE));
         assertThatExceptionOfType(CommandRejectedException.class).isThrownBy(() -> apply(new CounterCommand.Add(1)));
         assertThat(value()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
-    void twoAreTheSameAtEachStep() {
+    void restoredReplicaMatchesAfterEveryCommand() {
         for (long seed = 0; seed < 20; seed++) {
             new Twins<>(ReplicatedCounter.type("n"), CounterMachine::new)
                     .run(
@@ -60,7 +60,7 @@ final class CounterMachineTest {
     }
 
     @Test
-    void whatIsNoCommandIsNotTaken() {
+    void malformedCommandFailsToDecode() {
         assertThatIllegalArgumentException().isThrownBy(() -> CounterCommand.CODEC.decode(new byte[] {1}));
         assertThatIllegalArgumentException().isThrownBy(() -> CounterCommand.CODEC.decode(new byte[] {'a', 1}));
         assertThatIllegalArgumentException().isThrownBy(() -> CounterCommand.CODEC.decode(new byte[] {'r', 1}));

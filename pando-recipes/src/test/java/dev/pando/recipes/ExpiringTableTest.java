@@ -49,9 +49,11 @@ final class ExpiringTableTest {
         return table;
     }
 
-    /** Grows and shrinks many times over, and is at each moment what a sorted map would be; so is each view, for ever. */
+    /**
+     * The table grows and shrinks repeatedly. Each view keeps the content that the table had when the view was taken.
+     */
     @Test
-    void isAMapWhateverComesAndGoes() throws Exception {
+    void tableAndViewsMatchASortedMapUnderRandomChanges() throws Exception {
         Random random = new Random(1);
         TreeMap<String, Value> expected = new TreeMap<>();
         List<ExpiringTable.View<Value>> views = new ArrayList<>();
@@ -85,9 +87,9 @@ final class ExpiringTableTest {
         }
     }
 
-    /** Members that have come by the same names in different ways write the same snapshot. */
+    /** Members that reached the same content by different histories must write the same snapshot. */
     @Test
-    void theSameValuesAreTheSameBytesWhateverWasThereBefore() throws Exception {
+    void snapshotBytesDependOnlyOnTheContent() throws Exception {
         List<String> names = new ArrayList<>();
         for (int i = 0; i < 20_000; i++) {
             names.add("name " + i);
@@ -111,7 +113,7 @@ final class ExpiringTableTest {
     }
 
     @Test
-    void whatRunsOutIsGoneTheEarliestFirst() {
+    void valuesExpireInDeadlineOrder() {
         for (int i = 0; i < 1_000; i++) {
             table.put("name " + i, new Value(i, 1_000 - i));
         }

@@ -32,7 +32,7 @@ final class LockLinesTest {
     }
 
     @Test
-    void theLockPassesInOrderOnReleaseAndExpiryAndNobodyOvertakes() {
+    void theLockPassesToWaitersInOrderOnReleaseAndExpiry() {
         assertThat(acquire(1, 0, "ann", 0)).isEqualTo(new LockCommand.Result(true, new LockHolder("ann", 1, 100)));
         assertThat(acquire(2, 5, "bob", NEVER)).isEqualTo(new LockCommand.Result(false, new LockHolder("bob", 2, 105)));
         acquire(3, 5, "cy", NEVER);

@@ -22,7 +22,7 @@ final class LockMachineTest {
     }
 
     @Test
-    void oneHasIt() {
+    void heldLockRejectsEveryFurtherAttempt() {
         LockHolder first = new LockHolder("ann", 5, 150);
         assertThat(apply(5, 50, new LockCommand.TryLock("l", "ann", 100))).isEqualTo(result(true, first));
         assertThat(apply(6, 60, new LockCommand.TryLock("l", "bob", 100))).isEqualTo(result(false, first));
@@ -33,7 +33,7 @@ final class LockMachineTest {
     }
 
     @Test
-    void itIsGivenBackUnderItsToken() {
+    void unlockRequiresTheHoldersToken() {
         apply(5, 0, new LockCommand.TryLock("l", "ann", 100));
         assertThat(apply(6, 0, new LockCommand.Unlock("l", 4)).done()).isFalse();
         assertThat(apply(7, 0, new LockCommand.Unlock("l", 5))).isEqualTo(result(true, null));
@@ -43,9 +43,8 @@ final class LockMachineTest {
                 .isEqualTo(result(true, new LockHolder("bob", 9, 100)));
     }
 
-    /** At the moment itself it has ended. */
     @Test
-    void aLeaseEnds() {
+    void leaseExpiresExactlyAtItsDeadline() {
         apply(5, 0, new LockCommand.TryLock("l", "ann", 100));
         assertThat(apply(6, 99, new LockCommand.TryLock("l", "bob", 100)).done())
                 .isFalse();
@@ -56,7 +55,7 @@ final class LockMachineTest {
     }
 
     @Test
-    void aLeaseIsRenewedFromNowOn() {
+    void renewedLeaseCountsFromTheRenewal() {
         apply(5, 0, new LockCommand.TryLock("l", "ann", 100));
         LockHolder renewed = new LockHolder("ann", 5, 190);
         assertThat(apply(6, 90, new LockCommand.Renew("l", 5, 100))).isEqualTo(result(true, renewed));
@@ -65,7 +64,7 @@ final class LockMachineTest {
     }
 
     @Test
-    void twoAreTheSameAtEachStep() {
+    void restoredReplicaMatchesAfterEveryCommand() {
         for (long seed = 0; seed < 20; seed++) {
             new Twins<>(ReplicatedLock.type("l"), LockMachine::new).run(seed, 400, LockMachineTest::random);
         }

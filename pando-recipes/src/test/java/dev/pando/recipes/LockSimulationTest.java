@@ -149,7 +149,7 @@ final class LockSimulationTest {
 
         members.await(locks.unlockAsync("lock", token));
         assertThat(holder(locks)).isEmpty();
-        acquire(locks, LEASE, HOUR).cancel(false); // acquires the lock for nobody
+        acquire(locks, LEASE, HOUR).cancel(false); // acquires the lock although the caller has cancelled
         members.runFor(200);
         assertThat(holder(locks)).isEmpty();
     }
@@ -186,7 +186,9 @@ final class LockSimulationTest {
         assertThat(members.await(waiting).orElseThrow().token()).isGreaterThan(laterToken);
     }
 
-    /** The holder is isolated just after it receives the lock, when it relies on a lease that it did not time itself. */
+    /**
+     * The holder is isolated just after it receives the lock, when it relies on a lease that it did not time itself.
+     */
     @ParameterizedTest
     @ValueSource(ints = {0, 2_000, 5_000, 20_000})
     void anIsolatedHolderLearnsOfItsLossBeforeTheNextBegins(int waitMs) {

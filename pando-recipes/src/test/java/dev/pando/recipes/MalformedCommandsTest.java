@@ -61,7 +61,7 @@ final class MalformedCommandsTest {
     }
 
     @Test
-    void map() {
+    void everyDecodableMapCommandApplies() {
         MapWatch ignored = new MapWatch() {
             @Override
             public void changed(String key, Optional<MapValue> value) {}
@@ -86,7 +86,7 @@ final class MalformedCommandsTest {
     }
 
     @Test
-    void lock() {
+    void everyDecodableLockCommandApplies() {
         check(
                 ReplicatedLock.type("l"),
                 new LockMachine(),
@@ -100,7 +100,7 @@ final class MalformedCommandsTest {
     }
 
     @Test
-    void queue() {
+    void everyDecodableQueueCommandApplies() {
         check(
                 ReplicatedQueue.type("q"),
                 new QueueMachine(),
@@ -121,7 +121,7 @@ final class MalformedCommandsTest {
     }
 
     @Test
-    void counter() {
+    void everyDecodableCounterCommandApplies() {
         check(
                 ReplicatedCounter.type("c"),
                 new CounterMachine(),

@@ -71,7 +71,7 @@ final class MapMachineTest {
     }
 
     @Test
-    void aChangeMayDependOnTheVersion() {
+    void conditionalWriteSucceedsOnlyAtTheExpectedVersion() {
         assertThat(apply(1, 0, put("a", "x", 5, 0))).isEqualTo(result(false, 0));
         assertThat(apply(2, 0, put("a", "x", MapCommand.ABSENT, 0))).isEqualTo(result(true, 2));
         assertThat(apply(3, 0, put("a", "y", MapCommand.ABSENT, 0))).isEqualTo(result(false, 2));
@@ -83,9 +83,8 @@ final class MapMachineTest {
         assertThat(seen).containsExactly("a=x", "a=y", "a=-");
     }
 
-    /** At the moment itself it is gone. */
     @Test
-    void aValueRunsOut() {
+    void valueExpiresExactlyAtItsDeadline() {
         apply(1, 1_000, put("a", "x", MapCommand.ANY, 100));
         apply(2, 1_099, put("b", "y"));
         assertThat(get("a")).isEqualTo("x/1");
@@ -97,9 +96,8 @@ final class MapMachineTest {
         assertThat(seen).containsExactly("a=x", "b=y", "a=-", "b=z");
     }
 
-    /** Before it could be found, changed or removed by the command that comes then. */
     @Test
-    void whatHasRunOutIsGoneBeforeTheNextCommand() {
+    void expiredValueIsRemovedBeforeTheNextCommandApplies() {
         apply(1, 0, put("a", "x", MapCommand.ANY, 10));
         assertThat(apply(2, 10, put("a", "y", 1, 0))).isEqualTo(result(false, 0));
         assertThat(apply(3, 10, put("a", "y", MapCommand.ABSENT, 10))).isEqualTo(result(true, 3));
@@ -107,7 +105,7 @@ final class MapMachineTest {
     }
 
     @Test
-    void settingAgainChangesWhenItRunsOut() {
+    void overwriteReplacesTheDeadline() {
         apply(1, 0, put("longer", "x", MapCommand.ANY, 10));
         apply(2, 0, put("good", "x", MapCommand.ANY, 10));
         apply(3, 0, put("shorter", "x", MapCommand.ANY, 30));
@@ -123,7 +121,7 @@ final class MapMachineTest {
     }
 
     @Test
-    void whatRunsOutTogetherGoesInOrder() {
+    void valuesExpireInOrderOfDeadlineAndThenKey() {
         for (String key : List.of("c", "a", "d", "b")) {
             apply(1, 0, put(key, "x", MapCommand.ANY, key.equals("d") ? 5 : 10));
         }
@@ -133,7 +131,7 @@ final class MapMachineTest {
     }
 
     @Test
-    void whatWasRestoredRunsOutAsBefore() {
+    void restoredValueKeepsItsDeadline() {
         apply(1, 0, put("a", "x", MapCommand.ANY, 10));
         apply(2, 0, put("b", "x"));
         byte[] state = Twins.bytes(machine);
@@ -154,9 +152,9 @@ final class MapMachineTest {
     }
 
     @Test
-    void twoAreTheSameAtEachStep() {
+    void restoredReplicaMatchesAfterEveryCommand() {
         for (long seed = 0; seed < (QUICK ? 3 : 20); seed++) {
-            new Twins<>(ReplicatedMap.type("m"), () -> new MapMachine(new WatchOnExecutor("m", new Deaf(), task -> {})))
+            new Twins<>(ReplicatedMap.type("m"), () -> new MapMachine(new WatchOnExecutor("m", new NoOpWatch(), task -> {})))
                     .run(seed, 400, MapMachineTest::random);
         }
     }
@@ -187,7 +185,7 @@ final class MapMachineTest {
                         random.nextBoolean() ? 0 : 1 + random.nextInt(100));
     }
 
-    private static final class Deaf implements MapWatch {
+    private static final class NoOpWatch implements MapWatch {
         @Override
         public void changed(String key, Optional<MapValue> value) {}
 
@@ -196,7 +194,7 @@ final class MapMachineTest {
     }
 
     @Test
-    void keysThatWouldNotComeBackAreRefused() {
+    void keyWithAnUnpairedSurrogateIsRejected() {
         assertThatIllegalArgumentException().isThrownBy(() -> MapCommand.CODEC.encode(put("\ud800", "x")));
         String pair = "\ud83c\udf33 \u00e9 \u0000";
         assertThat(MapCommand.CODEC.decode(MapCommand.CODEC.encode(new MapCommand.Lookup(pair))))
@@ -204,7 +202,7 @@ final class MapMachineTest {
     }
 
     @Test
-    void whatIsNoSnapshotIsNotTaken() {
+    void unknownOrTruncatedSnapshotIsRejected() {
         assertThatThrownBy(() -> Twins.restore(machine, new byte[] {4, 0})).hasMessageContaining("format 4");
         assertThatThrownBy(() -> Twins.restore(machine, new byte[] {1, 1, 1})).hasMessageContaining("EOF");
     }

@@ -18,7 +18,7 @@ final class QueueMachineTest {
                 .isEqualTo(index);
     }
 
-    /** Text, id, token, how often. */
+    /** Returns the item's text, id, token and number of takes, or "-" if no item is available. */
     private String take(long index, long timeMs, long leaseMs) {
         QueueItem item = apply(index, timeMs, new QueueCommand.Take(leaseMs)).item();
         return item == null
@@ -49,7 +49,7 @@ final class QueueMachineTest {
     }
 
     @Test
-    void whatIsGivenBackGoesToItsPlace() {
+    void returnedItemKeepsItsPosition() {
         offer(1, "a");
         offer(2, "b");
         take(3, 0, 10);
@@ -59,9 +59,8 @@ final class QueueMachineTest {
         assertThat(done(7, 0, 3)).isFalse();
     }
 
-    /** At the moment itself it has ended. */
     @Test
-    void whoseLeaseEndsLosesIt() {
+    void itemIsRedeliveredExactlyWhenItsLeaseExpires() {
         offer(1, "a");
         take(2, 0, 10);
         assertThat(take(3, 9, 10)).isEqualTo("-");
@@ -72,7 +71,7 @@ final class QueueMachineTest {
     }
 
     @Test
-    void aLeaseIsRenewedFromNowOn() {
+    void renewedLeaseCountsFromTheRenewal() {
         offer(1, "a");
         take(2, 0, 10);
         assertThat(apply(3, 5, new QueueCommand.Renew(2, 10)).done()).isTrue();
@@ -82,7 +81,7 @@ final class QueueMachineTest {
     }
 
     @Test
-    void whatWasBeforeARestoreIsForgotten() {
+    void restoreDiscardsThePreviousState() {
         offer(1, "a");
         byte[] state = Twins.bytes(machine);
         offer(2, "b");
@@ -95,7 +94,7 @@ final class QueueMachineTest {
     }
 
     @Test
-    void twoAreTheSameAtEachStep() {
+    void restoredReplicaMatchesAfterEveryCommand() {
         for (long seed = 0; seed < 20; seed++) {
             new Twins<>(ReplicatedQueue.type("q"), QueueMachine::new).run(seed, 400, QueueMachineTest::random);
         }

@@ -78,7 +78,7 @@ final class RecipeDeterminismTest {
     }
 
     @Test
-    void counter() {
+    void counterIsDeterministic() {
         passes(MachineSimulation.of(
                         ReplicatedCounter.type("n"),
                         CounterMachine::new,
@@ -90,7 +90,7 @@ final class RecipeDeterminismTest {
 
     /** The history is not persistent at first, so both snapshot formats occur. */
     @Test
-    void map() {
+    void mapIsDeterministic() {
         passes(MachineSimulation.of(
                         observed(ReplicatedMap.type("m"), this::observe),
                         () -> new MapMachine(UNWATCHED),
@@ -103,7 +103,7 @@ final class RecipeDeterminismTest {
 
     /** Members agree on listings and watches only where the history is persistent, so that comes first. */
     @Test
-    void mapWithListingsAndWatches() {
+    void mapWithListingsAndWatchesIsDeterministic() {
         passes(MachineSimulation.of(
                         observed(ReplicatedMap.type("m"), this::observe),
                         () -> new MapMachine(UNWATCHED),
@@ -145,7 +145,7 @@ final class RecipeDeterminismTest {
     }
 
     @Test
-    void lock() {
+    void lockIsDeterministic() {
         passes(MachineSimulation.of(
                         observed(ReplicatedLock.type("l"), this::observe),
                         LockMachine::new,
@@ -158,7 +158,7 @@ final class RecipeDeterminismTest {
     }
 
     @Test
-    void election() {
+    void electionIsDeterministic() {
         passes(MachineSimulation.of(
                         observed(LeaderElection.type("e"), this::observe),
                         LockMachine::new,
@@ -182,7 +182,7 @@ final class RecipeDeterminismTest {
     }
 
     @Test
-    void queue() {
+    void queueIsDeterministic() {
         passes(MachineSimulation.of(
                         observed(ReplicatedQueue.type("q"), this::observe), QueueMachine::new, this::queueCommand)
                 .queries(random -> switch (random.nextInt(3)) {

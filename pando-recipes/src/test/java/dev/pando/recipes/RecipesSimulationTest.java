@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Members crash and compact their logs while they are used: each operation takes effect once, and all end up the same. */
+/** Each operation takes effect once and all members converge, although members crash and compact their logs. */
 @Tag("slow")
 final class RecipesSimulationTest {
     private static final int OPERATIONS = 600;
@@ -32,25 +32,25 @@ final class RecipesSimulationTest {
                 OPERATIONS,
                 (member, random) ->
                         new Submitted<>(0, ReplicatedCounter.of(member, "n").incrementAndGetAsync()));
-        Set<Long> told = new HashSet<>();
+        Set<Long> returned = new HashSet<>();
         int unknown = 0;
         for (Submitted<Integer, Long> one : all) {
             Long result = one.result();
             if (result != null) {
-                assertThat(told.add(result))
-                        .as("%d was given out twice", result)
+                assertThat(returned.add(result))
+                        .as("%d was returned twice", result)
                         .isTrue();
             } else if (one.isUnknown()) {
                 unknown++;
             }
         }
-        assertThat(told).hasSizeGreaterThan(OPERATIONS / 2);
+        assertThat(returned).hasSizeGreaterThan(OPERATIONS / 2);
         assertThat(members.sameOnAll().query(new CounterCommand.Read()).value())
-                .isBetween((long) told.size(), (long) told.size() + unknown);
+                .isBetween((long) returned.size(), (long) returned.size() + unknown);
     }
 
-    /** What a member's watch is told: each value, by the versions under which it was set. */
-    private static final class Sightings implements MapWatch {
+    /** Records the versions at which a member's watch saw each value. */
+    private static final class RecordingWatch implements MapWatch {
         private final Map<String, Set<Long>> versions = new HashMap<>();
 
         @Override
@@ -66,9 +66,9 @@ final class RecipesSimulationTest {
     @ParameterizedTest
     @MethodSource("dev.pando.recipes.ThreeMembers#seeds")
     void valuesAreSetOnce(long seed) {
-        List<Sightings> sightings = List.of(new Sightings(), new Sightings(), new Sightings());
+        List<RecordingWatch> watches = List.of(new RecordingWatch(), new RecordingWatch(), new RecordingWatch());
         ThreeMembers<MapCommand, MapCommand.Result> members =
-                new ThreeMembers<>(seed, ReplicatedMap.type("m"), number -> new MapMachine(sightings.get(number)));
+                new ThreeMembers<>(seed, ReplicatedMap.type("m"), number -> new MapMachine(watches.get(number)));
         List<Submitted<String, Long>> all = members.run(OPERATIONS, (member, random) -> {
             ReplicatedMap map = ReplicatedMap.of(member, "m");
             String key = "key " + random.nextInt(30);
@@ -85,7 +85,7 @@ final class RecipesSimulationTest {
             };
         });
         Map<String, Set<Long>> versions = new HashMap<>();
-        for (Sightings seen : sightings) {
+        for (RecordingWatch seen : watches) {
             seen.versions.forEach((value, at) ->
                     versions.computeIfAbsent(value, text -> new HashSet<>()).addAll(at));
         }
@@ -101,18 +101,18 @@ final class RecipesSimulationTest {
         assertThat(members.sameOnAll().query(new MapCommand.Size()).number()).isPositive();
     }
 
-    /** What somebody was told about a lock. */
-    private record Told(String lock, long token, boolean acquired) {}
+    /** The result of one attempt to take a lock. */
+    private record AttemptResult(String lock, long token, boolean acquired) {}
 
     @ParameterizedTest
     @MethodSource("dev.pando.recipes.ThreeMembers#seeds")
-    void tokensAreGivenOutOnce(long seed) {
+    void lockTokensAreUnique(long seed) {
         ThreeMembers<LockCommand, LockCommand.Result> members =
                 new ThreeMembers<>(seed, ReplicatedLock.type("l"), number -> new LockMachine());
-        List<Told> held = new ArrayList<>();
+        List<AttemptResult> held = new ArrayList<>();
         List<Submitted<Integer, Boolean>> all = members.run(OPERATIONS, (member, random) -> {
             ReplicatedLock locks = ReplicatedLock.of(member, "l");
-            Told last = held.isEmpty() ? new Told("lock", 0, false) : held.get(held.size() - 1);
+            AttemptResult last = held.isEmpty() ? new AttemptResult("lock", 0, false) : held.get(held.size() - 1);
             return switch (random.nextInt(4)) {
                 case 0 -> new Submitted<>(0, locks.unlockAsync(last.lock(), last.token()));
                 case 1 -> new Submitted<>(0, locks.renewAsync(last.lock(), last.token(), 1 + random.nextInt(1_000)));
@@ -122,7 +122,7 @@ final class RecipesSimulationTest {
                             0,
                             locks.tryLockAsync(lock, "me", 1 + random.nextInt(1_000))
                                     .thenApply(attempt -> {
-                                        held.add(new Told(lock, attempt.holder().token(), attempt.acquired()));
+                                        held.add(new AttemptResult(lock, attempt.holder().token(), attempt.acquired()));
                                         return attempt.acquired();
                                     }));
                 }
@@ -130,12 +130,12 @@ final class RecipesSimulationTest {
         });
         assertThat(all).anyMatch(one -> Boolean.TRUE.equals(one.result()));
         List<Long> tokens =
-                held.stream().filter(Told::acquired).map(Told::token).toList();
+                held.stream().filter(AttemptResult::acquired).map(AttemptResult::token).toList();
         assertThat(tokens).doesNotHaveDuplicates().hasSizeGreaterThan(10);
         members.sameOnAll();
     }
 
-    /** All candidates there ever were, by the process of a member; those whose member has crashed go on, and ask in vain. */
+    /** The candidates, by member instance. A candidate whose member has crashed keeps retrying unsuccessfully. */
     private static final class Candidates {
         private final ThreeMembers<LockCommand, LockCommand.Result> members;
         private final Map<Member, Candidacy> all = new HashMap<>();
@@ -179,7 +179,7 @@ final class RecipesSimulationTest {
 
     @ParameterizedTest
     @MethodSource("dev.pando.recipes.ThreeMembers#seeds")
-    void oneLeadsAtATime(long seed) {
+    void atMostOneCandidateIsElectedAtATime(long seed) {
         ThreeMembers<LockCommand, LockCommand.Result> members =
                 new ThreeMembers<>(seed, LeaderElection.type("e"), number -> new LockMachine());
         Candidates candidates = new Candidates(members);
@@ -196,10 +196,10 @@ final class RecipesSimulationTest {
         members.sameOnAll();
     }
 
-    /** Offers by number; whoever takes one soon says that it is done. */
+    /** Randomly offers, takes and completes items. */
     @ParameterizedTest
     @MethodSource("dev.pando.recipes.ThreeMembers#seeds")
-    void itemsAreThereOnceUntilTheyAreDone(long seed) {
+    void queueKeepsEachItemUntilItIsCompletedOnce(long seed) {
         ThreeMembers<QueueCommand, QueueCommand.Result> members =
                 new ThreeMembers<>(seed, ReplicatedQueue.type("q"), number -> new QueueMachine());
         List<QueueItem> taken = new ArrayList<>();
@@ -230,15 +230,15 @@ final class RecipesSimulationTest {
         assertThat(left + done.size()).isBetween(offered - unknown(all, "done"), offered + unknown(all, "offer"));
     }
 
-    private static long count(List<Submitted<String, Boolean>> all, String what) {
+    private static long count(List<Submitted<String, Boolean>> all, String operation) {
         return all.stream()
-                .filter(one -> one.key().equals(what) && Boolean.TRUE.equals(one.result()))
+                .filter(one -> one.key().equals(operation) && Boolean.TRUE.equals(one.result()))
                 .count();
     }
 
-    private static long unknown(List<Submitted<String, Boolean>> all, String what) {
+    private static long unknown(List<Submitted<String, Boolean>> all, String operation) {
         return all.stream()
-                .filter(one -> one.key().equals(what) && one.isUnknown())
+                .filter(one -> one.key().equals(operation) && one.isUnknown())
                 .count();
     }
 }

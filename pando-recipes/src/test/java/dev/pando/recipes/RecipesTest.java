@@ -18,7 +18,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Ready machines of a real member, as programs use them. */
+/** Uses the recipes on a real member, as an application does. */
 final class RecipesTest {
     private final BlockingQueue<String> seen = new LinkedBlockingQueue<>();
     private final Member member = start();
@@ -53,7 +53,7 @@ final class RecipesTest {
     }
 
     @Test
-    void aMap() {
+    void mapAppliesWritesAndNotifiesItsWatch() {
         ReplicatedMap map = ReplicatedMap.of(member, "map");
         byte[] bytes = "abc".getBytes(UTF_8);
         long first = map.put("a", bytes);
@@ -76,7 +76,7 @@ final class RecipesTest {
     }
 
     @Test
-    void mistakesAreRefusedBeforeAnythingIsSubmitted() {
+    void invalidArgumentsAreRejectedBeforeSubmission() {
         ReplicatedMap map = ReplicatedMap.of(member, "map");
         assertThatIllegalArgumentException().isThrownBy(() -> map.put("a", new byte[1], 0));
         assertThatIllegalArgumentException().isThrownBy(() -> map.compareAndSet("a", -1, new byte[1]));
@@ -86,7 +86,7 @@ final class RecipesTest {
     }
 
     @Test
-    void aCounter() {
+    void counterAddsComparesAndRejectsOverflow() {
         ReplicatedCounter counter = ReplicatedCounter.of(member, "counter");
         assertThat(counter.incrementAndGet()).isEqualTo(1);
         assertThat(counter.add(-3)).isEqualTo(-2);
@@ -97,7 +97,7 @@ final class RecipesTest {
     }
 
     @Test
-    void aLock() {
+    void lockIsExclusiveAndItsNextTokenIsHigher() {
         ReplicatedLock locks = ReplicatedLock.of(member, "locks");
         LockHolder ann = locks.tryLock("l", "ann", 60_000).holder();
         assertThat(locks.tryLock("l", "bob", 60_000)).isEqualTo(new LockAttempt(false, ann));
@@ -129,10 +129,10 @@ final class RecipesTest {
     }
 
     @Test
-    void anElection() throws InterruptedException {
+    void nextCandidateIsElectedWhenTheLeaderCloses() throws InterruptedException {
         LeaderElection elections = LeaderElection.of(member, "elections");
         Candidacy ann = elections.run("e", "ann", 60_000, new Listener("ann"), Runnable::run);
-        LockHolder leader = untilSomebodyLeads(elections);
+        LockHolder leader = awaitLeader(elections);
         assertThat(leader.owner()).isEqualTo("ann");
         assertThat(seen.take()).isEqualTo("ann " + leader.token());
         assertThat(ann.token()).hasValue(leader.token());
@@ -153,7 +153,7 @@ final class RecipesTest {
                 .isThrownBy(() -> elections.run("\udc00", "x", 100, new Listener("x"), Runnable::run));
     }
 
-    private static LockHolder untilSomebodyLeads(LeaderElection elections) {
+    private static LockHolder awaitLeader(LeaderElection elections) {
         Optional<LockHolder> leader = elections.leader("e");
         while (leader.isEmpty()) {
             leader = elections.leader("e");
@@ -162,7 +162,7 @@ final class RecipesTest {
     }
 
     @Test
-    void aQueue() {
+    void queueRedeliversAReturnedItemUntilItIsDone() {
         ReplicatedQueue queue = ReplicatedQueue.of(member, "queue");
         assertThat(queue.take(60_000)).isEmpty();
         long id = queue.offer(new byte[] {7});
@@ -178,7 +178,7 @@ final class RecipesTest {
     }
 
     @Test
-    void programsThatAreNoMembersHaveThemToo() throws InterruptedException {
+    void clientSharesEveryRecipeWithTheMember() throws InterruptedException {
         try (PandoClient client = PandoClient.connect(List.of(member.self().address()))) {
             long version = ReplicatedMap.of(client, "map").put("a", new byte[3]);
             assertThat(ReplicatedMap.of(member, "map").compareAndSet("a", version, new byte[4]))

@@ -4,7 +4,7 @@ import dev.pando.CommandContext;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/** What comes with a command, as a test says. */
+/** A command context whose index and time the test chooses. */
 record ScriptedContext(long index, long timeMs) implements CommandContext {
     @Override
     public RandomGenerator random() {

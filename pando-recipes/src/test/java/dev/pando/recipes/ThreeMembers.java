@@ -37,8 +37,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three members on virtual time, one of which crashes now and then while operations are submitted through all of them, and whose
- * logs are compacted many times.
+ * Three members in virtual time that compact their logs often. One member at a time may crash while operations are
+ * submitted through all of them.
  */
 final class ThreeMembers<C, R> implements Machine.Owner {
     private static final int WITHIN_MS = 120_000;
@@ -50,14 +50,14 @@ final class ThreeMembers<C, R> implements Machine.Owner {
     /** The hosts of the members. The world also has those of clients. */
     private final List<Machine> machines = new ArrayList<>();
 
-    /** What each member has, since its last start. */
+    /** Each member's current state machine. */
     private final Map<Machine, StateMachine<C, R>> states = new HashMap<>();
 
     private int crashes;
 
     private Machine lastClient;
 
-    /** @param factory gives the machine of the member of a number: 0, 1 or 2 */
+    /** @param factory creates the state machine for member 0, 1 or 2 */
     ThreeMembers(long seed, MachineType<C, R> type, Function<Integer, StateMachine<C, R>> factory) {
         this.type = type;
         world = new World(
@@ -80,18 +80,18 @@ final class ThreeMembers<C, R> implements Machine.Owner {
     }
 
     /**
-     * An operation that was submitted.
+     * A submitted operation.
      *
-     * @param key what the test knows it by
+     * @param key the test's label for the operation
      */
     record Submitted<K, T>(K key, CompletableFuture<T> future) {
 
-        /** What came of it; null if that is not known, or it was not done. */
+        /** Returns the result, or null if the operation failed or has not completed. */
         @Nullable T result() {
             return future.isDone() && !future.isCompletedExceptionally() ? future.join() : null;
         }
 
-        /** Whether nobody can say if it was done: its member has crashed, or says so. */
+        /** Whether the outcome is unknown, because the member crashed or reported it as unknown. */
         boolean isUnknown() {
             if (!future.isDone()) {
                 return true;
@@ -124,7 +124,9 @@ final class ThreeMembers<C, R> implements Machine.Owner {
         }
     }
 
-    /** Submits operations, each through any member that runs, while they crash and come back; then lets all end. */
+    /**
+     * Submits operations through random running members while members crash and resume, and waits until they settle.
+     */
     <K, T> List<Submitted<K, T>> run(
             int operations, BiFunction<Member, SeededRandom, Submitted<K, ? extends T>> submit) {
         List<Submitted<K, T>> all = new ArrayList<>();
@@ -293,17 +295,17 @@ final class ThreeMembers<C, R> implements Machine.Owner {
     }
 
     private void settle() {
-        world.time().runFor(40_000_000_000L); // longer than whoever is answered at all waits
+        world.time().runFor(40_000_000_000L); // longer than any request timeout
         runUntil(
                 () -> machines.stream()
                                 .mapToLong(machine -> member(machine).status().commitIndex())
                                 .max()
                                 .orElseThrow()
                         == machines.stream().mapToLong(this::applied).min().orElseThrow(),
-                "all have applied the same");
+                "all members have applied every committed entry");
     }
 
-    /** All have crashed and compacted, and are the same now; what they are. */
+    /** Asserts that a member has crashed and that all have compacted and converged. Returns one state machine. */
     StateMachine<C, R> sameOnAll() {
         assertThat(crashes).isPositive();
         StateMachine<C, R> first = state(machines.get(0));

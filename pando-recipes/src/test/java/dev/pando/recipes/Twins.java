@@ -15,8 +15,8 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * Two machines that get the same commands, as two members would: through the codec. One of them has its whole state replaced by
- * its snapshot now and then, and both have views taken while they go on.
+ * Two state machines that receive the same commands through the codec, as two members would. One is occasionally
+ * restored from a snapshot, and views of the other must be unaffected by later commands.
  */
 final class Twins<C, R> {
     private final MachineType<C, R> type;
@@ -33,7 +33,7 @@ final class Twins<C, R> {
         restored = factory.get();
     }
 
-    /** @param commands made at random, for a place in the log: of what came shortly before they may name the places */
+    /** @param commands generates a random command for a log index; the command may refer to recent indexes */
     void run(long seed, int steps, BiFunction<Random, Integer, C> commands) {
         Random random = new Random(seed);
         Optional<StateMachine.View> view = Optional.empty();
