@@ -14,7 +14,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the simulator must not touch, or a seed would not decide everything. */
+/** Checks that the simulator uses no source of nondeterminism, so that a seed determines the whole run. */
 @Tag("slow")
 final class ArchitectureTest {
     /** The parts of the testkit that are not the simulator, and use real threads, time and files. */
@@ -34,7 +34,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void nothingReadsAClockSleepsOrPrints() {
+    void simulatorNeverReadsAClockSleepsOrPrints() {
         noClasses()
                 .that()
                 .doNotHaveFullyQualifiedName("dev.pando.testkit.machine.WallClock") // only waits, between replays
@@ -54,7 +54,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void nothingDrawsLotsThatASeedDoesNotDecide() {
+    void simulatorUsesOnlySeededRandomness() {
         noClasses()
                 .should()
                 .dependOnClassesThat()
@@ -68,7 +68,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void nothingStartsThreadsOrOpensFilesAndSocketsButWhatWritesATrace() {
+    void simulatorUsesNoThreadsOrIoExceptForTracesAndStateFiles() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage("dev.pando.testkit.trace..")

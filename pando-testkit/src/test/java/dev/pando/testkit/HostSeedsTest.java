@@ -72,7 +72,7 @@ final class HostSeedsTest {
     }
 
     @Test
-    void whatGroupsDoNotSupportIsRejected() {
+    void rawLogOrTooManyGroupsIsRejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> SHORT.logUse(LogUse.RAW))
                 .withMessageContaining("not a raw log");

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs fixed seeds, each a whole cluster with its faults. For more seeds, run {@code ./pando sim --seeds N}, or {@code mvn
- * verify -Pfull -pl pando-testkit -am -Dpando.seeds=1000 -Dpando.seed=1}.
+ * Runs fixed seeds, each a whole cluster with its faults. For more seeds, run {@code ./pando sim --seeds N}, or {@code
+ * mvn verify -Pfull -pl pando-testkit -am -Dpando.seeds=1000 -Dpando.seed=1}.
  */
 final class SeedsTest {
     private static final int SEEDS = Integer.getInteger("pando.seeds", 100);

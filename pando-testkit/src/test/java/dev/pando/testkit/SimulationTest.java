@@ -12,14 +12,14 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One seed decides everything, runs count, and limits of the plan leave the rest of it alone. */
+/** Tests the determinism of simulation runs, their fault coverage and their plan limits. */
 @Tag("slow")
 final class SimulationTest {
     private static final SimulationOptions SHORT =
             SimulationOptions.DEFAULT.members(3, 5).faultTime(Duration.ofSeconds(5));
 
     @Test
-    void theSameSeedGivesTheSameTraceToTheByteAndAnotherSeedAnother() {
+    void sameSeedGivesAnIdenticalTraceAndAnotherSeedDiffers() {
         StringBuilder first = new StringBuilder();
         StringBuilder second = new StringBuilder();
         SimulationResult once = Simulation.run(SHORT, 7, new TraceText(first));
@@ -31,7 +31,7 @@ final class SimulationTest {
     }
 
     @Test
-    void whetherSomebodyDrawsARunChangesNothingInIt() {
+    void tracingDoesNotChangeARun() {
         assertThat(Simulation.run(SHORT, 7)).isEqualTo(Simulation.run(SHORT, 7, new TraceText(new StringBuilder())));
     }
 
@@ -43,7 +43,7 @@ final class SimulationTest {
     }
 
     @Test
-    void everyKindOfFaultComesAbout() {
+    void everyKindOfFaultOccurs() {
         for (FaultKind kind : FaultKind.values()) {
             if (!kind.canOccur(false)) {
                 continue;
@@ -53,14 +53,14 @@ final class SimulationTest {
                     .faultTime(Duration.ofSeconds(10))
                     .logUse(FaultKind.MISTAKES.contains(kind) ? LogUse.MACHINES : LogUse.ANY)
                     .faults(EnumSet.of(kind));
-            int came = 0;
-            for (long seed = 1; seed <= 5 && came == 0; seed++) {
+            int occurrences = 0;
+            for (long seed = 1; seed <= 5 && occurrences == 0; seed++) {
                 SimulationResult result = Simulation.run(options, seed);
                 assertThat(result.violation()).as("%s, seed %s", kind, seed).isNull();
                 assertThat(result.faults().keySet()).isSubsetOf(kind.name());
-                came += result.faults().getOrDefault(kind.name(), 0);
+                occurrences += result.faults().getOrDefault(kind.name(), 0);
             }
-            assertThat(came).as("%s", kind).isPositive();
+            assertThat(occurrences).as("%s", kind).isPositive();
         }
     }
 
@@ -89,7 +89,7 @@ final class SimulationTest {
     }
 
     @Test
-    void aLimitLeavesOutFaultsMembersAndOperations() {
+    void planLimitsRestrictFaultsMembersAndOperations() {
         SimulationResult whole = Simulation.run(SHORT, 3);
         assertThat(whole.plannedFaults()).isGreaterThan(2);
         PlanLimits limits = new PlanLimits(3, new TreeSet<>(List.of(0, 1)), 100);
@@ -100,7 +100,7 @@ final class SimulationTest {
                         .mapToInt(Integer::intValue)
                         .sum())
                 .isLessThanOrEqualTo(2);
-        // In the end each member appends and reads once more, and each of up to 3 clients elsewhere appends.
+        // At the end, each member appends and reads once more, and each of up to 3 remote clients appends.
         assertThat(limited.operations()).isBetween(1L, 100L + 2L * limited.members() + 3);
         assertThat(limited.violation()).isNull();
     }
@@ -115,7 +115,7 @@ final class SimulationTest {
     }
 
     @Test
-    void aRunCountsOnlyIfItSaysSomething() {
+    void shortOrFaultFreeRunDoesNotCount() {
         SimulationResult good = Simulation.run(SimulationOptions.DEFAULT, 1);
         assertThat(good.counts()).isTrue();
         assertThat(good.virtualNanos()).isGreaterThan(30_000_000_000L);

@@ -13,33 +13,33 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The property of logs that each change of the membership has to keep can be broken, and is then reported. */
+/** The explorer's check of consecutive configurations accepts safe membership changes and reports unsafe ones. */
 final class ConfigurationsOverlapTest {
     private static final int SERVERS = 4;
 
     private final Logs logs = new Logs();
 
     @Test
-    void holdsForEveryStepThatTheRulesTakeAndForNoOther() {
+    void everyStepOfTheCorePassesAndDisjointMajoritiesFail() {
         for (int before = 1; before < 1 << SERVERS; before++) {
             for (int after = 1; after < 1 << SERVERS; after++) {
                 Configuration from = new Configuration(servers(before), List.of(), List.of(), servers(after & ~before));
                 Configuration to = new Configuration(servers(after), List.of(), List.of(), servers(before & ~after));
                 if (before == after) {
-                    continue; // the rules change nothing then
+                    continue; // the Raft core appends no configuration in this case
                 }
                 Configuration step = from.stepTo(to);
                 assertThatCode(() -> check(from, step)).doesNotThrowAnyException();
                 Configuration[] all =
                         step.isJoint() ? new Configuration[] {from, step, to} : new Configuration[] {from, to};
                 assertThatCode(() -> check(all)).doesNotThrowAnyException();
-                assertThat(areApart(from, to)).isEqualTo(canBeApart(before, after));
+                assertThat(failsCheck(from, to)).isEqualTo(haveDisjointMajorities(before, after));
             }
         }
     }
 
     @Test
-    void isBrokenWhereTwoVotersChangeWithoutJointConsensus() {
+    void changingTwoVotersWithoutJointConsensusIsAViolation() {
         assertThatThrownBy(() -> check(of(0b0011), of(0b1100)))
                 .isInstanceOf(Violation.class)
                 .hasMessageContaining("ConfigurationsOverlap");
@@ -49,7 +49,7 @@ final class ConfigurationsOverlapTest {
     }
 
     @Test
-    void isBrokenWhereTheOldHalfIsLeftOut() {
+    void jointConfigurationWithoutTheOldVotersIsAViolation() {
         Configuration halfJoint = new Configuration(servers(0b0001), servers(0b0010), List.of(), List.of());
         assertThatThrownBy(() -> check(of(0b1110), halfJoint))
                 .isInstanceOf(Violation.class)
@@ -57,7 +57,7 @@ final class ConfigurationsOverlapTest {
     }
 
     @Test
-    void isBrokenWhereJointConsensusEndsInSomethingElse() {
+    void leavingJointConsensusForAnotherConfigurationIsAViolation() {
         Configuration joint = of(0b0111).stepTo(of(0b0001));
         assertThatThrownBy(() -> check(of(0b0111), joint, of(0b0011)))
                 .isInstanceOf(Violation.class)
@@ -65,14 +65,14 @@ final class ConfigurationsOverlapTest {
     }
 
     @Test
-    void isBrokenWhereAConfigurationComesTwice() {
+    void duplicateConfigurationIsAViolation() {
         Configuration joint = of(0b0111).stepTo(of(0b0001));
         assertThatThrownBy(() -> check(of(0b0111), joint, of(0b0001), of(0b0001)))
                 .isInstanceOf(Violation.class)
                 .hasMessageContaining("ConfigurationsChange");
     }
 
-    private boolean areApart(Configuration... configurations) {
+    private boolean failsCheck(Configuration... configurations) {
         try {
             check(configurations);
             return false;
@@ -81,8 +81,8 @@ final class ConfigurationsOverlapTest {
         }
     }
 
-    /** Some majority of the one and some majority of the other have nobody in common. */
-    private static boolean canBeApart(int before, int after) {
+    /** Whether a majority of one configuration and a majority of the other can be disjoint. */
+    private static boolean haveDisjointMajorities(int before, int after) {
         return IntStream.range(0, 1 << SERVERS)
                 .anyMatch(set -> 2 * Integer.bitCount(before & set) > Integer.bitCount(before)
                         && 2 * Integer.bitCount(after & ~set) > Integer.bitCount(after));

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every order of events of small clusters, to the end. That it can fail is shown by dev/mutants. */
+/** Explores every order of events in small clusters. The mutants in dev/mutants show that this can find bugs. */
 @Tag("slow")
 final class ExplorationTest {
     static Stream<NamedBounds> quick() {
@@ -17,12 +17,12 @@ final class ExplorationTest {
 
     @ParameterizedTest
     @MethodSource("quick")
-    void nothingIsWrongInAnyOrderOfEvents(NamedBounds named) {
+    void noOrderOfEventsViolatesAnInvariant(NamedBounds named) {
         ExplorationResult result = Exploration.run(named.bounds(), ExplorationListener.NONE);
         assertThat(result.violation()).as("%s", result.trace()).isNull();
         assertThat(result.isExhaustive()).isTrue();
         assertThat(result.collisionProbability()).isLessThan(1e-5);
-        long least =
+        long minStates =
                 switch (named) {
                     case REPETITION -> 7_000;
                     case PRE_VOTES -> 80_000;
@@ -41,6 +41,6 @@ final class ExplorationTest {
                     case REPLICATION, SLOW_FIGURE_3_7, CRASH_AND_LOSS, THREE_ENTRIES ->
                         throw new AssertionError(named + " takes minutes.");
                 };
-        assertThat(result.states()).isGreaterThan(least);
+        assertThat(result.states()).isGreaterThan(minStates);
     }
 }

@@ -26,14 +26,14 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 
 /**
- * Three production members in one thread, on virtual time. Nothing goes wrong, and everything takes as long as always, so that
- * they do the same whenever and wherever they run.
+ * Three production members on one thread, in virtual time. There are no faults and all delays are fixed, so every run
+ * is identical.
  */
 final class CountedCluster {
-    /** Less than an eighth of it is used, so that no further file of the log is made, which would be most of what is written. */
+    /** Tests use less than an eighth of this, so no second segment is preallocated, which would dominate the writes. */
     private static final int SEGMENT_BYTES = 64 << 20;
 
-    /** Of virtual time, for all that a test does. */
+    /** The timeout for a whole test, in virtual time. */
     private static final long LIMIT_NANOS = 600_000_000_000L;
 
     private final ManualScheduler time = new ManualScheduler();
@@ -63,13 +63,13 @@ final class CountedCluster {
     }
 
     /**
-     * How long things take.
+     * The fixed delays.
      *
      * @param diskNanos a write to the log, with its fsync
      * @param networkNanos a packet, one way
-     * @param programNanos the application's work for each command
+     * @param applicationNanos the application's work for each command
      */
-    record Timing(long diskNanos, long networkNanos, long programNanos) {
+    record Timing(long diskNanos, long networkNanos, long applicationNanos) {
         /** A local network. With many commands in flight, the application is the limit, not the round trip. */
         static final Timing LOCAL = new Timing(1_000_000, 100_000, 5_000);
     }
@@ -150,16 +150,16 @@ final class CountedCluster {
         return entriesRead;
     }
 
-    /** Submits commands of 256 bytes, so many at a time, and lets all that comes of them happen. */
-    void carry(int commands, int inFlight) {
-        carry(commands, inFlight, 256, completed -> {});
+    /** Submits commands of 256 bytes, at most {@code inFlight} at a time, and waits until the cluster is idle. */
+    void runCommands(int commands, int inFlight) {
+        runCommands(commands, inFlight, 256, completed -> {});
     }
 
     /** @param onCompleted receives the number of completed commands whenever it grows */
-    void carry(int commands, int inFlight, int bytes, IntConsumer onCompleted) {
-        Program program = new Program(new byte[bytes], commands, inFlight, onCompleted);
-        program.goOn();
-        runUntil(() -> program.completed == commands);
+    void runCommands(int commands, int inFlight, int bytes, IntConsumer onCompleted) {
+        Application application = new Application(new byte[bytes], commands, inFlight, onCompleted);
+        application.scheduleNext();
+        runUntil(() -> application.completed == commands);
         time.runFor(20_000_000);
     }
 
@@ -191,8 +191,8 @@ final class CountedCluster {
         }
     }
 
-    /** Submits the next command as soon as there may be another one; it has one thread. */
-    private final class Program {
+    /** A single-threaded application that submits a command whenever the in-flight limit allows. */
+    private final class Application {
         private final byte[] command;
         private final IntConsumer onCompleted;
         private final int commands;
@@ -201,17 +201,17 @@ final class CountedCluster {
         private int completed;
         private boolean busy;
 
-        Program(byte[] command, int commands, int inFlight, IntConsumer onCompleted) {
+        Application(byte[] command, int commands, int inFlight, IntConsumer onCompleted) {
             this.command = command;
             this.onCompleted = onCompleted;
             this.commands = commands;
             this.inFlight = inFlight;
         }
 
-        void goOn() {
+        void scheduleNext() {
             if (!busy && submitted < commands && submitted - completed < inFlight) {
                 busy = true;
-                time.schedule(timing.programNanos(), this::submit);
+                time.schedule(timing.applicationNanos(), this::submit);
             }
         }
 
@@ -220,13 +220,13 @@ final class CountedCluster {
             submitted++;
             submitter.apply(command).thenRun(() -> {
                 onCompleted.accept(++completed);
-                goOn();
+                scheduleNext();
             });
-            goOn();
+            scheduleNext();
         }
     }
 
-    /** All that a member touches. */
+    /** One member's environment. */
     private final class Host implements Environment {
         private final Disk disk = new CountedDisk(tally);
         private final Transport transport;

@@ -5,26 +5,26 @@ import dev.pando.transport.testing.ManualScheduler;
 import java.util.ArrayDeque;
 
 /**
- * A loop on virtual time, whose thread sleeps while there is nothing to do, as in production: it has to be woken, unless whoever
- * brings a task runs it, for one turn. What a task does takes no time, and what it lets out ends the test.
+ * An event loop in virtual time. As in production, its thread sleeps while idle and must be woken, unless the caller
+ * runs one turn itself. Tasks take no time, and a task that throws fails the test.
  */
 final class CountedLoop implements EventLoop {
-    /** Until a thread runs that was woken. */
+    /** The delay until a woken thread runs. */
     private static final long WAKE_NANOS = 50_000;
 
     private final ManualScheduler time;
     private final Tally tally;
 
-    /** What each turn of the thread takes, where that is not next to nothing. */
+    /** The duration of each turn of the thread; 0 if it is negligible. */
     private final long turnNanos;
 
     private final ArrayDeque<Runnable> queue = new ArrayDeque<>();
     private Runnable hook = () -> {};
 
-    /** Whether somebody runs tasks at the moment, further up on the stack. */
+    /** Whether a turn is running further up the stack. */
     private boolean running;
 
-    /** Whether the thread is awake, and about to run what there is. */
+    /** Whether the thread is awake and about to run the queued tasks. */
     private boolean awake;
 
     private boolean isNextTurnInstant;
@@ -83,24 +83,24 @@ final class CountedLoop implements EventLoop {
     private void wakeIfNeeded() {
         if (!running && !awake && !queue.isEmpty()) {
             tally.wakeUps++;
-            goOnIn(WAKE_NANOS + (isNextTurnInstant ? 0 : turnNanos));
+            scheduleTurn(WAKE_NANOS + (isNextTurnInstant ? 0 : turnNanos));
             isNextTurnInstant = false;
         }
     }
 
-    private void goOnIn(long nanos) {
+    private void scheduleTurn(long nanos) {
         awake = true;
         time.schedule(nanos, this::run);
     }
 
-    /** The thread's. */
+    /** Runs one turn on the loop's own simulated thread. */
     private void run() {
         awake = false;
         if (!queue.isEmpty()) {
             turn();
         }
         if (!queue.isEmpty()) {
-            goOnIn(turnNanos);
+            scheduleTurn(turnNanos);
         }
     }
 

@@ -30,7 +30,7 @@ final class CountedTransport implements Transport {
             @Override
             public ConnectionHandler accepted(Connection connection, Hello hello) {
                 CountedConnection counted = new CountedConnection(connection);
-                return counted.heardBy(acceptor.accepted(counted, hello));
+                return counted.wrapHandler(acceptor.accepted(counted, hello));
             }
         });
     }
@@ -53,10 +53,10 @@ final class CountedTransport implements Transport {
         }
 
         CountedConnection(String address, Hello hello, ConnectionHandler handler) {
-            connection = transport.connect(address, hello, heardBy(handler));
+            connection = transport.connect(address, hello, wrapHandler(handler));
         }
 
-        ConnectionHandler heardBy(ConnectionHandler handler) {
+        ConnectionHandler wrapHandler(ConnectionHandler handler) {
             return new ConnectionHandler() {
                 @Override
                 public void opened(Connection opened, Verdict.Welcome welcome) {

@@ -25,10 +25,10 @@ final class ForwardingLatencyTest {
 
     private static long burstNanos(Route route, int commands) {
         CountedCluster cluster = new CountedCluster(route);
-        cluster.carry(1, 1); // opens the session
+        cluster.runCommands(1, 1); // opens the session
         long startNanos = cluster.nowNanos();
         long[] endNanos = new long[1];
-        cluster.carry(commands, commands, 256, completed -> endNanos[0] = cluster.nowNanos());
+        cluster.runCommands(commands, commands, 256, completed -> endNanos[0] = cluster.nowNanos());
         return endNanos[0] - startNanos;
     }
 }

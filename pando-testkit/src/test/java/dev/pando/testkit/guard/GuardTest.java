@@ -9,13 +9,13 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /**
- * What entries cost, in things that can be counted: these are the same on every machine, however busy it is. So a change that
- * has members do more than before is found at once, which a benchmark tells from chance only after many runs.
+ * Guards the cost of entries with counts that do not depend on the host or its load. One run detects extra work that a
+ * benchmark could distinguish from noise only after many.
  */
 final class GuardTest {
     /**
-     * For 1,000 entries of 256 bytes, on all three members together; KB are 1,000 bytes, on the heap those allocated. Where a
-     * change is worth more, or has made something cheaper, what the test shows takes the place of this table, and of that in
+     * The expected cost of 1,000 entries of 256 bytes, summed over three members. A KB is 1,000 bytes, and "heap"
+     * counts allocations. After an intended change in cost, copy the table that the test prints here and to
      * docs/performance.md.
      */
     private static final String STATED = """
@@ -28,14 +28,14 @@ final class GuardTest {
 
     private static final int ENTRIES = 16_000;
 
-    /** Of what is stated there may be this much: anything that is done once more for each batch takes more than that. */
-    private static final double MOST = 1.02;
+    /** The highest allowed ratio to the table. One extra operation per batch exceeds it. */
+    private static final double MAX_RATIO = 1.02;
 
-    /** Where there is less than this the table has to be renewed, since it would not hold what was won. */
-    private static final double LEAST = 0.9;
+    /** The lowest allowed ratio. Below it, the table must be updated so that it guards the improvement. */
+    private static final double MIN_RATIO = 0.9;
 
     @Test
-    void entriesCostWhatIsStated() {
+    void costOfEntriesMatchesTheTable() {
         assertCosts(Route.LEADER, STATED);
     }
 
@@ -50,7 +50,7 @@ final class GuardTest {
             differences.addAll(differences(row, now));
         }
         assertThat(differences)
-                .as("what 1,000 entries cost, which is now%n%n%s%n", String.join("\n", measured))
+                .as("the cost of 1,000 entries, which is now%n%n%s%n", String.join("\n", measured))
                 .isEmpty();
     }
 
@@ -61,7 +61,7 @@ final class GuardTest {
         List<String> differences = new ArrayList<>();
         for (int i = 1; i < bounds.length; i++) {
             double ratio = Double.parseDouble(costs[i]) / Double.parseDouble(bounds[i]);
-            if (ratio > MOST || ratio < LEAST) {
+            if (ratio > MAX_RATIO || ratio < MIN_RATIO) {
                 differences.add(bounds[0] + " in flight, " + columns[i] + ": " + costs[i] + ", not " + bounds[i]);
             }
         }
@@ -72,13 +72,13 @@ final class GuardTest {
         return row.strip().split(" +", -1);
     }
 
-    /** A row of the table. */
+    /** Measures one row of the table. */
     private static String measure(Route route, int inFlight) {
         CountedCluster cluster = new CountedCluster(route);
-        cluster.carry(1, 1); // opens the session
+        cluster.runCommands(1, 1); // opens the session
         int entries = route == Route.LEADER ? ENTRIES : Math.min(ENTRIES, 2_000 * inFlight);
         double[] before = cluster.tally().soFar();
-        cluster.carry(entries, inFlight);
+        cluster.runCommands(entries, inFlight);
         double[] after = cluster.tally().soFar();
         StringBuilder row = new StringBuilder(String.format(Locale.ROOT, "%9d", inFlight));
         for (int i = 0; i < after.length; i++) {

@@ -14,12 +14,14 @@ final class RawLogGuardTest {
     private static final int ENTRIES = 8_000;
     private static final int MEMBERS = 3;
 
-    /** The two runs differ slightly in where heartbeats and batch boundaries fall, and in the classes that they load. */
+    /**
+     * The two runs differ slightly in where heartbeats and batch boundaries fall, and in the classes that they load.
+     */
     private static final double NOISE = 1.05;
 
     /**
-     * What a subscriber allocates to read a payload of any size: an {@code Entry}, its {@code LogEntry} and a buffer that
-     * takes three objects to create. Escape analysis elides most of them, but this module's tests run without it.
+     * What a subscriber allocates to read a payload of any size: an {@code Entry}, its {@code LogEntry} and a buffer
+     * that takes three objects to create. Escape analysis elides most of them, but this module's tests run without it.
      */
     private static final int VIEW_BYTES = 16 + 24 + 3 * 56;
 
@@ -43,9 +45,9 @@ final class RawLogGuardTest {
 
     private static double[] costPerEntry(Api api, int inFlight) {
         CountedCluster cluster = new CountedCluster(CountedCluster.Timing.LOCAL, api);
-        cluster.carry(1, 1); // opens the session
+        cluster.runCommands(1, 1); // opens the session
         double[] before = cluster.tally().soFar();
-        cluster.carry(ENTRIES, inFlight);
+        cluster.runCommands(ENTRIES, inFlight);
         double[] costs = cluster.tally().soFar();
         Arrays.setAll(costs, i -> (costs[i] - before[i]) / ENTRIES);
         assertThat(cluster.entriesRead()).isEqualTo(api == Api.RAW_LOG ? MEMBERS * (ENTRIES + 1) : 0);

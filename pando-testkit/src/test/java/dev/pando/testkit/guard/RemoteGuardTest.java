@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class RemoteGuardTest {
     @Test
-    void commandsOfAClientCostWhatIsStated() {
+    void costOfAClientsCommandsMatchesTheTable() {
         GuardTest.assertCosts(Route.CLIENT_OF_LEADER, """
                 in flight     syncs    writes   disk KB   packets   wire KB     tasks  wake-ups   heap KB
                         1    3000.0    3000.0   13422.6   10100.0    1688.9   21225.5    7126.5   22657.1
@@ -18,7 +18,7 @@ final class RemoteGuardTest {
     }
 
     @Test
-    void commandsOfAFollowerCostWhatIsStated() {
+    void costOfAFollowersCommandsMatchesTheTable() {
         GuardTest.assertCosts(Route.FOLLOWER, """
                 in flight     syncs    writes   disk KB   packets   wire KB     tasks  wake-ups   heap KB
                         1    3000.0    3000.0   13439.0    9096.0    1638.7   22215.0    7118.0   20682.0
@@ -28,7 +28,7 @@ final class RemoteGuardTest {
     }
 
     @Test
-    void commandsThatAFollowerForwardsForAClientCostWhatIsStated() {
+    void costOfAClientsForwardedCommandsMatchesTheTable() {
         GuardTest.assertCosts(Route.CLIENT_OF_FOLLOWER, """
                 in flight     syncs    writes   disk KB   packets   wire KB     tasks  wake-ups   heap KB
                        16     375.0     375.0    2458.1    1133.4    1227.1    3079.8    1068.9    6090.9

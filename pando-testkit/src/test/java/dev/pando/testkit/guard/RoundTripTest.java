@@ -16,10 +16,10 @@ final class RoundTripTest {
     void nearlyAllCommandsInFlightCompleteInEachRoundTrip(int bytes) {
         CountedCluster cluster = new CountedCluster(
                 new CountedCluster.Timing(200_000, ROUND_TRIP_NANOS / 2, 1_000), CountedCluster.Api.STATE_MACHINE);
-        cluster.carry(1, 1); // opens the session
+        cluster.runCommands(1, 1); // opens the session
         long[] completedNanos = new long[(MEASURED_ROUNDS + 1) * IN_FLIGHT];
 
-        cluster.carry(
+        cluster.runCommands(
                 completedNanos.length,
                 IN_FLIGHT,
                 bytes,

@@ -3,7 +3,7 @@ package dev.pando.testkit.guard;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 
-/** Counts what members ask of what they run on, all of them together. */
+/** Counts the I/O, tasks and allocations of all members together. */
 final class Tally {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -15,15 +15,15 @@ final class Tally {
     long tasks;
     long wakeUps;
 
-    /** What disks and the network have allocated, being in memory. */
+    /** The bytes that the in-memory disks and network have allocated. */
     private long simulatedBytes;
 
-    /** What this thread has allocated so far. */
+    /** Returns the bytes that this thread has allocated so far. */
     long mark() {
         return THREADS.getCurrentThreadAllocatedBytes();
     }
 
-    /** Whatever was allocated since the mark would not be on a real machine. */
+    /** Excludes the allocations since the mark, which a real host would not make. */
     void wasSimulatedSince(long mark) {
         simulatedBytes += mark() - mark;
     }

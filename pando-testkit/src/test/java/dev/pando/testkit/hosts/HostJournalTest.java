@@ -40,7 +40,7 @@ class HostJournalTest {
     }
 
     @Test
-    void anEntrySurvivesAPowerCutRightAfterItsAcknowledgementAndAnotherRightAfterTheReplay() {
+    void anEntrySurvivesPowerCutsRightAfterItsAcknowledgementAndItsReplay() {
         HostScenario s = HostScenario.of(1, 1);
         SimulatedHost host = s.host(0);
         s.grow("a");
@@ -135,7 +135,7 @@ class HostJournalTest {
     }
 
     @Test
-    void aReplicaThatLostARecordIsReplacedWhileTheOthersGoOn() throws IOException {
+    void aReplicaThatLostARecordIsReplacedWhileTheOthersContinue() throws IOException {
         HostScenario s = HostScenario.of(3, 1);
         GROUPS.forEach(s::grow);
         SimulatedHost victim = s.host(2);

@@ -233,7 +233,9 @@ class HostScenario {
         return Objects.requireNonNull(leader(group));
     }
 
-    /** Waits until no Raft core of these groups, or of any if none is given, has been stepped for 3 election timeouts. */
+    /**
+     * Waits until no Raft core of these groups, or of any if none is given, has been stepped for 3 election timeouts.
+     */
     void awaitSilence(String... groups) {
         List<GroupHistory> watched = groups.length == 0
                 ? hosts.histories()

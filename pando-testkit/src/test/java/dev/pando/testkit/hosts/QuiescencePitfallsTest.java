@@ -133,7 +133,7 @@ final class QuiescencePitfallsTest {
     }
 
     @Test
-    void aBriefOutageWakesNobody() {
+    void aBriefOutageWakesNoReplica() {
         long steps = scenario.steps(NAME);
 
         scenario.cutOff(leader);

@@ -33,7 +33,9 @@ final class QuiescentWorkTest {
     private static final MachineType<Long, Long> ALARM = new MachineType<>("alarm", Codec.longs(), Codec.longs());
     private static final RaftOptions WITH_ALARM = Raft.options().machine(ALARM, Alarm::new);
 
-    /** A command sets a deadline that many milliseconds ahead. A query returns the deadline, or -1 if none is pending. */
+    /**
+     * A command sets a deadline that many milliseconds ahead. A query returns the deadline, or -1 if none is pending.
+     */
     private static final class Alarm implements StateMachine<Long, Long> {
         private long deadlineMs = NO_DEADLINE;
 

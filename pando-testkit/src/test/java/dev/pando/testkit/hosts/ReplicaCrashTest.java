@@ -21,7 +21,7 @@ final class ReplicaCrashTest {
     private static final boolean QUICK = Boolean.getBoolean("pando.quick");
 
     @Test
-    void aCrashAtEachStepOfCreating() {
+    void creatingRecoversFromACrashAtAnyStep() {
         crashAtEachStep(1, s -> {}, s -> last(s).runtime().start("g"), s -> {
             if (last(s).state("g") == null) {
                 s.start(last(s), "g");
@@ -31,7 +31,7 @@ final class ReplicaCrashTest {
     }
 
     @Test
-    void aCrashAtEachStepOfJoining() {
+    void joiningRecoversFromACrashAtAnyStep() {
         crashAtEachStep(2, s -> fill(s, s.host(0)), s -> last(s).runtime().join("g", via(s)), s -> {
             if (last(s).state("g") == null) {
                 s.join(last(s), "g", s.host(0));
@@ -41,7 +41,7 @@ final class ReplicaCrashTest {
     }
 
     @Test
-    void aCrashAtEachStepOfLeaving() {
+    void leavingRecoversFromACrashAtAnyStep() {
         crashAtEachStep(2, ReplicaCrashTest::fill, s -> member(last(s), "g").leaveAsync(), s -> {
             s.runFor(5_000); // a removal that the leader has appended takes effect
             if (last(s).state("g") != null) {
@@ -57,7 +57,7 @@ final class ReplicaCrashTest {
     }
 
     @Test
-    void aCrashAtEachStepOfReplacing() {
+    void replacingRecoversFromACrashAtAnyStep() {
         MemberId[] replaced = new MemberId[1];
         Consumer<HostScenario> prepare = s -> {
             fill(s);
@@ -75,7 +75,7 @@ final class ReplicaCrashTest {
     }
 
     @Test
-    void aCrashAtEachStepOfDeleting() {
+    void deletingRecoversFromACrashAtAnyStep() {
         crashAtEachStep(1, ReplicaCrashTest::fill, s -> last(s).runtime().delete("g"), s -> {
             if (last(s).state("g") != null) {
                 assertServes(s, List.of("kept"));

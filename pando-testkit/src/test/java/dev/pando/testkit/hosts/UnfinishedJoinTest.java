@@ -71,7 +71,7 @@ final class UnfinishedJoinTest {
     }
 
     @Test
-    void replacingContinuesItWhileItsFilesAreIntact() {
+    void replacingContinuesAnUnfinishedJoinWhoseFilesAreIntact() {
         MemberId joiner = interruptedJoin();
 
         assertThat(replace()).isEqualTo(joiner);
@@ -79,7 +79,7 @@ final class UnfinishedJoinTest {
 
     @ParameterizedTest
     @CsvSource({"directory, false", "directory, true", "identity, false", "identity, true", "groups, false"})
-    void itIsReplacedOnceItsFilesAreLost(String what, boolean restarts) throws IOException {
+    void unfinishedJoinerIsReplacedOnceItsFilesAreLost(String what, boolean restarts) throws IOException {
         MemberId joiner = interruptedJoin();
         lose(what);
         if (restarts) {

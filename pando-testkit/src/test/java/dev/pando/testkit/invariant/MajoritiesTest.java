@@ -13,7 +13,7 @@ final class MajoritiesTest {
     private static final int SERVERS = 4;
 
     @Test
-    void everyStepThatTheRulesTakeOverlapsWithTheOneBefore() {
+    void everyConfigurationStepOverlapsWithThePreviousOne() {
         for (int before = 1; before < 1 << SERVERS; before++) {
             for (int after = 1; after < 1 << SERVERS; after++) {
                 Configuration step = of(before).stepTo(of(after));
@@ -24,7 +24,7 @@ final class MajoritiesTest {
     }
 
     @Test
-    void withoutJointConsensusTwoVotersAtOnceNeedNot() {
+    void majoritiesMayBeDisjointIfTwoVotersChangeWithoutJointConsensus() {
         assertThat(Majorities.overlap(of(0b0011), of(0b1100))).isFalse();
         assertThat(Majorities.overlap(of(0b0111), of(0b0001))).isFalse();
         assertThat(Majorities.overlap(of(0b0111), of(0b1100))).isFalse();

@@ -1,4 +1,4 @@
-/** That invariants can be broken. */
+/** Tests that the invariants detect violations. */
 @NullMarked
 package dev.pando.testkit.invariant;
 

@@ -2,7 +2,7 @@ package dev.pando.testkit.oracle;
 
 import org.jspecify.annotations.Nullable;
 
-/** Takes an odd value only after an even one, and the other way around: a model in which one write depends on another. */
+/** A model in which each write depends on the previous one: odd and even values must alternate. */
 final class Alternating implements Model<Long> {
     @Override
     public Long initial() {

@@ -7,7 +7,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Tries all orders of all calls, of all keys together, by the definition and nothing else. For a handful of calls. */
+/** Checks linearizability by its definition, trying every order of all calls. Only a few calls are feasible. */
 final class BruteForce<S> {
     private final History history;
     private final Model<S> model;
@@ -22,7 +22,7 @@ final class BruteForce<S> {
         return new BruteForce<>(history, model).anyOrderExplains();
     }
 
-    /** Whether the order so far, or one that begins so, explains all. */
+    /** Whether the current order, or an extension of it, explains every result. */
     private boolean anyOrderExplains() {
         if (isComplete() && isExplained()) {
             return true;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Configurations are the same only if all of them is, whatever their hashes say. */
+/** Search configurations are equal only if their sets and states are, even if their hashes collide. */
 final class ConfigurationTest {
     private static final int WINDOWS = 200;
 
-    /** All have the same hash. */
+    /** A state whose hashes always collide. */
     private record State(int value) {
         @Override
         public int hashCode() {
@@ -25,12 +25,12 @@ final class ConfigurationTest {
     }
 
     @Test
-    void theSameSetAndStateAreTheSame() {
+    void configurationsWithTheSameSetAndStateAreEqual() {
         assertThat(with(1, 1, 0, 70)).isEqualTo(with(1, 1, 70, 0)).hasSameHashCodeAs(with(1, 1, 70, 0));
     }
 
     @Test
-    void whatHasBeenTakenBackLeavesNothing() {
+    void removedWindowDoesNotAffectEquality() {
         Placed placed = new Placed(WINDOWS);
         placed.add(0);
         placed.add(190);
@@ -39,12 +39,12 @@ final class ConfigurationTest {
     }
 
     @Test
-    void anotherStateIsAnother() {
+    void differentStatesAreUnequalDespiteEqualHashes() {
         assertThat(with(1, 1, 0)).hasSameHashCodeAs(with(2, 1, 0)).isNotEqualTo(with(2, 1, 0));
     }
 
     @Test
-    void anotherSetIsAnother() {
+    void differentSetsAreUnequalDespiteEqualHashes() {
         assertThat(with(1, 0, 1)).hasSameHashCodeAs(with(1, 0, 33)).isNotEqualTo(with(1, 0, 33));
     }
 }

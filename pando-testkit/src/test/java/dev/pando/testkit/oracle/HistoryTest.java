@@ -45,7 +45,7 @@ final class HistoryTest {
     }
 
     @Test
-    void anAnswerMayComeAfterTheClientHasGivenUp() {
+    void callWithAnUnknownOutcomeMayCompleteLater() {
         long write = history.invoke(3, WRITE, 10);
         history.unknown(write);
         history.completed(write, 20, new Written(1, 1));
@@ -54,7 +54,7 @@ final class HistoryTest {
     }
 
     @Test
-    void anOutcomeIsToldOnce() {
+    void secondOutcomeOfACallIsRejected() {
         long write = history.invoke(3, WRITE, 10);
         history.failed(write);
         assertThatThrownBy(() -> history.completed(write, 20, new Written(1, 1)))
@@ -66,7 +66,7 @@ final class HistoryTest {
     }
 
     @Test
-    void aValueIsWrittenOnceOnWhateverKey() {
+    void duplicateValueIsRejectedEvenOnAnotherKey() {
         history.invoke(3, WRITE, 10);
         assertThatThrownBy(() -> history.invoke(4, new Write("other", 7), 20))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -75,14 +75,14 @@ final class HistoryTest {
     }
 
     @Test
-    void nobodyWritesTheValueThatStandsForNothing() {
+    void writingTheReservedAbsentValueIsRejected() {
         assertThatThrownBy(() -> history.invoke(3, new Write("k", 0), 10))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("The value 0 is reserved for an absent key and cannot be written.");
     }
 
     @Test
-    void theValueOfACompareAndSetIsThatOfNoOtherCall() {
+    void compareAndSetValueMustBeUnique() {
         long set = history.invoke(3, SET, 10);
         assertThat(history.writeOf(8)).isEqualTo(history.call(set));
         assertThat(history.writeOf(7)).isNull();
@@ -98,7 +98,7 @@ final class HistoryTest {
     }
 
     @Test
-    void aCompareAndSetIsDoneOrFindsSomethingElse() {
+    void compareAndSetEitherWritesOrFindsAnUnexpectedValue() {
         long first = history.invoke(3, SET, 10);
         assertThatThrownBy(() -> history.completed(first, 20, new Found(7)))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -124,7 +124,7 @@ final class HistoryTest {
     }
 
     @Test
-    void aReadIsNotAcknowledgedAndAWriteFindsNothing() {
+    void resultOfTheWrongKindIsRejected() {
         long read = history.invoke(3, READ, 10);
         long write = history.invoke(4, WRITE, 10);
         assertThatThrownBy(() -> history.completed(read, 20, new Written(1, 1)))

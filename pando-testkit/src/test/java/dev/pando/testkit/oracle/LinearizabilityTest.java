@@ -17,7 +17,7 @@ final class LinearizabilityTest {
     }
 
     @Test
-    void aHistoryWithoutCallsIsFine() {
+    void emptyHistoryIsLinearizable() {
         assertThat(Linearizability.check(on.history)).isEqualTo(new Verdict(Answer.OK, 0, 0, 0, List.of(), null));
     }
 
@@ -84,7 +84,7 @@ final class LinearizabilityTest {
     }
 
     @Test
-    void aReadOfAValueThatNobodyWroteIsAViolation() {
+    void aReadOfAnUnwrittenValueIsAViolation() {
         on.wrote(0, 7).sees(1, 9);
         assertThat(answer()).isEqualTo(Answer.VIOLATION);
     }
@@ -96,7 +96,7 @@ final class LinearizabilityTest {
     }
 
     @Test
-    void aReadOfAnUnknownWriteThatIsAskedForLaterIsAViolation() {
+    void aReadOfAnUnknownWriteThatIsInvokedLaterIsAViolation() {
         on.sees(1, 7).write(0, 7);
         assertThat(answer()).isEqualTo(Answer.VIOLATION);
     }
@@ -120,7 +120,7 @@ final class LinearizabilityTest {
     }
 
     @Test
-    void aFailedReadSaysNothing() {
+    void aFailedReadIsIgnored() {
         on.wrote(0, 7).failed(on.read(1)).sees(1, 7);
         assertThat(answer()).isEqualTo(Answer.OK);
     }
@@ -157,7 +157,7 @@ final class LinearizabilityTest {
     }
 
     @Test
-    void anUnknownWriteThatNobodySeesExplainsNoForgottenOne() {
+    void anUnobservedUnknownWriteDoesNotExplainALostWrite() {
         on.wrote(0, 7);
         on.write(1, 8);
         on.sees(0, 0);
@@ -165,14 +165,14 @@ final class LinearizabilityTest {
     }
 
     @Test
-    void anUnknownReadSaysNothing() {
+    void anUnknownReadIsIgnored() {
         on.wrote(0, 7).read(1);
         on.sees(2, 7);
         assertThat(answer()).isEqualTo(Answer.OK);
     }
 
     @Test
-    void aCompareAndSetIsDoneWhereTheKeyHoldsWhatItExpects() {
+    void aCompareAndSetSucceedsIfTheKeyHoldsTheExpectedValue() {
         on.set(0, 0, 7)
                 .sees(1, 7)
                 .set(1, 7, 8)
@@ -184,13 +184,13 @@ final class LinearizabilityTest {
     }
 
     @Test
-    void aCompareAndSetThatWasNotDoneFindsWhatTheKeyHolds() {
+    void aRejectedCompareAndSetFindsTheCurrentValue() {
         on.refused(0, 7, 8, 0).wrote(0, 9).refused(1, 7, 10, 9).sees(0, 9);
         assertThat(Linearizability.check(on.history)).isEqualTo(new Verdict(Answer.OK, 1, 4, 1, List.of(), null));
     }
 
     @Test
-    void aStaleCompareAndSetThatWasDoneIsAViolation() {
+    void aStaleCompareAndSetThatSucceedsIsAViolation() {
         on.wrote(0, 7).wrote(0, 8).set(1, 7, 9);
         Counterexample why =
                 Objects.requireNonNull(Linearizability.check(on.history).counterexample());
@@ -217,7 +217,7 @@ final class LinearizabilityTest {
     }
 
     @Test
-    void whatTwoCompareAndSetsExpectedIsReplacedByOne() {
+    void oneWinnerOfTwoConcurrentCompareAndSetsIsLinearizable() {
         on.wrote(0, 7);
         long first = on.compareAndSet(1, 7, 8);
         long second = on.compareAndSet(2, 7, 9);
@@ -226,7 +226,7 @@ final class LinearizabilityTest {
     }
 
     @Test
-    void twoCompareAndSetsThatReplaceTheSameAreAViolation() {
+    void twoCompareAndSetsThatReplaceTheSameValueAreAViolation() {
         on.wrote(0, 7);
         long first = on.compareAndSet(1, 7, 8);
         long second = on.compareAndSet(2, 7, 9);
@@ -255,13 +255,13 @@ final class LinearizabilityTest {
     }
 
     @Test
-    void aCompareAndSetThatWasNotDoneAndIsSeenIsAViolation() {
+    void aRejectedCompareAndSetThatIsSeenIsAViolation() {
         on.wrote(0, 7).refused(1, 9, 8, 7).sees(0, 8);
         assertThat(answer()).isEqualTo(Answer.VIOLATION);
     }
 
     @Test
-    void aViolationNamesACompareAndSetThatWasSeenBeforeItWasAnswered() {
+    void aViolationNamesACompareAndSetThatWasSeenBeforeItsResponse() {
         on.wrote(0, 7);
         long set = on.compareAndSet(1, 7, 8);
         on.sees(0, 8).wrote(0, 9).found(set, 9);
@@ -277,9 +277,9 @@ final class LinearizabilityTest {
                                 + " 0.000008 s) is one of them, so it took effect");
     }
 
-    /** A search that leaves it open would rather have it done. */
+    /** A search that leaves the call open would prefer to treat it as successful. */
     @Test
-    void aViolationDoesNotTakeACompareAndSetForDoneThatNobodySaw() {
+    void aCounterexampleLeavesAnUnobservedCompareAndSetUnplaced() {
         long set = on.compareAndSet(1, 0, 8);
         on.wrote(0, 7).found(set, 9);
         Counterexample why = Objects.requireNonNull(
@@ -296,7 +296,7 @@ final class LinearizabilityTest {
     }
 
     @Test
-    void aFailedCompareAndSetSaysNothingOfWhatTheKeyHeld() {
+    void aFailedCompareAndSetDoesNotConstrainTheValue() {
         on.wrote(0, 7).failed(on.compareAndSet(1, 7, 8)).sees(0, 7);
         assertThat(answer()).isEqualTo(Answer.OK);
     }
@@ -308,13 +308,13 @@ final class LinearizabilityTest {
     }
 
     @Test
-    void aWriteBetweenWhatIsExpectedAndTheCompareAndSetIsAViolation() {
+    void aCompareAndSetThatSucceedsDespiteAnInterveningWriteIsAViolation() {
         on.wrote(0, 7).wrote(0, 8).sees(1, 8).set(1, 7, 9);
         assertThat(answer()).isEqualTo(Answer.VIOLATION);
     }
 
     @Test
-    void aWriteDuringACompareAndSetComesBeforeWhatItExpectsOrAfterIt() {
+    void aConcurrentWriteIsOrderedOutsideACompareAndSetChain() {
         long other = on.write(0, 7);
         on.wrote(1, 8).set(2, 8, 9).sees(3, 7).acknowledged(other).sees(3, 7);
         assertThat(answer()).isEqualTo(Answer.OK);
@@ -322,9 +322,9 @@ final class LinearizabilityTest {
         assertThat(answer()).isEqualTo(Answer.VIOLATION);
     }
 
-    /** Seven can't come first, though the search begins with it, since the last that follows it has to wait for nine. */
+    /** The search tries 7 first, but the last compare-and-set of its chain must follow the write of 9. */
     @Test
-    void aWriteWaitsUntilAllThatFollowsItFits() {
+    void aWriteIsPlacedOnlyWhereItsWholeCompareAndSetChainFits() {
         long seven = on.write(0, 7);
         long eight = on.compareAndSet(1, 7, 8);
         on.wrote(2, 9).acknowledged(seven).set(3, 8, 10).acknowledged(eight).sees(2, 10);
@@ -340,7 +340,7 @@ final class LinearizabilityTest {
     }
 
     @Test
-    void aCompareAndSetThatExpectsWhatItSetsIsNeverDone() {
+    void aCompareAndSetThatExpectsItsOwnValueCannotSucceed() {
         on.compareAndSet(0, 7, 7);
         assertThat(answer()).isEqualTo(Answer.OK);
         on.set(0, 8, 8);
@@ -376,7 +376,7 @@ final class LinearizabilityTest {
     }
 
     @Test
-    void anUnknownCompareAndSetOfWhichAnotherThatWasNotDoneTells() {
+    void aRejectedCompareAndSetShowsThatAnUnknownOneTookEffect() {
         on.wrote(0, 7).compareAndSet(1, 7, 8);
         on.refused(0, 7, 9, 8).wrote(0, 10).sees(0, 10);
         assertThat(answer()).isEqualTo(Answer.OK);
@@ -385,7 +385,7 @@ final class LinearizabilityTest {
     }
 
     @Test
-    void anUnknownWriteOfWhichACompareAndSetThatWasDoneTells() {
+    void aSuccessfulCompareAndSetShowsThatAnUnknownWriteTookEffect() {
         on.wrote(0, 7).write(1, 8);
         on.sees(0, 7).set(0, 8, 9).sees(0, 9);
         assertThat(answer()).isEqualTo(Answer.OK);
@@ -394,7 +394,7 @@ final class LinearizabilityTest {
     }
 
     @Test
-    void unknownCallsOfWhichTheLastThatExpectsTheOtherTells() {
+    void aReadShowsThatAChainOfUnknownCallsTookEffect() {
         on.write(1, 7);
         on.compareAndSet(2, 7, 8);
         on.compareAndSet(3, 8, 9);
@@ -406,14 +406,14 @@ final class LinearizabilityTest {
     }
 
     @Test
-    void anUnknownCompareAndSetExplainsNoOtherThatExpectedTheSame() {
+    void anUnknownCompareAndSetCannotReplaceAnAlreadyReplacedValue() {
         on.wrote(0, 7).compareAndSet(1, 7, 8);
         on.set(0, 7, 9).sees(0, 9).sees(0, 8);
         assertThat(answer()).isEqualTo(Answer.VIOLATION);
     }
 
     @Test
-    void whatIsToldFirstCameFirstWithinOneNanosecond() {
+    void eventsInOneNanosecondKeepTheirRecordedOrder() {
         long write = on.history.invoke(0, new Operation.Write("k", 7), 5);
         on.history.completed(write, 5, new Result.Written(1, 1));
         long read = on.history.invoke(1, new Operation.Read("k"), 5);
@@ -422,7 +422,7 @@ final class LinearizabilityTest {
     }
 
     @Test
-    void keysDoNotConcernOneAnother() {
+    void keysAreCheckedIndependently() {
         on.wrote(0, "a", 7).wrote(0, "b", 8);
         on.found(on.read(1, "a"), 7).found(on.read(1, "b"), 8).found(on.read(1, "c"), 0);
         assertThat(Linearizability.check(on.history)).isEqualTo(new Verdict(Answer.OK, 3, 5, 2, List.of(), null));
@@ -453,7 +453,7 @@ final class LinearizabilityTest {
     }
 
     @Test
-    void aSearchThatIsGivenUpIsUndecidedAndNamesTheKey() {
+    void aSearchThatReachesItsLimitIsUndecidedAndNamesTheKey() {
         on.wrote(0, "a", 7).wrote(0, "b", 8).wrote(0, "b", 9).wrote(0, "c", 10);
         Verdict verdict = Linearizability.check(on.history, new PlainRegister(), 1);
         assertThat(verdict).isEqualTo(new Verdict(Answer.UNDECIDED, 3, 4, 4, List.of("b"), null));

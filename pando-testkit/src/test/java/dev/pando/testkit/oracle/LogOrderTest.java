@@ -20,7 +20,7 @@ final class LogOrderTest {
     }
 
     @Test
-    void whatWasAcknowledgedStandsInPlace() {
+    void acknowledgedWritesAtTheirPositionsPass() {
         on.wrote(0, 7).sees(1, 7).wrote(0, 8);
         assertThat(violation(SEVEN_AT_1, EIGHT_AT_2)).isEqualTo("none");
     }
@@ -50,7 +50,7 @@ final class LogOrderTest {
     }
 
     @Test
-    void aWriteThatStandsTwiceIsAViolation() {
+    void aDuplicateWriteIsAViolation() {
         on.wrote(0, 7);
         assertThat(violation(SEVEN_AT_1, new CommittedWrite(3, 1, 7)))
                 .isEqualTo("exactly once: client 0's write k=7 (acknowledged at index 1 of term 1, 0.000001 s to"
@@ -58,7 +58,7 @@ final class LogOrderTest {
     }
 
     @Test
-    void anUnknownWriteStandsOnceOrNotAtAll() {
+    void anUnknownWriteMayBeInTheLogAtMostOnce() {
         on.write(0, 7);
         assertThat(violation()).isEqualTo("none");
         assertThat(violation(SEVEN_AT_1)).isEqualTo("none");
@@ -68,7 +68,7 @@ final class LogOrderTest {
     }
 
     @Test
-    void aFailedWriteThatStandsInTheLogIsAViolation() {
+    void aFailedWriteInTheLogIsAViolation() {
         on.failed(on.write(0, 7));
         assertThat(violation()).isEqualTo("none");
         assertThat(violation(SEVEN_AT_1))
@@ -77,7 +77,7 @@ final class LogOrderTest {
     }
 
     @Test
-    void aCompareAndSetThatWasDoneStandsWhereItsClientWasTold() {
+    void aSuccessfulCompareAndSetMustBeInTheLog() {
         on.set(0, 0, 7).set(0, 7, 8);
         assertThat(violation(SEVEN_AT_1, EIGHT_AT_2)).isEqualTo("none");
         assertThat(violation(SEVEN_AT_1))
@@ -86,7 +86,7 @@ final class LogOrderTest {
     }
 
     @Test
-    void aCompareAndSetThatWasNotDoneStandsOnceOrNotAtAll() {
+    void anUnsuccessfulCompareAndSetMayBeInTheLogAtMostOnce() {
         on.refused(0, 9, 7, 0).failed(on.compareAndSet(1, 9, 8));
         assertThat(violation()).isEqualTo("none");
         assertThat(violation(SEVEN_AT_1, EIGHT_AT_2)).isEqualTo("none");
@@ -95,7 +95,7 @@ final class LogOrderTest {
     }
 
     @Test
-    void compareAndSetsStandInOrderDoneOrNot() {
+    void realTimeOrderAppliesToARejectedCompareAndSet() {
         on.refused(0, 9, 8, 0).write(1, 7);
         assertThat(violation(SEVEN_AT_1, EIGHT_AT_2))
                 .startsWith("real-time order: client 1's write k=7 (outcome unknown");
@@ -120,7 +120,7 @@ final class LogOrderTest {
     }
 
     @Test
-    void whatOneClientWroteInAnotherOrderIsAViolationEvenIfUnknown() {
+    void reorderedWritesOfOneClientAreAViolationEvenIfUnknown() {
         on.write(0, 8);
         on.write(0, 7);
         assertThat(violation(SEVEN_AT_1, EIGHT_AT_2))
@@ -131,7 +131,7 @@ final class LogOrderTest {
     }
 
     @Test
-    void concurrentWritesOfTwoClientsMayStandInEitherOrder() {
+    void concurrentWritesOfTwoClientsMayCommitInEitherOrder() {
         long eight = on.write(0, 8);
         long seven = on.write(1, 7);
         on.acknowledged(eight, 2, 1).acknowledged(seven, 1, 1);

@@ -8,13 +8,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A register by its definition, which leaves all to the search: what has no answer stays open for ever. It carries
- * operations out, and compares what comes of them with what the client was answered.
+ * A register model that gives the search no shortcuts: a call without a response stays open indefinitely. The model
+ * applies each operation and compares the result with the client's response.
  */
 final class PlainRegister implements Model<Long> {
     private static final Result DONE = new Written(1, 1);
 
-    /** What a key holds after an operation, and what the client is answered. */
+    /** A key's value after an operation, and the operation's result. */
     private record Step(Long state, Result result) {}
 
     @Override
@@ -24,12 +24,12 @@ final class PlainRegister implements Model<Long> {
 
     @Override
     public @Nullable Long step(Long state, Operation operation, @Nullable Result result) {
-        Step step = carryOut(state, operation);
-        Result answer = result instanceof Written ? DONE : result;
-        return answer == null || Objects.equals(answer, step.result) ? step.state : null;
+        Step step = apply(state, operation);
+        Result response = result instanceof Written ? DONE : result;
+        return response == null || Objects.equals(response, step.result) ? step.state : null;
     }
 
-    private static Step carryOut(Long state, Operation operation) {
+    private static Step apply(Long state, Operation operation) {
         if (operation instanceof Write write) {
             return new Step(write.value(), DONE);
         }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The search against simpler judges, on histories that seeds decide. */
+/** Compares the linearizability search with simpler checkers on seeded random histories. */
 @Tag("slow")
 final class RandomHistoriesTest {
     private static final PlainRegister REGISTER = new PlainRegister();
@@ -108,9 +108,9 @@ final class RandomHistoriesTest {
         assertThat(violations).isBetween(seeds / 5, seeds / 2);
     }
 
-    /** Long enough for sets of windows of several words. */
+    /** These histories are long enough that the bit sets of windows span several words. */
     @Test
-    void aSearchOfLongHistoriesAnswersAsTheirZonesDo() {
+    void plainSearchOfLongHistoriesAgreesWithTheirZones() {
         int violations = 0;
         int seeds = 400 / SAMPLE;
         for (int seed = 0; seed < seeds; seed++) {
@@ -123,7 +123,7 @@ final class RandomHistoriesTest {
         assertThat(violations).isBetween(seeds / 5, seeds / 2);
     }
 
-    /** Where compare-and-sets make one call depend on another, what follows from their values is checked by a search. */
+    /** Compare-and-sets make calls depend on each other. A plain search checks the order inferred from their values. */
     @Test
     void longHistoriesWithCompareAndSetsAreJudgedAsByASearch() {
         int violations = 0;
@@ -149,11 +149,11 @@ final class RandomHistoriesTest {
         }
     }
 
-    /** What a counterexample says is so: up to before the stuck call's answer all is well, and with it no more. */
+    /** The history is linearizable up to the stuck call's response, and not linearizable with that response. */
     @Test
     void theStuckCallIsTheFirstThatCannotBeExplained() {
         int violations = 0;
-        int doneAfterAll = 0;
+        int stuckInPrefix = 0;
         for (int seed = 0; seed < 9_000; seed += SAMPLE) {
             History history = (seed < 3_000 ? small(seed, 30) : smallWithSets(seed, 30)).history;
             Counterexample why = Linearizability.check(history).counterexample();
@@ -161,10 +161,10 @@ final class RandomHistoriesTest {
                 List<Call> calls = history.calls().stream()
                         .filter(call -> call.operation().key().equals(why.key()))
                         .toList();
-                assertThat(BruteForce.isLinearizable(cut(calls, stuck.order()), REGISTER))
+                assertThat(BruteForce.isLinearizable(truncate(calls, stuck.order()), REGISTER))
                         .as("before, seed %s", seed)
                         .isTrue();
-                assertThat(BruteForce.isLinearizable(cut(calls, stuck.order() + 1), REGISTER))
+                assertThat(BruteForce.isLinearizable(truncate(calls, stuck.order() + 1), REGISTER))
                         .as("with, seed %s", seed)
                         .isFalse();
                 boolean isInPrefix = why.prefix().contains(why.stuck());
@@ -172,13 +172,13 @@ final class RandomHistoriesTest {
                 assertThat(isInPrefix)
                         .as("seen, seed %s", seed)
                         .isEqualTo(!BruteForce.isLinearizable(without(why.stuck(), stuck.order(), calls), REGISTER));
-                doneAfterAll += isInPrefix ? 1 : 0;
+                stuckInPrefix += isInPrefix ? 1 : 0;
                 assertThat(Collections.disjoint(why.prefix(), why.unplaced())).isTrue();
                 violations++;
             }
         }
         assertThat(violations).isGreaterThan(1_200 / SAMPLE);
-        assertThat(doneAfterAll).isGreaterThanOrEqualTo(11 / SAMPLE);
+        assertThat(stuckInPrefix).isGreaterThanOrEqualTo(11 / SAMPLE);
     }
 
     @Test
@@ -195,7 +195,7 @@ final class RandomHistoriesTest {
         assertThat(violations).isBetween(seeds / 5, seeds * 4 / 5);
     }
 
-    /** Two neighbours have changed places, twice. */
+    /** Returns the log after two swaps of neighbouring values. */
     private static List<CommittedWrite> shuffled(List<CommittedWrite> log, SplittableRandom random) {
         List<CommittedWrite> shuffled = new ArrayList<>(log);
         for (int swap = 0; swap < 2 && log.size() > 1; swap++) {
@@ -246,8 +246,8 @@ final class RandomHistoriesTest {
                 .isEqualTo(expected);
     }
 
-    /** What had been told before {@code order}. */
-    private static History cut(List<Call> calls, int order) {
+    /** Returns the history as recorded before {@code order}. */
+    private static History truncate(List<Call> calls, int order) {
         History history = new History();
         for (int now = 0; now < order; now++) {
             for (Call call : calls) {
@@ -267,10 +267,10 @@ final class RandomHistoriesTest {
         return history;
     }
 
-    /** What had been told before {@code order}, but as if nobody had asked for one call. */
+    /** Returns the history as recorded before {@code order}, without one call. */
     private static History without(Call call, int order, List<Call> calls) {
         List<Call> others = calls.stream().filter(other -> !other.equals(call)).toList();
-        return cut(others, order);
+        return truncate(others, order);
     }
 
     private static void end(List<Call> calls, int now, History history) {

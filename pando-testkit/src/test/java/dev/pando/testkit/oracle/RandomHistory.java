@@ -8,17 +8,17 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * Clients at random on a map that serves one operation at a time: invoked, then carried out, then answered, each at its
- * own time. Some calls fail, some are never answered and carried out later or never. With faults, now and then a read
- * finds something else, a write that is carried out has no effect, a failed one has, and a compare-and-set does not care
- * what the key holds.
+ * A history of random clients on a map that applies one operation at a time. Each call is invoked, applied and
+ * completed at separate times. Some calls fail, and some get no response and are applied later or never. With faults, a
+ * read may return a wrong value, an applied write may be lost, a failed write may take effect, and a compare-and-set
+ * may ignore the current value.
  */
 final class RandomHistory {
     /**
-     * @param clients who have one call open at a time each, apart from those that were given up
-     * @param percentLost of calls that are never answered
-     * @param percentFaulty of calls that go wrong; 0 for a linearizable history
-     * @param percentSets of calls that are compare-and-sets, at most 50; half of all are reads
+     * @param clients the number of clients, each with at most one open call besides its abandoned ones
+     * @param percentLost the share of calls that get no response
+     * @param percentFaulty the share of calls that misbehave; 0 for a linearizable history
+     * @param percentSets the share of calls that are compare-and-sets, at most 50; half of all calls are reads
      */
     record Shape(int calls, int keys, int clients, int percentLost, int percentFaulty, int percentSets) {
         Shape(int calls, int keys, int clients, int percentLost, int percentFaulty) {
@@ -28,7 +28,7 @@ final class RandomHistory {
 
     private enum Phase {
         INVOKED,
-        CARRIED_OUT
+        APPLIED
     }
 
     private static final class Open {
@@ -53,10 +53,10 @@ final class RandomHistory {
     private final Map<String, Long> map = new HashMap<>();
     private final List<Open> open = new ArrayList<>();
 
-    /** Given up by their clients, but on their way. */
+    /** Calls that their clients have abandoned, but that are still in flight. */
     private final List<Open> lost = new ArrayList<>();
 
-    /** Who acts in a slot; another one from then on if a call was given up. */
+    /** The client in each slot. A new client replaces one that abandons a call. */
     private final int[] clients;
 
     private final boolean[] busy;
@@ -83,7 +83,7 @@ final class RandomHistory {
         if (!busy[slot] && history.calls().size() < shape.calls()) {
             invoke(slot);
         } else if (!lost.isEmpty() && random.nextInt(8) == 0) {
-            carryOut(lost.remove(random.nextInt(lost.size())));
+            apply(lost.remove(random.nextInt(lost.size())));
         } else if (!open.isEmpty()) {
             advance(open.get(random.nextInt(open.size())));
         }
@@ -95,7 +95,7 @@ final class RandomHistory {
         open.add(call);
         busy[slot] = true;
         if (operation instanceof CompareAndSet && chance(80)) {
-            carryOut(call); // While the key holds what was expected.
+            apply(call); // while the key still holds the expected value
         }
     }
 
@@ -116,30 +116,30 @@ final class RandomHistory {
 
     private void advance(Open call) {
         if (chance(shape.percentLost() / 2)) {
-            giveUp(call);
-        } else if (call.phase == Phase.CARRIED_OUT) {
-            answer(call);
+            abandon(call);
+        } else if (call.phase == Phase.APPLIED) {
+            respond(call);
             close(call);
         } else if (chance(5)) {
             history.failed(call.id);
             close(call);
             if (isFaulty()) {
-                carryOut(call);
+                apply(call);
             }
         } else {
-            carryOut(call);
+            apply(call);
         }
     }
 
-    private void answer(Open call) {
+    private void respond(Open call) {
         if (call.operation instanceof CompareAndSet && call.result instanceof Result.Found && chance(20)) {
-            history.failed(call.id); // The client has not heard what the key held.
+            history.failed(call.id); // the client does not learn the key's value
         } else {
             history.completed(call.id, nowNanos, call.result);
         }
     }
 
-    private void giveUp(Open call) {
+    private void abandon(Open call) {
         history.unknown(call.id);
         clients[call.slot] = nextClient++;
         close(call);
@@ -153,8 +153,8 @@ final class RandomHistory {
         busy[call.slot] = false;
     }
 
-    private void carryOut(Open call) {
-        call.phase = Phase.CARRIED_OUT;
+    private void apply(Open call) {
+        call.phase = Phase.APPLIED;
         String key = call.operation.key();
         if (call.operation instanceof Operation.Write write) {
             CommittedWrite entry = new CommittedWrite(2 * log.size() + 1, 1, write.value());
@@ -164,15 +164,15 @@ final class RandomHistory {
                 map.put(key, write.value());
             }
         } else if (call.operation instanceof CompareAndSet set) {
-            carryOut(call, set);
+            apply(call, set);
         } else {
             long value = isFaulty() ? random.nextLong(nextValue + 1) : held(key);
             call.result = new Result.Found(value);
         }
     }
 
-    /** It stands in the log, done or not. */
-    private void carryOut(Open call, CompareAndSet set) {
+    /** A compare-and-set enters the log whether or not it succeeds. */
+    private void apply(Open call, CompareAndSet set) {
         CommittedWrite entry = new CommittedWrite(2 * log.size() + 1, 1, set.value());
         log.add(entry);
         if ((held(set.key()) == set.expected()) != isFaulty()) {

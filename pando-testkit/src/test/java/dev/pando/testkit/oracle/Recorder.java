@@ -1,6 +1,6 @@
 package dev.pando.testkit.oracle;
 
-/** Tells a history what a test says, a microsecond from one thing to the next. All on key {@code k}, unless told otherwise. */
+/** Builds a history with one microsecond between events. The default key is {@code k}. */
 final class Recorder {
     private static final long STEP_NANOS = 1_000;
 
@@ -8,7 +8,7 @@ final class Recorder {
     private long nowNanos;
     private long lastIndex;
 
-    /** A write begins. */
+    /** Invokes a write. */
     long write(int client, long value) {
         return write(client, "k", value);
     }
@@ -17,7 +17,7 @@ final class Recorder {
         return history.invoke(client, new Operation.Write(key, value), tick());
     }
 
-    /** A read begins. */
+    /** Invokes a read. */
     long read(int client) {
         return read(client, "k");
     }
@@ -26,12 +26,12 @@ final class Recorder {
         return history.invoke(client, new Operation.Read(key), tick());
     }
 
-    /** A compare-and-set begins. */
+    /** Invokes a compare-and-set. */
     long compareAndSet(int client, long expected, long value) {
         return history.invoke(client, new Operation.CompareAndSet("k", expected, value), tick());
     }
 
-    /** A write is acknowledged, or a compare-and-set done, at the next index. */
+    /** Completes a write or a successful compare-and-set at the next index. */
     Recorder acknowledged(long id) {
         return acknowledged(id, ++lastIndex, 1);
     }
@@ -41,13 +41,13 @@ final class Recorder {
         return this;
     }
 
-    /** A read is answered, or a compare-and-set that was not done. */
+    /** Completes a read or a rejected compare-and-set. */
     Recorder found(long id, long value) {
         history.completed(id, tick(), new Result.Found(value));
         return this;
     }
 
-    /** Nothing else happens meanwhile. */
+    /** Invokes and completes a write. */
     Recorder wrote(int client, long value) {
         return acknowledged(write(client, value));
     }
@@ -56,17 +56,17 @@ final class Recorder {
         return acknowledged(write(client, key, value));
     }
 
-    /** Nothing else happens meanwhile. */
+    /** Invokes and completes a read. */
     Recorder sees(int client, long value) {
         return found(read(client), value);
     }
 
-    /** Nothing else happens meanwhile. */
+    /** Invokes and completes a successful compare-and-set. */
     Recorder set(int client, long expected, long value) {
         return acknowledged(compareAndSet(client, expected, value));
     }
 
-    /** Nothing else happens meanwhile. */
+    /** Invokes and completes a rejected compare-and-set. */
     Recorder refused(int client, long expected, long value, long found) {
         return found(compareAndSet(client, expected, value), found);
     }

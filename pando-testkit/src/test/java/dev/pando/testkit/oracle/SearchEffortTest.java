@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How many configurations a search goes to: counted, not timed. Half of the calls are not reads. */
+/** Bounds the number of configurations that a search visits. Half of the calls are reads. */
 @Tag("slow")
 final class SearchEffortTest {
     private static final Shape ON_EIGHT_KEYS = new Shape(5_000, 8, 10, 2, 0);
@@ -20,12 +20,12 @@ final class SearchEffortTest {
     }
 
     @Test
-    void thirtyClientsOnOneKeyTakeNoMore() {
+    void thirtyClientsOnOneKeyTakeAtMostOneVisitPerWrite() {
         assertOneVisitForEachWrite(new Shape(5_000, 1, 30, 2, 0));
     }
 
     @Test
-    void callsThatAreNeverAnsweredAddNothing() {
+    void callsWithoutAResponseTakeAtMostOneVisitPerWrite() {
         assertOneVisitForEachWrite(new Shape(5_000, 8, 10, 40, 0));
     }
 
@@ -37,13 +37,13 @@ final class SearchEffortTest {
                     .count();
             Verdict verdict = Linearizability.check(history);
             assertThat(verdict.visited()).isBetween(1L, writes);
-            assertThat(verdict).isEqualTo(fine(shape, verdict.visited()));
+            assertThat(verdict).isEqualTo(okVerdict(shape, verdict.visited()));
         }
     }
 
-    /** As many as nine clients have open, with three calls each. */
+    /** The concurrency is that of nine clients with three open calls each. */
     @Test
-    void sixtyThousandCallsWithCompareAndSetsOnOneKeyTakeNoMore() {
+    void sixtyThousandCallsWithCompareAndSetsTakeAtMostOneVisitPerWrite() {
         Shape shape = new Shape(60_000, 1, 27, 2, 0, 15);
         for (int seed = 0; seed < SEEDS; seed++) {
             History history = new RandomHistory(shape, seed).history;
@@ -59,28 +59,28 @@ final class SearchEffortTest {
             assertThat(history.unknownCalls()).isGreaterThan(50);
             Verdict verdict = Linearizability.check(history);
             assertThat(verdict.visited()).isBetween(1L, writes);
-            assertThat(verdict).isEqualTo(fine(shape, verdict.visited()));
+            assertThat(verdict).isEqualTo(okVerdict(shape, verdict.visited()));
         }
     }
 
     @Test
-    void aModelThatSaysNothingOfItsReadersIsSearchedWithLittleMore() {
+    void plainModelTakesFewerVisitsThanCalls() {
         for (int seed = 0; seed < SEEDS; seed++) {
             History history = new RandomHistory(ON_EIGHT_KEYS, seed).history;
             Verdict verdict = Linearizability.check(history, new PlainRegister(), 10_000);
             assertThat(verdict.visited()).isBetween(1L, 4_000L);
-            assertThat(verdict).isEqualTo(fine(ON_EIGHT_KEYS, verdict.visited()));
+            assertThat(verdict).isEqualTo(okVerdict(ON_EIGHT_KEYS, verdict.visited()));
         }
     }
 
     @Test
-    void aSearchThatIsTooMuchIsGivenUpAtItsLimit() {
+    void searchStopsUndecidedAtItsLimit() {
         History history = new RandomHistory(new Shape(5_000, 1, 40, 2, 0), 1).history;
         assertThat(Linearizability.check(history, new PlainRegister(), 10_000))
                 .isEqualTo(new Verdict(Answer.UNDECIDED, 1, 5_000, 10_001, List.of("k0"), null));
     }
 
-    private static Verdict fine(Shape shape, long visited) {
+    private static Verdict okVerdict(Shape shape, long visited) {
         return new Verdict(Answer.OK, shape.keys(), shape.calls(), visited, List.of(), null);
     }
 }

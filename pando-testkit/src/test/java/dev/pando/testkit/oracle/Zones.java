@@ -10,35 +10,35 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides the same by quite another way, for a register with unique values alone, without a search (Gibbons and Korach,
- * "Testing shared memories", 1997). A write and the reads that found it are a cluster; it reaches from the first answer
- * in it to the last invocation. If the answer comes first, it keeps the key to itself in between: forward. No two forward
- * zones may overlap, and no backward zone may lie within a forward one.
+ * Checks the linearizability of a register with unique values without a search (Gibbons and Korach, "Testing shared
+ * memories", 1997). A write and the reads of its value form a cluster, whose zone spans from its first response to its
+ * last invocation. The zone is forward if that response comes first; the key must then hold the value throughout the
+ * zone. No two forward zones may overlap, and no backward zone may lie within a forward one.
  */
 final class Zones {
     /** A write and its reads. */
     private static final class Cluster {
-        /** When the write was invoked; {@code Integer.MAX_VALUE} if nobody asked for it. */
+        /** When the write was invoked; {@code Integer.MAX_VALUE} if it never was. */
         int writeInvoked = Integer.MAX_VALUE;
 
         boolean isNeeded;
-        int firstAnswer = Integer.MAX_VALUE;
+        int firstResponse = Integer.MAX_VALUE;
         int lastInvocation = Integer.MIN_VALUE;
 
-        void add(int invoked, int answered) {
-            firstAnswer = Math.min(firstAnswer, answered);
+        void add(int invoked, int responded) {
+            firstResponse = Math.min(firstResponse, responded);
             lastInvocation = Math.max(lastInvocation, invoked);
         }
 
         boolean isForward() {
-            return firstAnswer < lastInvocation;
+            return firstResponse < lastInvocation;
         }
 
         boolean conflictsWith(Cluster other) {
             if (isForward() && other.isForward()) {
-                return firstAnswer < other.lastInvocation && other.firstAnswer < lastInvocation;
+                return firstResponse < other.lastInvocation && other.firstResponse < lastInvocation;
             }
-            return isForward() && firstAnswer < other.lastInvocation && other.firstAnswer < lastInvocation;
+            return isForward() && firstResponse < other.lastInvocation && other.firstResponse < lastInvocation;
         }
     }
 
@@ -63,28 +63,28 @@ final class Zones {
     }
 
     private static void add(Call call, Map<Long, Cluster> clusters) {
-        boolean isAnswered = call.outcome() instanceof Completed;
+        boolean hasResponse = call.outcome() instanceof Completed;
         if (call.operation() instanceof Write write && !(call.outcome() instanceof Failed)) {
             Cluster cluster = clusters.computeIfAbsent(write.value(), value -> new Cluster());
             cluster.writeInvoked = call.order();
-            cluster.isNeeded |= isAnswered;
-            cluster.add(call.order(), answer(call));
+            cluster.isNeeded |= hasResponse;
+            cluster.add(call.order(), responseOrder(call));
         } else if (call.outcome() instanceof Completed completed && completed.result() instanceof Found found) {
             Cluster cluster = clusters.computeIfAbsent(found.value(), value -> new Cluster());
             cluster.isNeeded = true;
-            cluster.add(call.order(), answer(call));
+            cluster.add(call.order(), responseOrder(call));
         }
     }
 
-    private static int answer(Call call) {
+    private static int responseOrder(Call call) {
         return call.outcome() instanceof Completed completed ? completed.order() : Integer.MAX_VALUE;
     }
 
     private static boolean fit(List<Cluster> clusters) {
         clusters.removeIf(cluster -> !cluster.isNeeded);
         for (Cluster cluster : clusters) {
-            // An answer before the write was asked for; the write's own comes after.
-            boolean isFromTheFuture = cluster.firstAnswer < cluster.writeInvoked;
+            // A response before the write's invocation can only be that of a read.
+            boolean isFromTheFuture = cluster.firstResponse < cluster.writeInvoked;
             if (isFromTheFuture
                     || clusters.stream().anyMatch(other -> other != cluster && cluster.conflictsWith(other))) {
                 return false;

@@ -14,19 +14,19 @@ final class PlanGeneratorTest {
     private static final SimulationOptions DEFAULT = SimulationOptions.DEFAULT;
 
     @Test
-    void kindsThatAreToComeOftenAreMostOfAllFaults() {
+    void frequentKindsMakeUpMostFaults() {
         assertThat(shareOfTheMembership(DEFAULT)).isBetween(0.20, 0.30);
         assertThat(shareOfTheMembership(DEFAULT.often(FaultKind.MEMBERSHIP))).isBetween(0.60, 0.70);
     }
 
     @Test
-    void otherKindsGoOnAsBefore() {
+    void otherKindsStillOccurBesideFrequentOnes() {
         assertThat(EnumSet.copyOf(kinds(DEFAULT.often(FaultKind.MEMBERSHIP))))
                 .isEqualTo(EnumSet.complementOf(EnumSet.range(FaultKind.CRASH_IN_REPLAY, FaultKind.TORN_JOURNAL)));
     }
 
     @Test
-    void whoseTheLogIsIsDrawnOrSaid() {
+    void logUseIsRandomUnlessSpecified() {
         assertThat(seedsWithMachines(DEFAULT)).isBetween(90L, 150L);
         assertThat(seedsWithMachines(DEFAULT.logUse(LogUse.MACHINES))).isEqualTo(300);
         assertThat(seedsWithMachines(DEFAULT.logUse(LogUse.RAW))).isZero();

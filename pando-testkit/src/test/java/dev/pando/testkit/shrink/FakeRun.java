@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * In place of a simulation: fails if all that it takes is there, and remembers what was asked of it. The plan has five
- * members, 40 faults and 1,000 operations, 900 of which end.
+ * A fake simulation that fails if all configured conditions hold, and records the options of each run. Its plan has
+ * five members, 40 faults and 1,000 operations, 900 of which complete.
  */
 final class FakeRun implements Function<SimulationOptions, SimulationResult> {
     static final int PLANNED_FAULTS = 40;
@@ -24,17 +24,17 @@ final class FakeRun implements Function<SimulationOptions, SimulationResult> {
     private static final int OPERATIONS = 1_000;
     private static final long SEED = 42;
 
-    final List<SimulationOptions> asked = new ArrayList<>();
+    final List<SimulationOptions> requested = new ArrayList<>();
     int members = 1;
     int operations;
     long seconds;
     Set<Integer> faults = Set.of();
-    /** With fewer faults than this it fails too, but otherwise. */
+    /** With fewer faults than this, the run fails with a different violation. */
     int failsOtherwiseBelow;
 
     @Override
     public SimulationResult apply(SimulationOptions options) {
-        asked.add(options);
+        requested.add(options);
         PlanLimits plan = options.plan();
         int memberCount = plan.members() == 0 ? MEMBERS : Math.min(plan.members(), MEMBERS);
         int operationCount = Math.min(plan.operations(), OPERATIONS);

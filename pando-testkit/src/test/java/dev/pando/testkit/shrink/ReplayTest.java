@@ -17,13 +17,13 @@ final class ReplayTest {
     private static final SimulationOptions DEFAULT = SimulationOptions.DEFAULT;
 
     @Test
-    void whatIsAsByDefaultIsLeftOut() {
+    void defaultOptionsAreOmitted() {
         assertThat(arguments(DEFAULT)).isEqualTo("--seed 7");
         assertThat(Replay.arguments(DEFAULT, -1)).isEqualTo(List.of("--seed", "-1"));
     }
 
     @Test
-    void whatIsNotIsSaid() {
+    void nonDefaultOptionsBecomeArguments() {
         assertThat(arguments(DEFAULT.members(2, 4))).isEqualTo("--seed 7 --members 2-4");
         assertThat(arguments(DEFAULT.members(3, 3))).isEqualTo("--seed 7 --members 3");
         assertThat(arguments(DEFAULT.faultTime(Duration.ofMillis(2500)))).isEqualTo("--seed 7 --seconds 2.5");
@@ -37,7 +37,7 @@ final class ReplayTest {
     }
 
     @Test
-    void kindsAreNamedThatAreOnOrOffWhicheverAreFewer() {
+    void enabledOrDisabledKindsAreListedWhicheverAreFewer() {
         assertThat(arguments(DEFAULT.faults(Set.of()))).isEqualTo("--seed 7 --faults none");
         assertThat(arguments(DEFAULT.faults(EnumSet.of(FaultKind.WIPE, FaultKind.CRASH_IN_WRITE))))
                 .isEqualTo("--seed 7 --faults crash-in-write,wipe");
@@ -46,7 +46,7 @@ final class ReplayTest {
     }
 
     @Test
-    void kindsThatComeOftenAreNamed() {
+    void frequentKindsAreListed() {
         assertThat(arguments(DEFAULT.often(FaultKind.MEMBERSHIP)))
                 .isEqualTo(
                         "--seed 7 --often" + " join,leave,wipe,transfer,remove,remove-dead,reconfigure,replace,move");

@@ -21,7 +21,7 @@ final class ShrinkerTest {
     private final FakeRun run = new FakeRun();
 
     @Test
-    void findsExactlyWhatItTakes() {
+    void findsTheMinimalFailingPlan() {
         run.members = 3;
         run.operations = 17;
         run.seconds = 6;
@@ -44,11 +44,11 @@ final class ShrinkerTest {
                         "17",
                         "--only-faults",
                         "3,21,22,39"));
-        assertThat(shrunk.runs()).isEqualTo(run.asked.size()).isLessThan(100);
+        assertThat(shrunk.runs()).isEqualTo(run.requested.size()).isLessThan(100);
     }
 
     @Test
-    void whatFailsWithNothingAtAllIsLeftWithNothingAtAll() {
+    void unconditionalFailureShrinksToAnEmptyPlan() {
         Shrunk shrunk = shrink(MANY);
 
         assertThat(shrunk.options()).isEqualTo(smallest(1, 0, 0));
@@ -57,7 +57,7 @@ final class ShrinkerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 19, 20, 38, 39})
-    void findsASingleFaultWhereverItStands(int fault) {
+    void findsASingleFaultAtAnyPosition(int fault) {
         run.faults = Set.of(fault);
 
         Shrunk shrunk = shrink(MANY);
@@ -82,7 +82,7 @@ final class ShrinkerTest {
     }
 
     @Test
-    void anotherFailureIsNotTheSame() {
+    void planWithADifferentViolationIsNotAccepted() {
         run.failsOtherwiseBelow = 10;
 
         Shrunk shrunk = shrink(MANY);
@@ -92,7 +92,7 @@ final class ShrinkerTest {
     }
 
     @Test
-    void goesOnFromWhatIsSmallerAlready() {
+    void shrinksAnAlreadyLimitedPlanFurther() {
         run.members = 2;
         run.faults = Set.of(5);
         SimulationOptions smaller =
@@ -104,45 +104,45 @@ final class ShrinkerTest {
     }
 
     @Test
-    void theSameFailureBecomesTheSameRunByTheSameWay() {
+    void shrinkingIsDeterministic() {
         run.members = 2;
         run.faults = Set.of(7, 30);
         Shrunk first = shrink(MANY);
-        List<SimulationOptions> way = List.copyOf(run.asked);
-        run.asked.clear();
+        List<SimulationOptions> firstRuns = List.copyOf(run.requested);
+        run.requested.clear();
 
         assertThat(shrink(MANY).options()).isEqualTo(first.options());
-        assertThat(run.asked).isEqualTo(way);
+        assertThat(run.requested).isEqualTo(firstRuns);
     }
 
     @Test
-    void nothingIsRunTwice() {
+    void noPlanIsRunTwice() {
         run.members = 4;
         run.operations = 500;
         run.faults = Set.of(1, 2, 38);
 
         shrink(MANY);
 
-        assertThat(run.asked).hasSameSizeAs(new HashSet<>(run.asked));
+        assertThat(run.requested).hasSameSizeAs(new HashSet<>(run.requested));
     }
 
     @Test
-    void triesNoMoreRunsThanItMayAndKeepsWhatItHas() {
+    void stopsAtTheRunLimitWithTheSmallestPlanSoFar() {
         run.faults = Set.of(3, 21, 22, 39);
 
         Shrunk shrunk = shrink(25);
 
-        assertThat(run.asked).hasSize(25);
+        assertThat(run.requested).hasSize(25);
         assertThat(shrunk.runs()).isEqualTo(25);
         assertThat(shrunk.options().plan().faults()).contains(3, 21, 22, 39).hasSizeLessThan(FakeRun.PLANNED_FAULTS);
         assertThat(run.apply(shrunk.options()).violation()).hasMessageStartingWith("log matching");
     }
 
     @Test
-    void stopsWhenTheCallerSaysSo() {
+    void stopsWhenTheCallerCancels() {
         SimulationResult failing = result(SimulationOptions.DEFAULT);
 
-        Shrunk shrunk = new Shrinker(run, MANY, () -> run.asked.size() < 3).shrink(SimulationOptions.DEFAULT, failing);
+        Shrunk shrunk = new Shrinker(run, MANY, () -> run.requested.size() < 3).shrink(SimulationOptions.DEFAULT, failing);
 
         assertThat(shrunk.runs()).isEqualTo(3);
     }
@@ -163,7 +163,7 @@ final class ShrinkerTest {
 
     private SimulationResult result(SimulationOptions options) {
         SimulationResult result = run.apply(options);
-        run.asked.clear();
+        run.requested.clear();
         return result;
     }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 final class SituationTest {
     @Test
-    void aLongRunHasToReachWhatCanComeAboutThere() {
+    void coverageGoalsExcludeSituationsThatTheLogUseCannotReach() {
         assertThat(Simulation.situations(LogUse.ANY)).last().isEqualTo("LEADER_FALSELY_SUSPECTED");
         assertThat(outOfReach(LogUse.ANY)).isEmpty();
         assertThat(outOfReach(LogUse.MACHINES)).isEqualTo(EnumSet.of(Situation.LISTENER_FELL_BEHIND));

@@ -10,8 +10,8 @@ import java.util.SplittableRandom;
 import java.util.function.IntConsumer;
 
 /**
- * Tells a trace a run that looks like one: a leader and its heartbeats, clients, elections, crashes, partitions, and a
- * violation at the end. It obeys no rule of Raft; it is there to be drawn. {@code main} draws it.
+ * Emits a plausible trace for the renderers: heartbeats, clients, elections, crashes, partitions and a final violation.
+ * The run does not follow Raft. {@code main} renders it as HTML.
  */
 final class DemoRun {
     private static final long MILLI = 1_000_000;
@@ -43,7 +43,7 @@ final class DemoRun {
         cutOff = new boolean[machines];
     }
 
-    static void tell(long seed, int machines, long seconds, Trace trace) {
+    static void emit(long seed, int machines, long seconds, Trace trace) {
         new DemoRun(seed, machines, seconds, trace).run();
     }
 
@@ -57,13 +57,13 @@ final class DemoRun {
                         + " \"x=16\" of term 8 there.");
     }
 
-    /** Arguments: the file, and perhaps the seed, the number of machines, and how many seconds. */
+    /** Takes the output file, and optionally the seed, the number of hosts and the duration in seconds. */
     public static void main(String[] arguments) throws IOException {
         long seed = arguments.length > 1 ? Long.parseLong(arguments[1]) : 4711;
         int machines = arguments.length > 2 ? Integer.parseInt(arguments[2]) : 5;
         long seconds = arguments.length > 3 ? Long.parseLong(arguments[3]) : 40;
         TraceRecorder recorder = new TraceRecorder();
-        tell(seed, machines, seconds, recorder);
+        emit(seed, machines, seconds, recorder);
         TraceHtml.write(header(seed), recorder.recording(), Path.of(arguments[0]));
     }
 
@@ -161,11 +161,11 @@ final class DemoRun {
             int to = m;
             String text = "AppendRequest term " + term + ", after " + previous + "/" + term + ", " + entries
                     + (entries == 1 ? " entry" : " entries") + ", commit " + (previous - 1);
-            send(from, to, text, () -> answer(from, to, previous + entries, entries));
+            send(from, to, text, () -> respond(from, to, previous + entries, entries));
         }
     }
 
-    private void answer(int from, int to, long index, int entries) {
+    private void respond(int from, int to, long index, int entries) {
         if (entries == 0) {
             send(to, from, "AppendResponse term " + term + ", agrees up to " + index, () -> {});
             return;
@@ -182,20 +182,20 @@ final class DemoRun {
             return;
         }
         trace.role(now, candidate, "pre-candidate", term);
-        everybodyBut(
+        forEachExcept(
                 candidate,
                 m -> send(
                         candidate,
                         m,
                         "PreVoteRequest term " + (term + 1) + ", log " + lastIndex + "/" + term,
                         () -> send(m, candidate, "PreVoteResponse term " + (term + 1) + ", granted", () -> {})));
-        after(4, () -> askForVotes(candidate));
+        after(4, () -> requestVotes(candidate));
     }
 
-    private void askForVotes(int candidate) {
+    private void requestVotes(int candidate) {
         term++;
         trace.role(now, candidate, "candidate", term);
-        everybodyBut(
+        forEachExcept(
                 candidate,
                 m -> send(candidate, m, "VoteRequest term " + term + ", log " + lastIndex + "/" + (term - 1), () -> {
                     trace.role(now, m, "follower", term);
@@ -208,7 +208,7 @@ final class DemoRun {
         });
     }
 
-    private void everybodyBut(int one, IntConsumer work) {
+    private void forEachExcept(int one, IntConsumer work) {
         for (int m = 0; m < machines; m++) {
             if (m != one) {
                 work.accept(m);
@@ -257,7 +257,7 @@ final class DemoRun {
 
     private void electAnother() {
         List<Integer> up = new ArrayList<>();
-        everybodyBut(leader, m -> {
+        forEachExcept(leader, m -> {
             if (!down[m]) {
                 up.add(m);
             }

@@ -1,10 +1,10 @@
 package dev.pando.testkit.trace;
 
-/** One of each kind of event: a message that comes twice, one that never comes, and a span that ends. */
+/** A trace with every kind of event, including a duplicated message, a lost message and a completed span. */
 final class ShortRun {
     private ShortRun() {}
 
-    static void tell(Trace trace) {
+    static void emit(Trace trace) {
         trace.machine(0, 0, "m1");
         trace.machine(0, 1, "m2");
         trace.role(0, 0, "leader", 3);
@@ -25,7 +25,7 @@ final class ShortRun {
 
     static Recording recording(int limit) {
         TraceRecorder recorder = new TraceRecorder(limit);
-        tell(recorder);
+        emit(recorder);
         return recorder.recording();
     }
 }

@@ -23,7 +23,7 @@ final class TraceHtmlTest {
     Path directory;
 
     @Test
-    void theDataAreColumnsInWhichEachTextStandsOnce() throws IOException {
+    void dataIsColumnarAndStoresEachTextOnce() throws IOException {
         assertThat(dataOf(page(HEADER, ShortRun.recording()))).isEqualTo("""
                 {"endNanos":3000001,
                 "leftOut":{"events":0,"beforeNanos":0},
@@ -52,7 +52,7 @@ final class TraceHtmlTest {
     }
 
     @Test
-    void anArrivalWhoseStartWasLeftOutIsNotDrawn() throws IOException {
+    void arrivalOfAnOmittedSendIsNotDrawn() throws IOException {
         assertThat(dataOf(page(HEADER, ShortRun.recording(4))))
                 .contains("\"leftOut\":{\"events\":3,\"beforeNanos\":1900000}")
                 .contains("\"messages\":{\"sent\":[2000000],\"from\":[1],\"to\":[0],\"text\":[3],\"delay\":[-1],"
@@ -60,7 +60,7 @@ final class TraceHtmlTest {
     }
 
     @Test
-    void theHeaderSaysWhichRunItIsAndHowToSeeItAgain() throws IOException {
+    void headerIdentifiesTheRunAndItsReplayCommand() throws IOException {
         assertThat(page(HEADER, ShortRun.recording()))
                 .contains("<title>A run</title>")
                 .contains("<h1>A run</h1>")
@@ -78,21 +78,21 @@ final class TraceHtmlTest {
     }
 
     @Test
-    void aViolationIsSaidInABanner() throws IOException {
+    void violationIsShownInABanner() throws IOException {
         TraceHeader header = new TraceHeader("A run", 42, "", "", "m1 & m2 differ.");
         assertThat(page(header, ShortRun.recording()))
                 .contains("<strong>Violation</strong> <span>m1 &amp; m2 differ.</span>");
     }
 
     @Test
-    void whatIsLeftOutIsSaidInABanner() throws IOException {
+    void omittedEventsAreReportedInABanner() throws IOException {
         assertThat(page(HEADER, ShortRun.recording(4)))
                 .contains("<strong>Omitted</strong> <span>3 message events and marks before 1.900000 ms are"
                         + " omitted; roles, partitions and other spans are complete.</span>");
     }
 
     @Test
-    void noTextOfARunOrAHeaderCanChangeThePage() throws IOException {
+    void markupInEventsAndHeadersIsEscaped() throws IOException {
         TraceRecorder recorder = new TraceRecorder();
         recorder.machine(0, 0, HOSTILE);
         recorder.mark(0, 0, Trace.Mark.CLIENT, HOSTILE);
@@ -114,7 +114,7 @@ final class TraceHtmlTest {
     }
 
     @Test
-    void thePageNeedsNothingElse() throws IOException {
+    void pageLoadsNoExternalResources() throws IOException {
         assertThat(page(HEADER, ShortRun.recording()))
                 .contains("default-src 'none'")
                 .doesNotContain("src=", "url(", "@import", "import ", "fetch(", "<!--{")
@@ -122,7 +122,7 @@ final class TraceHtmlTest {
     }
 
     @Test
-    void allThatStandsBesideThePageIsInIt() throws IOException, URISyntaxException {
+    void everyScriptAndStylesheetIsInlined() throws IOException, URISyntaxException {
         URL template = Objects.requireNonNull(TraceHtml.class.getResource("page.html"));
         String page = page(HEADER, ShortRun.recording());
         try (Stream<Path> files =
@@ -150,7 +150,7 @@ final class TraceHtmlTest {
 
     private static Recording demo() {
         TraceRecorder recorder = new TraceRecorder();
-        DemoRun.tell(3, 5, 2, recorder);
+        DemoRun.emit(3, 5, 2, recorder);
         return recorder.recording();
     }
 

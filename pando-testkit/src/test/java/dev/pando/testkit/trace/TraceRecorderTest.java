@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Test;
 
 final class TraceRecorderTest {
     @Test
-    void keepsAllThatItIsToldInOrder() {
+    void recordsAllEventsInOrder() {
         TraceRecorder recorder = new TraceRecorder();
-        ShortRun.tell(recorder);
+        ShortRun.emit(recorder);
 
         assertThat(recorder.recording().events())
                 .containsExactly(
@@ -30,9 +30,9 @@ final class TraceRecorderTest {
     }
 
     @Test
-    void aReplayTellsTheSameAgain() {
+    void replayReproducesTheRecording() {
         TraceRecorder first = new TraceRecorder();
-        DemoRun.tell(5, 5, 3, first);
+        DemoRun.emit(5, 5, 3, first);
         TraceRecorder second = new TraceRecorder();
         first.recording().replay(second);
 
@@ -40,9 +40,9 @@ final class TraceRecorderTest {
     }
 
     @Test
-    void beyondItsBoundTheOldestMessagesAndMarksGoAndWhatLastsStays() {
+    void onlyTheOldestMessagesAndMarksAreEvictedAtTheLimit() {
         TraceRecorder recorder = new TraceRecorder(4);
-        ShortRun.tell(recorder);
+        ShortRun.emit(recorder);
 
         assertThat(recorder.recording())
                 .isEqualTo(new Recording(
@@ -61,14 +61,14 @@ final class TraceRecorderTest {
     }
 
     @Test
-    void aLongRunNeedsNoMoreRoomThanItsBoundAndWhatLasts() {
+    void longRunKeepsNoMoreMessagesAndMarksThanTheLimit() {
         TraceRecorder recorder = new TraceRecorder(1_000);
-        DemoRun.tell(5, 5, 20, recorder);
+        DemoRun.emit(5, 5, 20, recorder);
         Recording recording = recorder.recording();
 
-        long fleeting =
+        long evictable =
                 recording.events().stream().filter(event -> !event.lasts()).count();
-        assertThat(fleeting).isLessThanOrEqualTo(1_000);
+        assertThat(evictable).isLessThanOrEqualTo(1_000);
         assertThat(recording.events().stream()
                         .filter(event -> !event.lasts())
                         .allMatch(event -> event.atNanos() >= recording.leftOutBeforeNanos()))
@@ -76,7 +76,7 @@ final class TraceRecorderTest {
     }
 
     @Test
-    void refusesWhatComesBeforeWhatItWasToldLast() {
+    void eventWithAnEarlierTimeIsRejected() {
         TraceRecorder recorder = new TraceRecorder();
         recorder.arrived(10, 1);
 
@@ -86,7 +86,7 @@ final class TraceRecorderTest {
     }
 
     @Test
-    void refusesToKeepNothing() {
+    void limitOfZeroIsRejected() {
         assertThatIllegalArgumentException().isThrownBy(() -> new TraceRecorder(0));
     }
 }

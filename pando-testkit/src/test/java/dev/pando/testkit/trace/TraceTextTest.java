@@ -33,20 +33,20 @@ final class TraceTextTest {
     }
 
     @Test
-    void whatIsLeftOutIsSaidFirst() throws IOException {
+    void omittedEventsAreReportedOnTheFirstLine() throws IOException {
         assertThat(textOf(ShortRun.recording(4)).lines().findFirst())
                 .hasValue("# 3 message events and marks before 1.900000 ms are omitted;"
                         + " roles, partitions and other spans are complete.");
     }
 
     @Test
-    void aMessageWhoseStartWasLeftOutArrivesAllTheSame() throws IOException {
+    void arrivalOfAnOmittedSendIsStillPrinted() throws IOException {
         assertThat(textOf(ShortRun.recording(4)))
                 .contains("     1.900000 cluster  #7 arrives (sent before the start of this trace)\n");
     }
 
     @Test
-    void aTextStaysOnItsLineWhateverIsInIt() {
+    void controlCharactersAndUnpairedSurrogatesAreEscaped() {
         StringBuilder out = new StringBuilder();
         new TraceText(out).mark(0, 4, Trace.Mark.CLIENT, "a\nb\u001b[2J\u2028 \ud83d\ude00 half \ud83d");
 
@@ -71,21 +71,21 @@ final class TraceTextTest {
     }
 
     @Test
-    void whatARunTellsAtOnceIsWhatItsRecordingTells() throws IOException {
-        StringBuilder told = new StringBuilder();
-        DemoRun.tell(3, 5, 2, new TraceText(told));
+    void streamedTextEqualsTheTextOfTheRecording() throws IOException {
+        StringBuilder streamed = new StringBuilder();
+        DemoRun.emit(3, 5, 2, new TraceText(streamed));
 
-        assertThat(told).hasToString(textOf(demo(3)));
+        assertThat(streamed).hasToString(textOf(demo(3)));
     }
 
     @Test
-    void aFailureToWriteIsTold() {
+    void writeFailureIsPropagated() {
         assertThatExceptionOfType(IOException.class)
-                .isThrownBy(() -> TraceText.write(ShortRun.recording(), new Full()))
+                .isThrownBy(() -> TraceText.write(ShortRun.recording(), new FailingWriter()))
                 .withMessage("no room");
     }
 
-    private static final class Full extends Writer {
+    private static final class FailingWriter extends Writer {
         @Override
         public void write(char[] text, int from, int length) throws IOException {
             throw new IOException("no room");
@@ -100,7 +100,7 @@ final class TraceTextTest {
 
     private static Recording demo(long seed) {
         TraceRecorder recorder = new TraceRecorder();
-        DemoRun.tell(seed, 5, 2, recorder);
+        DemoRun.emit(seed, 5, 2, recorder);
         return recorder.recording();
     }
 

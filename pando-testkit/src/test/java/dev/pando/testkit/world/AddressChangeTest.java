@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members that come back at other addresses, one, most, or all at once, and at addresses where they are not. */
+/** One, most or all members restart at new addresses, or advertise addresses at which they are unreachable. */
 final class AddressChangeTest {
     private static final int MEMBERS = 5;
 
@@ -32,13 +32,13 @@ final class AddressChangeTest {
                 .isNull();
     }
 
-    /** Everybody has everybody else where it is. */
+    /** Asserts that every roster has every member's current address, and that every member can append. */
     private void assertAllAreKnown() {
         List<String> addresses = machines.stream().map(Machine::address).toList();
         cluster.runUntil(
                 () -> machines.stream().allMatch(machine -> known(machine).containsAll(addresses)),
                 30_000,
-                "all are known where they are");
+                "every roster has the current addresses");
         for (Machine machine : machines) {
             cluster.await(SimulatedCluster.append(machine, "from everybody"));
         }
@@ -51,7 +51,7 @@ final class AddressChangeTest {
     }
 
     @Test
-    void theLeaderMoves() {
+    void rostersFollowALeaderThatMoves() {
         Machine leader = cluster.leader();
         move(List.of(leader));
         start(leader, List.of());
@@ -59,7 +59,7 @@ final class AddressChangeTest {
     }
 
     @Test
-    void allButOneMoveAtOnceAndAreToldOfNobody() {
+    void clusterRecoversWithoutHintsWhenAllButOneMemberMove() {
         List<Machine> movers = machines.subList(0, MEMBERS - 1);
         move(movers);
         movers.forEach(machine -> start(machine, List.of()));
@@ -67,7 +67,7 @@ final class AddressChangeTest {
     }
 
     @Test
-    void allMoveAtOnceAndAreToldOfThoseThatCameBefore() {
+    void clusterRecoversWhenAllMoveWithHintsToEarlierStarters() {
         move(machines);
         List<Machine> there = new ArrayList<>();
         for (Machine machine : machines) {
@@ -77,9 +77,11 @@ final class AddressChangeTest {
         assertAllAreKnown();
     }
 
-    /** It has never heard of the only one that can lead, which looks for it where it was. A third one knows both. */
+    /**
+     * The moved member does not know the only electable member, which dials the old address. A third member knows both.
+     */
     @Test
-    void whoHasMovedIsFoundByAMemberThatCameWhileItWasAway() {
+    void movedMemberIsFoundByAMemberThatJoinedWhileItWasDown() {
         SimulatedCluster some = SimulatedCluster.of(3, 1);
         Machine leader = some.leader();
         Machine mover = some.othersThan(leader).get(0);
@@ -96,14 +98,14 @@ final class AddressChangeTest {
 
         move(List.of(mover));
         start(mover, List.of());
-        some.runUntil(() -> SimulatedCluster.leads(late), 30_000, "the one that has all leads");
+        some.runUntil(() -> SimulatedCluster.leads(late), 30_000, "the member with the longest log leads");
         some.await(SimulatedCluster.append(mover, "from who has moved"));
     }
 
-    /** Whoever of them leads may be unknown to all but one of the others, and they to it. */
+    /** The leader and a follower may at first know each other's new address only through the third member. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
-    void allMoveAtOnceAndAreToldOfOne(int seed) {
+    void clusterRecoversWhenAllMoveWithAHintToOneMember(int seed) {
         SimulatedCluster three = SimulatedCluster.of(3, seed);
         List<Machine> all = List.copyOf(three.machines());
         move(all);
@@ -114,23 +116,23 @@ final class AddressChangeTest {
         three.runUntil(
                 () -> all.stream().allMatch(machine -> known(machine).containsAll(addresses)),
                 30_000,
-                "all are known where they are");
+                "every roster has the current addresses");
     }
 
-    /** The removal is in nobody else's log, so that it may be undone, and whoever was to be removed may be needed for that. */
+    /** Only the moved member's log has the removal. Truncating that entry may need the member that it removes. */
     @Test
-    void whoHasMovedFindsAlsoThoseWhoseRemovalIsNotCommitted() {
+    void movedMemberFindsAMemberWhoseRemovalIsUncommitted() {
         SimulatedCluster three = SimulatedCluster.of(3, 1);
         Machine mover = three.leader();
         List<Machine> others = new ArrayList<>(three.machines());
         others.remove(mover);
         Machine lost = others.get(0);
         Machine left = others.get(1);
-        LocalMember asked = SimulatedCluster.member(mover);
-        long last = asked.status().lastIndex();
+        LocalMember oldLeader = SimulatedCluster.member(mover);
+        long last = oldLeader.status().lastIndex();
         three.cutOff(mover, others);
-        asked.removeAsync(SimulatedCluster.member(left).self().id());
-        three.runUntil(() -> asked.status().lastIndex() > last, 1_000, "the removal is in its log");
+        oldLeader.removeAsync(SimulatedCluster.member(left).self().id());
+        three.runUntil(() -> oldLeader.status().lastIndex() > last, 1_000, "the removal is in the leader's log");
         three.runFor(20);
         move(List.of(mover));
         three.await(SimulatedCluster.append(left, "by the two others"));
@@ -141,7 +143,7 @@ final class AddressChangeTest {
     }
 
     @Test
-    void whoIsInNoClusterYetIsNotTakenForAnotherOne() {
+    void hintToAServerWithoutAClusterIsNotAClusterMismatch() {
         Machine joiner = cluster.machine();
         assertThat(joiner.start(MemberBootstrap.Intent.JOIN, List.of("127.0.0.99:1")))
                 .isNull();
@@ -152,22 +154,22 @@ final class AddressChangeTest {
     }
 
     @Test
-    void hintsWhereNobodyAnswersDelayNobody() {
+    void unreachableHintsDoNotDelayAMovedMember() {
         Machine mover = machines.get(1);
-        List<Machine> silent = new ArrayList<>();
+        List<Machine> unreachable = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             Machine machine = cluster.machine();
             cluster.cutOff(machine, List.of(mover));
-            silent.add(machine);
+            unreachable.add(machine);
         }
         move(List.of(mover));
-        start(mover, silent);
-        cluster.runUntil(mover::isReady, 3_000, "it takes part");
+        start(mover, unreachable);
+        cluster.runUntil(mover::isReady, 3_000, "the moved member is ready");
         assertAllAreKnown();
     }
 
     @Test
-    void noTwoAreKnownAtOneAddress() {
+    void rosterNeverListsTwoMembersAtOneAddress() {
         Machine one = machines.get(1);
         Machine two = machines.get(2);
         move(List.of(one, two));
@@ -188,7 +190,7 @@ final class AddressChangeTest {
     }
 
     @Test
-    void whereAMemberIsNotReachedItIsNotSaidToBe() {
+    void unreachableAdvertisedAddressStaysOutOfTheRoster() {
         Machine wrong = cluster.othersThan(cluster.leader()).get(0);
         wrong.crash();
         wrong.tune(options -> options.advertise("127.0.0.99:1"));
@@ -198,9 +200,9 @@ final class AddressChangeTest {
         cluster.await(SimulatedCluster.append(wrong, "it belongs to the cluster all the same"));
     }
 
-    /** As before, and it is not where it was either: nobody contradicts. */
+    /** The member has also left its old address, so no response from there contradicts the wrong one. */
     @Test
-    void whereAMemberThatHasMovedIsNotReachedItIsNotSaidToBe() {
+    void unreachableAddressOfAMovedMemberStaysOutOfTheRoster() {
         Machine wrong = cluster.othersThan(cluster.leader()).get(0);
         String before = wrong.address();
         move(List.of(wrong));
@@ -212,7 +214,7 @@ final class AddressChangeTest {
     }
 
     @Test
-    void theyMoveAgainAndAgain() {
+    void rostersConvergeAfterRepeatedMoves() {
         for (int round = 0; round < 10; round++) {
             for (Machine machine : machines) {
                 move(List.of(machine));

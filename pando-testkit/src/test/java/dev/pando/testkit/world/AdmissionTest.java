@@ -11,21 +11,21 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Servers are let in who ask for it themselves. */
+/** A server is admitted only at its own request. */
 final class AdmissionTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aClientLetsNobodyIn(boolean asJoiner) {
-        Server nobody = new Server(new MemberId(5, 6), "127.0.0.9:10240");
+    void clientCannotAddAServer(boolean asJoiner) {
+        Server thirdParty = new Server(new MemberId(5, 6), "127.0.0.9:10240");
         Packet request = asJoiner
-                ? new Packet.Join(7, nobody, false, null, 1, false)
-                : new Packet.Reconfigure(7, Reconfiguration.of(new Change.AddLearner(nobody)), false);
+                ? new Packet.Join(7, thirdParty, false, null, 1, false)
+                : new Packet.Reconfigure(7, Reconfiguration.of(new Change.AddLearner(thirdParty)), false);
         for (Machine member : List.copyOf(cluster.machines())) {
-            Asker asker = Asker.asks(cluster.machine(), member, request);
-            cluster.runUntil(asker::isClosed, 10_000, "the connection is closed");
-            assertThat(asker.answers()).isEmpty();
+            Requester requester = Requester.sendFrom(cluster.machine(), member, request);
+            cluster.runUntil(requester::isClosed, 10_000, "the connection is closed");
+            assertThat(requester.responses()).isEmpty();
             assertThat(cluster.configuration(member).servers()).hasSize(2);
         }
     }

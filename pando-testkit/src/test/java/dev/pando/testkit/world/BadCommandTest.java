@@ -111,9 +111,9 @@ final class BadCommandTest {
         List<byte[]> payloads =
                 List.of("1", "bad", "2").stream().map(LOPSIDED::encode).toList();
 
-        List<Packet> answers = ask(leader, new Packet.Append(SESSION, opened, 1, false, TYPE.id(), payloads));
+        List<Packet> responses = ask(leader, new Packet.Append(SESSION, opened, 1, false, TYPE.id(), payloads));
 
-        assertThat(answers).first().isInstanceOfSatisfying(Packet.AppendRefused.class, refused -> {
+        assertThat(responses).first().isInstanceOfSatisfying(Packet.AppendRefused.class, refused -> {
             assertThat(refused.refusal().code()).isEqualTo(Packet.Refusal.Code.INVALID);
             assertThat(refused.expected()).isEqualTo(2);
         });
@@ -138,14 +138,14 @@ final class BadCommandTest {
     }
 
     private List<Packet> ask(Machine member, Packet... requests) {
-        Asker asker = Asker.asks(cluster.machine(), member, requests);
+        Requester requester = Requester.sendFrom(cluster.machine(), member, requests);
         cluster.runFor(1_000);
-        return asker.answers();
+        return requester.responses();
     }
 
     /** Returns each result, or the reason why the command was not done. */
-    private static List<String> outcomes(List<Packet> answers) {
-        return answers.stream()
+    private static List<String> outcomes(List<Packet> responses) {
+        return responses.stream()
                 .flatMap(answer -> ((Packet.CommandResults) answer).outcomes().stream())
                 .map(encoded -> CommandOutcome.decode(encoded, Codec.strings()))
                 .map(outcome -> outcome.isNotDone() ? outcome.rejection() : outcome.get())

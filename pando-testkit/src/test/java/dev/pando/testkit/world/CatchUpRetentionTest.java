@@ -92,7 +92,7 @@ final class CatchUpRetentionTest {
     @Test
     void theLogStaysWithinTheLimitAndTheLeaderWarns() throws Exception {
         int limit = 300_000;
-        try (MemberLines lines = new MemberLines()) {
+        try (MemberLogCapture lines = new MemberLogCapture()) {
             startTransfer(OPTIONS.catchUpLogBytes(limit));
 
             write(12);

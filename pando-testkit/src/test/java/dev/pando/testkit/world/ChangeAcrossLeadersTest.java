@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A leader dies in the middle of a change of the membership, and the next one goes on with it. */
+/** A leader crashes during a membership change, and the next leader completes the change. */
 final class ChangeAcrossLeadersTest {
     @Test
-    void s6_aNewLeaderSendsItsLogToWhoIsOnlyInAnUncommittedConfiguration() {
+    void s6_newLeaderReplicatesToALearnerOfAnUncommittedConfiguration() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
         Machine oldLeader = cluster.leader();
         List<Machine> others = cluster.othersThan(oldLeader);
@@ -30,7 +30,7 @@ final class ChangeAcrossLeadersTest {
     }
 
     @Test
-    void s8_whoDoesNotKnowYetThatItIsAVoterVotes() {
+    void s8_learnerVotesBeforeItLearnsOfItsPromotion() {
         SimulatedCluster cluster = SimulatedCluster.of(2, 1);
         Machine oldLeader = cluster.leader();
         Machine follower = cluster.othersThan(oldLeader).get(0);
@@ -54,9 +54,11 @@ final class ChangeAcrossLeadersTest {
         assertThat(append).isCompleted();
     }
 
-    /** Who is replaced is in the next leader's configuration no more, nor is it known to be gone, as long as that is not committed. */
+    /**
+     * Until the change commits, the replaced member is neither in the next leader's configuration nor known as removed.
+     */
     @Test
-    void whoReplacesAnotherOneAsksOnWhileThatIsUnderWay() {
+    void replacementKeepsRetryingWhileItsChangeIsUncommitted() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
         Machine oldLeader = cluster.leader();
         Machine lost = cluster.othersThan(oldLeader).get(0);
@@ -74,7 +76,7 @@ final class ChangeAcrossLeadersTest {
         oldLeader.crash();
         oldLeader.start(MemberBootstrap.Intent.RESUME, List.of());
         List<Machine> voters = List.of(oldLeader, other);
-        cluster.runUntil(() -> voters.stream().anyMatch(SimulatedCluster::leads), 20_000, "one of them leads");
+        cluster.runUntil(() -> voters.stream().anyMatch(SimulatedCluster::leads), 20_000, "a remaining voter leads");
         voters.forEach(machine -> machine.stallDiskFor(3_000_000_000L));
         cluster.runUntil(joiner::isReady, 60_000, "the joiner is a voter");
         assertThat(SimulatedCluster.member(joiner).roster().voters()).hasSize(3);

@@ -40,12 +40,12 @@ final class ClientFailoverTest {
         cluster.cutOff(follower, cluster.othersThan(follower));
         cluster.runFor(3 * ELECTION_TIMEOUT_MS);
 
-        Asker tail = Asker.asks(cluster.machine(), follower, new Packet.Tail(1, 1, false, 1 << 20));
+        Requester tail = Requester.sendFrom(cluster.machine(), follower, new Packet.Tail(1, 1, false, 1 << 20));
         cluster.runFor(2 * ELECTION_TIMEOUT_MS - 1);
-        assertThat(tail.answers()).isEmpty();
+        assertThat(tail.responses()).isEmpty();
 
         cluster.runFor(ELECTION_TIMEOUT_MS);
         long committed = SimulatedCluster.member(follower).log().committed();
-        assertThat(tail.answers()).endsWith(new Packet.TailEnd(1, committed));
+        assertThat(tail.responses()).endsWith(new Packet.TailEnd(1, committed));
     }
 }

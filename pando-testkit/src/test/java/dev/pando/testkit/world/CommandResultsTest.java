@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What members say to clients of their commands. */
+/** Tests the responses that members send for clients' commands and queries. */
 final class CommandResultsTest {
     private static final long SESSION = 77;
     private static final long FAILS = -1;
@@ -31,7 +31,7 @@ final class CommandResultsTest {
     private final SimulatedCluster cluster =
             SimulatedCluster.of(3, 1, Raft.options().segmentBytes(256 << 10).machine(TYPE, Filler::new));
 
-    /** A result is as many bytes as its command says, each the number of commands so far. */
+    /** A command gives the length of its result. Each byte of the result is the number of commands so far. */
     private static final class Filler implements StateMachine<Long, byte[]> {
         private byte commands;
 
@@ -66,16 +66,16 @@ final class CommandResultsTest {
         }
     }
 
-    /** All that is answered within a second. */
-    private List<Packet> ask(Machine member, Packet request) {
-        Asker asker = Asker.asks(cluster.machine(), member, request);
+    /** Sends a request, and returns the responses that arrive within a second. */
+    private List<Packet> exchange(Machine member, Packet request) {
+        Requester requester = Requester.sendFrom(cluster.machine(), member, request);
         cluster.runFor(1_000);
-        return asker.answers();
+        return requester.responses();
     }
 
     private long open() {
-        List<Packet> answers = ask(follower(), new Packet.OpenSession(1, SESSION, null, 60_000, false));
-        return ((Packet.SessionOpened) answers.get(0)).index();
+        List<Packet> responses = exchange(follower(), new Packet.OpenSession(1, SESSION, null, 60_000, false));
+        return ((Packet.SessionOpened) responses.get(0)).index();
     }
 
     private Machine follower() {
@@ -93,11 +93,11 @@ final class CommandResultsTest {
         return new Packet.Append(SESSION, opened, first, false, TYPE.id(), encoded);
     }
 
-    /** In order, from the first on; fails if anything else was said. */
-    private static List<byte[]> outcomes(List<Packet> answers) {
+    /** Returns the outcomes in sequence order. Fails on any other response. */
+    private static List<byte[]> outcomes(List<Packet> responses) {
         List<byte[]> outcomes = new ArrayList<>();
-        for (Packet answer : answers) {
-            Packet.CommandResults results = (Packet.CommandResults) answer;
+        for (Packet response : responses) {
+            Packet.CommandResults results = (Packet.CommandResults) response;
             assertThat(results.session()).isEqualTo(SESSION);
             assertThat(results.firstSequence()).isEqualTo(outcomes.size() + 1);
             outcomes.addAll(results.outcomes());
@@ -106,21 +106,21 @@ final class CommandResultsTest {
     }
 
     @Test
-    void whoeverAsksAgainGetsTheSameResultsFromAnyMember() {
+    void retryGetsTheSameResultsFromAnyMember() {
         Packet.Append append = commands(open(), 1, 2L, 0L, 1L);
         byte[][] expected = {{0, 1, 1}, {0}, {0, 3}};
-        assertThat(outcomes(ask(follower(), append))).containsExactly(expected);
-        assertThat(outcomes(ask(follower(), append))).containsExactly(expected);
-        assertThat(outcomes(ask(cluster.leader(), append))).containsExactly(expected);
+        assertThat(outcomes(exchange(follower(), append))).containsExactly(expected);
+        assertThat(outcomes(exchange(follower(), append))).containsExactly(expected);
+        assertThat(outcomes(exchange(cluster.leader(), append))).containsExactly(expected);
     }
 
     @Test
-    void largeResultsComeOneByOneAndTheOldestAreNotKept() {
+    void largeResultsAreSentSeparatelyAndTheOldestIsEvicted() {
         Packet.Append append = commands(open(), 1, 400_000L, 400_000L, 400_000L);
-        List<Packet> answers = ask(follower(), append);
-        assertThat(answers).hasSize(3);
-        assertThat(outcomes(answers)).allSatisfy(outcome -> assertThat(outcome).hasSize(400_001));
-        List<byte[]> again = outcomes(ask(follower(), append));
+        List<Packet> responses = exchange(follower(), append);
+        assertThat(responses).hasSize(3);
+        assertThat(outcomes(responses)).allSatisfy(outcome -> assertThat(outcome).hasSize(400_001));
+        List<byte[]> again = outcomes(exchange(follower(), append));
         assertThat(again.stream().map(outcome -> outcome.length)).containsExactly(0, 400_001, 400_001);
     }
 
@@ -153,23 +153,23 @@ final class CommandResultsTest {
         Machine own = cluster.machine();
         Machine member = cluster.leader();
         cluster.network().delays(member.host(), own.host(), 200_000_000, 200_000_000);
-        Asker asker = Asker.asks(own, member, large);
+        Requester requester = Requester.sendFrom(own, member, large);
         cluster.runFor(300);
 
-        asker.send(commands(large.opened(), 3, 1L));
+        requester.send(commands(large.opened(), 3, 1L));
         cluster.runFor(2_000);
 
-        assertThat(asker.answers())
-                .extracting(answer -> answer instanceof Packet.AppendRefused refused
+        assertThat(requester.responses())
+                .extracting(response -> response instanceof Packet.AppendRefused refused
                         ? refused.refusal().code() + " " + refused.firstSequence()
-                        : "result " + ((Packet.CommandResults) answer).firstSequence())
+                        : "result " + ((Packet.CommandResults) response).firstSequence())
                 .containsExactly("result 1", "BUSY 3", "result 2");
     }
 
     @Test
     void aHaltIsTheOutcomeOfEachCommandFromTheFailedOneOn() {
         long opened = open();
-        List<byte[]> outcomes = outcomes(ask(follower(), commands(opened, 1, 1L, FAILS, 1L)));
+        List<byte[]> outcomes = outcomes(exchange(follower(), commands(opened, 1, 1L, FAILS, 1L)));
         assertThat(outcomes).hasSize(3).first().isEqualTo(new byte[] {0, 1});
         assertThat(outcomes.subList(1, 3)).allSatisfy(outcome -> assertThat(CommandOutcome.haltIn(outcome))
                 .hasMessageContainingAll("machine filler", "It can't."));
@@ -181,27 +181,27 @@ final class CommandResultsTest {
         Packet.Append append = commands(opened, 1, 1L, 1L, FAILS, 1L);
         append.payloads().set(1, new byte[3]);
         Hello old = new Hello(1, 1, SimulatedCluster.member(follower()).status().cluster(), null, null, 0, 0, 0);
-        ask(cluster.leader(), append);
-        Asker asker = Asker.asks(cluster.machine(), old, follower(), append);
+        exchange(cluster.leader(), append);
+        Requester requester = Requester.sendFrom(cluster.machine(), old, follower(), append);
         cluster.runFor(1_000);
 
-        List<Packet> results = asker.answers().stream()
+        List<Packet> results = requester.responses().stream()
                 .filter(Packet.CommandResults.class::isInstance)
                 .toList();
         assertThat(outcomes(results)).extracting(outcome -> outcome[0]).containsExactly((byte) 0, (byte) 1);
-        assertThat(asker.answers()).last().isInstanceOfSatisfying(Packet.AppendRefused.class, refused -> {
+        assertThat(requester.responses()).last().isInstanceOfSatisfying(Packet.AppendRefused.class, refused -> {
             assertThat(refused.refusal().code()).isEqualTo(Packet.Refusal.Code.HALTED);
             assertThat(refused.refusal().detail()).contains("machine filler", "It can't.");
         });
     }
 
     @Test
-    void aQueryIsAnsweredByAFollower() {
-        assertThat(outcomes(ask(follower(), commands(open(), 1, 0L)))).hasSize(1);
+    void followerServesQueriesAtEveryFreshness() {
+        assertThat(outcomes(exchange(follower(), commands(open(), 1, 0L)))).hasSize(1);
         for (Packet.Query.Freshness freshness : Packet.Query.Freshness.values()) {
             Packet.Query query =
                     new Packet.Query(21, TYPE.id(), freshness, Codec.longs().encode(2L));
-            assertThat(ask(follower(), query))
+            assertThat(exchange(follower(), query))
                     .singleElement()
                     .isInstanceOfSatisfying(Packet.QueryReply.class, reply -> {
                         assertThat(reply.requestId()).isEqualTo(21);
@@ -211,14 +211,14 @@ final class CommandResultsTest {
     }
 
     @Test
-    void aQueryThatCannotBeAnsweredIsRefused() {
+    void invalidOrFailingQueryIsRejected() {
         List<Packet.Query> queries = List.of(
                 new Packet.Query(
                         21,
                         TYPE.id() + 1,
                         Packet.Query.Freshness.LOCAL,
                         Codec.longs().encode(2L)),
-                new Packet.Query(21, TYPE.id(), Packet.Query.Freshness.LOCAL, new byte[1]), // no number
+                new Packet.Query(21, TYPE.id(), Packet.Query.Freshness.LOCAL, new byte[1]), // undecodable
                 new Packet.Query(
                         21,
                         TYPE.id(),
@@ -230,7 +230,7 @@ final class CommandResultsTest {
                         Packet.Query.Freshness.LOCAL,
                         Codec.longs().encode(5L << 20))); // too large
         for (Packet.Query query : queries) {
-            assertThat(ask(follower(), query))
+            assertThat(exchange(follower(), query))
                     .singleElement()
                     .isInstanceOfSatisfying(
                             Packet.Refused.class,

@@ -8,7 +8,7 @@ import dev.pando.Snapshot;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A policy that has snapshots taken by their age is asked although nothing more is appended. */
+/** An age-based compaction policy is evaluated even while nothing is appended. */
 final class CompactionByAgeTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(
             3,
@@ -26,7 +26,7 @@ final class CompactionByAgeTest {
     }
 
     @Test
-    void anIdleLogIsCompactedOnceItsEntriesAreThatOld() {
+    void idleLogIsCompactedWhenItsEntriesReachTheAgeLimit() {
         Machine leader = cluster.leader();
         cluster.await(SumMachine.on(leader).submitAsync(1L));
         cluster.runFor(90_000);

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Two processes with one member's data: the one that is where the cluster knows the member goes on, the other one stops. */
+/** Of two processes with one member's data, the one at the registered address continues and the other stops. */
 final class CopiedDirectoryTest implements Machine.Owner {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
     private final Machine leader = cluster.leader();
@@ -20,19 +20,19 @@ final class CopiedDirectoryTest implements Machine.Owner {
     private final Machine third = cluster.othersThan(leader, original).get(0);
     private final MemberId id = SimulatedCluster.member(original).self().id();
 
-    /** Why members have stopped by themselves. */
-    private final Map<Machine, Throwable> ends = new HashMap<>();
+    /** The failures with which members have stopped. */
+    private final Map<Machine, Throwable> failures = new HashMap<>();
 
     private final Machine copy = cluster.machine(this);
 
     @Override
     public void stopped(Machine machine, @Nullable Throwable cause) {
         if (cause != null) {
-            ends.put(machine, cause);
+            failures.put(machine, cause);
         }
     }
 
-    /** As of a moment at which the original is down, which then comes back. */
+    /** Copies the original's files while it is down, and then resumes it. */
     private void copyAndResume() throws IOException {
         original.crash();
         copyFiles();
@@ -43,42 +43,42 @@ final class CopiedDirectoryTest implements Machine.Owner {
         SavedDirectory.of(original).putOn(copy);
     }
 
-    private void assertStops(Machine machine, String... says) {
-        cluster.runUntil(() -> ends.containsKey(machine), 20_000, machine + " stops");
-        assertThat(ends.get(machine))
+    private void assertStops(Machine machine, String... messageParts) {
+        cluster.runUntil(() -> failures.containsKey(machine), 20_000, machine + " stops");
+        assertThat(failures.get(machine))
                 .isInstanceOf(InvalidDataException.class)
-                .hasMessageContainingAll(says)
+                .hasMessageContainingAll(messageParts)
                 .hasMessageContaining("A data directory must not be used twice or copied");
     }
 
-    private void assertGoesOn(Machine machine) {
+    private void assertKeepsRunning(Machine machine) {
         cluster.await(SimulatedCluster.append(machine, "still here"));
         cluster.runFor(10_000);
-        assertThat(ends).doesNotContainKey(machine);
+        assertThat(failures).doesNotContainKey(machine);
         assertThat(SimulatedCluster.member(leader).roster().voters())
                 .contains(SimulatedCluster.member(machine).self());
     }
 
     @Test
-    void whereTheOriginalAnswersTheCopyStopsBeforeItSaysAnything() throws IOException {
+    void copyThatReachesOnlyTheOriginalStops() throws IOException {
         copyAndResume();
         cluster.cutOff(copy, List.of(leader, third));
         copy.start(MemberBootstrap.Intent.RESUME, List.of());
         assertStops(copy, "Member " + id + " is already running at " + original.address());
-        assertGoesOn(original);
+        assertKeepsRunning(original);
     }
 
     @Test
-    void whereOnlyOthersReachTheOriginalTheyTellTheCopy() throws IOException {
+    void copyThatReachesOnlyOtherMembersStops() throws IOException {
         copyAndResume();
         cluster.cutOff(copy, List.of(original));
         copy.start(MemberBootstrap.Intent.RESUME, List.of());
         assertStops(copy, "Member " + id + " is already running at its registered address");
-        assertGoesOn(original);
+        assertKeepsRunning(original);
     }
 
     @Test
-    void theOriginalStopsWhereTheCopyHasTakenItsPlace() throws IOException {
+    void originalStopsOnceTheCopysAddressIsRegistered() throws IOException {
         original.crash();
         copyFiles();
         cluster.up(copy, MemberBootstrap.Intent.RESUME);
@@ -91,21 +91,21 @@ final class CopiedDirectoryTest implements Machine.Owner {
                 "the copy is known at its address");
         original.start(MemberBootstrap.Intent.RESUME, List.of());
         cluster.runUntil(() -> original.member() == null, 20_000, "the original stops");
-        assertGoesOn(copy);
+        assertKeepsRunning(copy);
     }
 
     @Test
-    void whoComesBackWhereItWasIsNoCopyOfWhoItWas() {
+    void restartedMemberIsNotMistakenForACopy() {
         for (int i = 0; i < 20; i++) {
             original.kill();
             cluster.up(original, MemberBootstrap.Intent.RESUME);
             cluster.await(SimulatedCluster.append(original, "again " + i));
         }
-        assertThat(ends).isEmpty();
+        assertThat(failures).isEmpty();
     }
 
     @Test
-    void aMemberThatMovesIsNoCopyOfWhoItWas() {
+    void movedMemberIsNotMistakenForACopy() {
         for (int i = 0; i < 20; i++) {
             original.kill();
             original.move();
@@ -118,6 +118,6 @@ final class CopiedDirectoryTest implements Machine.Owner {
                         .voters()
                         .contains(SimulatedCluster.member(original).self()),
                 20_000,
-                "it is known at its last address");
+                "the roster has the latest address");
     }
 }

@@ -6,13 +6,13 @@ import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Members whose options can't work together refuse each other by name, and the others go on. */
+/** A member with incompatible options is rejected with an error that names them, and the other members continue. */
 final class DifferentOptionsTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
     private final Machine other = cluster.othersThan(cluster.leader()).get(0);
 
     @Test
-    void whoComesBackWithAnotherElectionTimeoutHearsWhatDiffers() {
+    void memberWithAnotherElectionTimeoutIsRejectedAndReportsTheDifference() {
         other.kill();
         other.tune(options -> options.electionTimeout(Duration.ofSeconds(2)));
         cluster.up(other, MemberBootstrap.Intent.RESUME);

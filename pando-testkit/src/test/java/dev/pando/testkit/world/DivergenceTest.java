@@ -212,7 +212,7 @@ final class DivergenceTest {
     void oneWrongResultInAnIdleClusterIsReportedWithItsIndexAndTheOddOneOut() throws Exception {
         start(2, 2, 2);
         applyMany(10);
-        try (MemberLines lines = new MemberLines()) {
+        try (MemberLogCapture lines = new MemberLogCapture()) {
             long index = apply("wrong on 2");
 
             assertAllName(2);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What was acknowledged survives power cuts that lose whatever was not synced: of any minority, and of all at once. */
+/** Acknowledged entries survive power cuts that lose all unsynced data, on a minority or on all members at once. */
 final class DurabilityTest {
     private static final int SEEDS = Integer.getInteger("pando.seeds", 40);
     private static final long FIRST_SEED = Long.getLong("pando.seed", 1);
@@ -29,7 +29,7 @@ final class DurabilityTest {
     @ParameterizedTest
     @MethodSource("seeds")
     @Tag("slow")
-    void nothingAcknowledgedIsLostWhenMachinesCrash(long seed) {
+    void acknowledgedEntriesSurviveHostCrashes(long seed) {
         SimulatedCluster cluster = SimulatedCluster.of(3, seed);
         Map<String, Appended> acknowledged = new TreeMap<>();
         Load load = new Load(cluster, acknowledged);
@@ -49,7 +49,7 @@ final class DurabilityTest {
     @ParameterizedTest
     @MethodSource("seeds")
     @Tag("slow")
-    void s24_everythingTakesEffectOnceAlthoughConnectionsBreakAndLinksAreCut(long seed) {
+    void s24_appendsTakeEffectOnceDespiteBrokenConnectionsAndPartitions(long seed) {
         SimulatedCluster cluster = SimulatedCluster.of(3, seed);
         Map<String, Appended> acknowledged = new TreeMap<>();
         Load load = new Load(cluster, acknowledged);
@@ -126,7 +126,7 @@ final class DurabilityTest {
             if (entry.kind() == Entry.Kind.DATA) {
                 String payload = new String(entry.payload(), UTF_8);
                 assertThat(found.put(payload, new Appended(entry.index(), entry.term())))
-                        .as("%s is there once", payload)
+                        .as("an earlier occurrence of %s", payload)
                         .isNull();
                 String sender = payload.substring(0, payload.indexOf('#'));
                 int number = Integer.parseInt(payload.substring(payload.indexOf('#') + 1));
@@ -137,7 +137,7 @@ final class DurabilityTest {
         assertThat(found).containsAllEntriesOf(acknowledged);
     }
 
-    /** Members append all the time, each its own numbered payloads. */
+    /** Appends numbered payloads through random members. */
     private static final class Load {
         private final SimulatedCluster cluster;
         private final Map<String, Appended> acknowledged;

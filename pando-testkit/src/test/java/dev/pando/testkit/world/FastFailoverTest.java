@@ -163,7 +163,7 @@ final class FastFailoverTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
-    void falseResetsElectNobodyWhileALeaseLasts(long seed) {
+    void falseResetsElectNoLeaderWhileALeaseLasts(long seed) {
         SimulatedCluster cluster = cluster(3, seed);
         Machine leader = cluster.leader();
         cluster.await(read(leader, Consistency.LEASE));

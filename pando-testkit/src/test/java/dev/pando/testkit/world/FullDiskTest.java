@@ -21,9 +21,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A disk without room costs its member no more than the time until there is some. */
+/** A member with a full disk keeps running, and catches up once space is freed. */
 final class FullDiskTest {
-    /** More than what is left of a segment, and of one that is prepared. */
+    /** More entries than fit in the current segment and the preallocated one. */
     private static final int MANY = 400;
 
     private static final int SEGMENT_BYTES = 16 << 10;
@@ -62,10 +62,10 @@ final class FullDiskTest {
                 .equals(Optional.of(SimulatedCluster.member(machine).self().id()));
     }
 
-    private static void allHaveTheSame(SimulatedCluster cluster) {
+    private static void assertLogsConverge(SimulatedCluster cluster) {
         long last = status(cluster.leader()).lastIndex();
         cluster.runUntil(
-                () -> cluster.machines().stream().allMatch(machine -> has(machine, last)), 20_000, "all have the log");
+                () -> cluster.machines().stream().allMatch(machine -> has(machine, last)), 20_000, "all members have the log");
         for (Machine machine : cluster.machines()) {
             assertThat(cluster.readAll(machine)).isEqualTo(cluster.readAll(cluster.leader()));
         }
@@ -77,35 +77,35 @@ final class FullDiskTest {
     }
 
     @Test
-    void aFollowerWaitsForRoomAndCatchesUp() {
+    void followerCatchesUpOnceDiskSpaceIsFreed() {
         SimulatedCluster cluster = cluster(3);
         Machine full = cluster.othersThan(cluster.leader()).get(0);
         fill(full);
         appendMany(cluster.leader()).forEach(cluster::await);
-        cluster.runUntil(() -> isFull(full), 5_000, "it says so");
+        cluster.runUntil(() -> isFull(full), 5_000, "the member reports its full disk");
         free(full);
-        allHaveTheSame(cluster);
+        assertLogsConverge(cluster);
     }
 
     @Test
-    void aLeaderHandsOverToAMemberThatHasRoom() {
+    void leaderWithAFullDiskTransfersLeadership() {
         SimulatedCluster cluster = cluster(3);
         Machine full = cluster.leader();
         long term = status(full).term();
         fill(full);
         appendMany(full).forEach(cluster::await);
-        cluster.runUntil(() -> isFull(full), 5_000, "it says so");
+        cluster.runUntil(() -> isFull(full), 5_000, "the member reports its full disk");
         cluster.await(SimulatedCluster.append(full, "commits without it"));
-        cluster.runUntil(() -> !leads(full) && status(full).leader().isPresent(), 3_000, "somebody else leads");
+        cluster.runUntil(() -> !leads(full) && status(full).leader().isPresent(), 3_000, "another member leads");
         assertThat(status(full).term()).isEqualTo(term + 1);
         appendMany(full).forEach(cluster::await);
         free(full);
-        allHaveTheSame(cluster);
+        assertLogsConverge(cluster);
     }
 
-    /** The first attempts come to nothing, since whoever should lead can't store all of the log either. */
+    /** The first transfers fail, because their targets cannot store the whole log either. */
     @Test
-    void aLeaderThatTakesNothingMoreHandsOverAsSoonAsSomebodyElseHasRoom() {
+    void blockedLeaderTransfersLeadershipOnceAFollowerHasDiskSpace() {
         SimulatedCluster cluster =
                 SimulatedCluster.withUncommitted(3, 1, Raft.options().segmentBytes(SEGMENT_BYTES), 32 << 10);
         Machine full = cluster.leader();
@@ -117,16 +117,16 @@ final class FullDiskTest {
             appends.addAll(appendMany(full));
         }
         cluster.runFor(10_000);
-        assertThat(leads(full)).as("nobody else has room").isTrue();
+        assertThat(leads(full)).as("the leader stays while no other member has disk space").isTrue();
         others.forEach(FullDiskTest::free);
-        cluster.runUntil(() -> others.stream().anyMatch(FullDiskTest::leads), 15_000, "somebody else leads");
+        cluster.runUntil(() -> others.stream().anyMatch(FullDiskTest::leads), 15_000, "another member leads");
         appends.forEach(cluster::await);
         free(full);
-        allHaveTheSame(cluster);
+        assertLogsConverge(cluster);
     }
 
     @Test
-    void aFollowerWithoutRoomKeepsNoMoreInMemoryHoweverOftenLeadersChange() {
+    void followerWithAFullDiskBoundsItsMemoryAcrossLeaderChanges() {
         int bytes = 16 << 10;
         SimulatedCluster cluster =
                 SimulatedCluster.withUncommitted(3, 1, Raft.options().segmentBytes(SEGMENT_BYTES), bytes);
@@ -142,12 +142,12 @@ final class FullDiskTest {
         }
         Status status = status(full);
         long inMemory = status.lastIndex() - status.vitals().storage().durableIndex();
-        assertThat(inMemory * 100).isBetween(1L, 2L * bytes); // each has 100 bytes and more
+        assertThat(inMemory * 100).isBetween(1L, 2L * bytes); // each entry has over 100 bytes
         free(full);
-        allHaveTheSame(cluster);
+        assertLogsConverge(cluster);
     }
 
-    /** A machine without a view: its snapshots are written at once, and wait for the log. */
+    /** A state machine without a view, whose snapshots are written immediately and then wait for the log. */
     private static final class Padding implements StateMachine<Long, Long> {
         private static final MachineType<Long, Long> TYPE = new MachineType<>("padding", Codec.longs(), Codec.longs());
 
@@ -181,7 +181,7 @@ final class FullDiskTest {
     }
 
     @Test
-    void anOwnSnapshotDoesNotKeepTheRoomThatTheLogNeeds() {
+    void localSnapshotDoesNotHoldDiskSpaceThatTheLogNeeds() {
         SimulatedCluster cluster = SimulatedCluster.of(
                 3,
                 1,
@@ -192,53 +192,53 @@ final class FullDiskTest {
         Machine full = cluster.othersThan(cluster.leader()).get(0);
         fill(full);
         submitMany(cluster, cluster.leader());
-        cluster.runUntil(() -> isFull(full), 5_000, "it says so");
+        cluster.runUntil(() -> isFull(full), 5_000, "the member reports its full disk");
         long durable = status(full).vitals().storage().durableIndex();
         full.disk().setCapacity(full.disk().used() + SEGMENT_BYTES + SEGMENT_BYTES / 4);
         submitMany(cluster, cluster.leader()); // time for another snapshot
         cluster.runUntil(
-                () -> status(full).vitals().storage().durableIndex() > durable + 50, 30_000, "the log has the room");
+                () -> status(full).vitals().storage().durableIndex() > durable + 50, 30_000, "the log uses the space");
         free(full);
-        cluster.runUntil(() -> has(full, status(cluster.leader()).lastIndex()), 30_000, "it has the log");
+        cluster.runUntil(() -> has(full, status(cluster.leader()).lastIndex()), 30_000, "the member catches up");
     }
 
     @Test
-    void aMemberWithoutRoomVotes() {
+    void memberWithAFullDiskVotes() {
         SimulatedCluster cluster = cluster(3);
         Machine leader = cluster.leader();
         Machine other = cluster.successorsOf(leader).get(0);
         Machine full = cluster.successorsOf(leader).get(1);
         fill(full);
         appendMany(leader).forEach(cluster::await);
-        cluster.runUntil(() -> isFull(full), 5_000, "it says so");
+        cluster.runUntil(() -> isFull(full), 5_000, "the member reports its full disk");
         cluster.runFor(2_000); // a member that has just started would miss its turn
         leader.crash();
-        cluster.runUntil(() -> leads(other), 10_000, "the other one is elected with its vote");
+        cluster.runUntil(() -> leads(other), 10_000, "the vote of the full member elects a leader");
         CompletableFuture<Appended> append = SimulatedCluster.append(other, "waits for room");
         cluster.runFor(5_000);
         assertThat(append).isNotDone();
         free(full);
         cluster.await(append);
         cluster.up(leader, MemberBootstrap.Intent.RESUME);
-        allHaveTheSame(cluster);
+        assertLogsConverge(cluster);
     }
 
     @Test
-    void aMemberComesBackWithoutRoom() {
+    void memberResumesWithAFullDisk() {
         SimulatedCluster cluster = cluster(3);
         Machine full = cluster.othersThan(cluster.leader()).get(0);
         fill(full);
         appendMany(cluster.leader()).forEach(cluster::await);
-        cluster.runUntil(() -> isFull(full), 5_000, "it says so");
+        cluster.runUntil(() -> isFull(full), 5_000, "the member reports its full disk");
         full.crash();
         cluster.up(full, MemberBootstrap.Intent.RESUME);
-        cluster.runUntil(() -> isFull(full), 5_000, "it says so again");
+        cluster.runUntil(() -> isFull(full), 5_000, "the member reports its full disk again");
         free(full);
-        allHaveTheSame(cluster);
+        assertLogsConverge(cluster);
     }
 
     @Test
-    void whereNobodyHasRoomAllSayWhyAndGoOnWhenThereIsSome() {
+    void clusterWithAllDisksFullReportsTheCauseAndRecovers() {
         SimulatedCluster cluster = cluster(3);
         Machine leader = cluster.leader();
         cluster.machines().forEach(FullDiskTest::fill);
@@ -250,6 +250,6 @@ final class FullDiskTest {
         appends.forEach(cluster::await);
         cluster.runFor(1_000);
         assertThat(status(leader).obstacle()).isEmpty();
-        allHaveTheSame(cluster);
+        assertLogsConverge(cluster);
     }
 }

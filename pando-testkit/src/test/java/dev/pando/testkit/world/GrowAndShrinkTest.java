@@ -10,7 +10,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Clusters grow from one member and shrink back to one, whoever leads, and nothing appended meanwhile is lost. */
+/** A cluster grows from one member and shrinks back to one without losing an entry, whichever member leads. */
 final class GrowAndShrinkTest {
     private static final int SEEDS = Integer.getInteger("pando.seeds", Boolean.getBoolean("pando.quick") ? 10 : 40);
     private static final long FIRST_SEED = Long.getLong("pando.seed", 1);

@@ -99,7 +99,7 @@ final class HaltTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theOthersKeepServingAndSeeNothingTwice(boolean hasSnapshot) {
+    void otherStateMachinesKeepServingAndApplyNothingTwice(boolean hasSnapshot) {
         cluster.await(submit(second, A, "1"));
         cluster.await(submit(second, B, "x"));
         if (hasSnapshot) {
@@ -281,21 +281,21 @@ final class HaltTest {
     @Test
     void aClientSkipsThroughAnyMemberAndMayRetry() {
         long index = poison();
-        Asker wrong = Asker.asks(cluster.machine(), third, new Packet.Skip(1, index - 1));
-        Asker right = Asker.asks(cluster.machine(), third, new Packet.Skip(2, index));
+        Requester wrong = Requester.sendFrom(cluster.machine(), third, new Packet.Skip(1, index - 1));
+        Requester right = Requester.sendFrom(cluster.machine(), third, new Packet.Skip(2, index));
         cluster.runFor(1_000);
-        Asker retry = Asker.asks(cluster.machine(), first, new Packet.Skip(3, index));
+        Requester retry = Requester.sendFrom(cluster.machine(), first, new Packet.Skip(3, index));
         cluster.runFor(1_000);
 
-        assertThat(wrong.answers())
+        assertThat(wrong.responses())
                 .containsExactly(new Packet.Refused(
                         1,
                         new Packet.Refusal(
                                 Packet.Refusal.Code.INVALID,
                                 null,
                                 "this member's state machines are halted at " + index + ".")));
-        assertThat(right.answers()).containsExactly(new Packet.Done(2));
-        assertThat(retry.answers()).containsExactly(new Packet.Done(3));
+        assertThat(right.responses()).containsExactly(new Packet.Done(2));
+        assertThat(retry.responses()).containsExactly(new Packet.Done(3));
         assertEverywhere(A, "");
     }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A member rejects a handshake that is meant for another cluster or another member, whoever sends it. */
+/** A member rejects any handshake that is meant for another cluster or another member. */
 final class HandshakeIdentityTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(1, 1);
     private final Machine member = cluster.leader();

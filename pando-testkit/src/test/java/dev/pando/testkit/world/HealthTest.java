@@ -113,7 +113,7 @@ final class HealthTest {
         SimulatedCluster cluster = cluster(3, SMALL);
         Machine leader = cluster.leader();
         Machine survivor = cluster.othersThan(leader).get(0);
-        try (MemberLines lines = new MemberLines()) {
+        try (MemberLogCapture lines = new MemberLogCapture()) {
             cluster.othersThan(survivor).forEach(Machine::crash);
             cluster.runFor(120_000);
 
@@ -177,7 +177,7 @@ final class HealthTest {
     }
 
     @Test
-    void aMemberThatStartsWithoutAQuorumSaysSoEventually() {
+    void aMemberThatStartsWithoutAQuorumEventuallyReportsIt() {
         SimulatedCluster cluster = cluster(3, SMALL);
         Machine alone = cluster.leader();
         cluster.machines().forEach(Machine::kill);
@@ -275,7 +275,7 @@ final class HealthTest {
     }
 
     @Test
-    void aFollowerThatTheLeaderCannotHearIsNotReady() {
+    void aFollowerWhoseMessagesDoNotReachTheLeaderIsNotReady() {
         SimulatedCluster cluster = cluster(3, SMALL);
         Machine leader = cluster.leader();
         Machine mute = cluster.othersThan(leader).get(0);

@@ -8,14 +8,14 @@ import dev.pando.runtime.bootstrap.MemberBootstrap;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who a member is lies on its disk, and on nothing else. */
+/** A member's identity depends only on its data directory. */
 final class IdentityTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
     private final Machine first = cluster.machines().get(0);
     private final Machine last = cluster.machines().get(2);
 
     @Test
-    void s9_whoHasLeftDoesNotComeBackWithTheSameData() {
+    void s9_memberThatLeftCannotRejoinWithItsOldData() {
         cluster.await(SimulatedCluster.member(last).leaveAsync());
         last.kill();
         assertThat(last.start(MemberBootstrap.Intent.JOIN, List.of(first.address())))
@@ -25,7 +25,7 @@ final class IdentityTest {
     }
 
     @Test
-    void s5_whoHasLostItsDiskIsSomebodyElse() {
+    void s5_memberWithAWipedDiskGetsANewId() {
         MemberId before = SimulatedCluster.member(last).self().id();
         last.kill();
         last.disk().wipe();

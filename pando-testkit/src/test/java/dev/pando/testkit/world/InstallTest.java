@@ -12,13 +12,16 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A member that was away while the others compacted their logs gets a snapshot, whatever happens meanwhile (§5.1, L10). */
+/**
+ * A member that was down while the leader compacted its log installs a snapshot despite faults (
+ * 5.1, L10).
+ */
 final class InstallTest {
     private static final String PAYLOAD = "x".repeat(2_000);
 
     private SimulatedCluster cluster = SimulatedCluster.of(3, 1);
 
-    /** Several segments of entries, of which the leader keeps no more than the last. */
+    /** Appends several segments of entries, and compacts the log up to the last entry. */
     private void appendAndCompact(Machine machine) {
         appendAndCompact(machine, new byte[] {1, 2, 3});
     }
@@ -44,40 +47,40 @@ final class InstallTest {
     private Machine awayWhileTheOthersCompact(byte[] snapshot) {
         Machine away = cluster.othersThan(cluster.leader()).get(0);
         away.crash();
-        cluster.runFor(2_000); // the leader keeps nothing for whom it has not heard of so long
+        cluster.runFor(2_000); // the leader retains no entries for a member that is unresponsive this long
         appendAndCompact(cluster.leader(), snapshot);
         return away;
     }
 
-    private void catchesUp(Machine away) {
-        cluster.runUntil(() -> applied(away) == applied(cluster.leader()), 60_000, "it has caught up");
+    private void assertCatchesUp(Machine away) {
+        cluster.runUntil(() -> applied(away) == applied(cluster.leader()), 60_000, "the follower has caught up");
         assertThat(SimulatedCluster.member(away).log().snapshot()).isPresent();
     }
 
     @Test
-    void whoWasAwayGetsASnapshot() {
+    void memberThatMissedCompactedEntriesGetsASnapshot() {
         Machine away = awayWhileTheOthersCompact();
         cluster.up(away, MemberBootstrap.Intent.RESUME);
-        catchesUp(away);
+        assertCatchesUp(away);
     }
 
-    /** A leader that compacts keeps what one that answers lacks, until it compacts the next time (L10). */
+    /** The leader retains the entries that a responsive follower lacks until its next compaction (L10). */
     @Test
-    void whoIsALittleBehindGetsEntries() {
+    void slightlyLaggingFollowerGetsEntriesInsteadOfASnapshot() {
         Machine leader = cluster.leader();
         Machine behind = cluster.othersThan(leader).get(0);
         cluster.cutOff(behind, cluster.othersThan(behind));
         appendAndCompact(leader);
         assertThat(applied(behind)).isLessThan(100);
-        cluster.network().breakConnections(leader.host(), behind.host()); // what was under way is lost
+        cluster.network().breakConnections(leader.host(), behind.host()); // loses the packets in flight
         cluster.network().healAll();
-        cluster.runUntil(() -> applied(behind) == applied(leader), 60_000, "it has caught up");
+        cluster.runUntil(() -> applied(behind) == applied(leader), 60_000, "the follower has caught up");
         assertThat(SimulatedCluster.member(behind).log().snapshot()).isEmpty();
     }
 
-    /** Neither waits until the other one has all of it, and both come on all the time. */
+    /** Both transfers progress continuously; neither waits for the other to finish. */
     @Test
-    void atALimitedRateAllAreServedTogether() {
+    void concurrentTransfersShareTheRateLimit() {
         int bytesPerSecond = 256 << 10;
         cluster =
                 SimulatedCluster.of(5, 1, Raft.options().segmentBytes(16 << 10).snapshotBytesPerSecond(bytesPerSecond));
@@ -99,27 +102,27 @@ final class InstallTest {
                 "both have caught up");
     }
 
-    /** The last piece, which is short, would fit: where the one before it should be. */
+    /** The short last chunk would fit on the disk, but must not be written in place of the chunk before it. */
     @Test
-    void aFullDiskIsWaitedFor() {
-        byte[] snapshot = new byte[700_000]; // three pieces
+    void transferWaitsForDiskSpace() {
+        byte[] snapshot = new byte[700_000]; // three chunks
         new Random(1).nextBytes(snapshot);
         Machine away = awayWhileTheOthersCompact(snapshot);
         MemoryDisk disk = away.disk();
         cluster.up(away, MemberBootstrap.Intent.RESUME);
-        cluster.runUntil(() -> receives(disk), 60_000, "it fetches");
+        cluster.runUntil(() -> isReceivingSnapshot(disk), 60_000, "the transfer starts");
         disk.setCapacity(disk.used() + 500_000);
         cluster.runFor(5_000);
         assertThat(applied(away)).isLessThan(applied(cluster.leader()));
         disk.setCapacity(Long.MAX_VALUE);
-        catchesUp(away);
+        assertCatchesUp(away);
     }
 
-    private static boolean receives(MemoryDisk disk) {
+    private static boolean isReceivingSnapshot(MemoryDisk disk) {
         return disk.files().keySet().stream().anyMatch(path -> path.endsWith("incoming.part"));
     }
 
-    /** Of a snapshot that is not all here yet. */
+    /** Returns the size of the partly received snapshot. */
     private static long received(MemoryDisk disk) {
         return disk.files().entrySet().stream()
                 .filter(file -> file.getKey().endsWith("incoming.part"))
@@ -128,22 +131,22 @@ final class InstallTest {
     }
 
     @Test
-    void aCompactionWhileItIsInstalledDoesNotTakeItAway() {
+    void followerCatchesUpAlthoughTheLeaderCompactsDuringTheInstall() {
         Machine away = awayWhileTheOthersCompact();
         cluster.whenSnapshotIsInstalled(away, () -> away.stallLogFor(8_000_000_000L));
         long before = applied(cluster.leader());
         cluster.up(away, MemberBootstrap.Intent.RESUME);
         cluster.runUntil(
-                () -> SimulatedCluster.member(away).status().commitIndex() >= before, 10_000, "it is installed");
-        // The leader keeps what a follower that answers needs until the next time: so twice, and once more.
+                () -> SimulatedCluster.member(away).status().commitIndex() >= before, 10_000, "the snapshot is installed");
+        // The leader retains a responsive follower's entries for one compaction, so two are needed; a third is margin.
         for (int i = 0; i < 3; i++) {
             appendAndCompact(cluster.leader());
         }
-        catchesUp(away);
+        assertCatchesUp(away);
     }
 
     @Test
-    void aLearnerThatFetchesForLongIsNotGivenUp() {
+    void learnerIsNotRemovedDuringASlowSnapshotTransfer() {
         for (Machine machine : cluster.machines()) {
             machine.tune(options -> options.joinTimeout(Duration.ofMillis(500)));
             machine.crash();
@@ -165,8 +168,8 @@ final class InstallTest {
                         .learners()
                         .isEmpty(),
                 10_000,
-                "it is a learner");
-        joiner.stallSnapshotsFor(20_000_000_000L); // four times as long as a learner that gets nothing has
+                "the joiner is a learner");
+        joiner.stallSnapshotsFor(20_000_000_000L); // four times the timeout for a learner without progress
         cluster.runUntil(
                 () -> SimulatedCluster.member(cluster.leader())
                                 .roster()
@@ -174,22 +177,22 @@ final class InstallTest {
                                 .size()
                         == 4,
                 60_000,
-                "it is a voter");
+                "the joiner is a voter");
     }
 
-    /** It asks who is at its former address before it takes part, whatever its program asks for meanwhile. */
+    /** The member probes its former address before it participates, even if the application appends meanwhile. */
     @Test
-    void whoComesBackElsewhereBeginsWithItsSnapshot() {
+    void movedMemberResumesFromItsSnapshotDespiteAnEarlyAppend() {
         Machine mover = cluster.othersThan(cluster.leader()).get(0);
         for (int i = 0; i < 20; i++) {
             cluster.await(SimulatedCluster.append(mover, "entry " + i));
         }
         long last = applied(mover);
         cluster.await(SimulatedCluster.member(mover).log().compactAsync(last - 10, List.of(new byte[] {1})));
-        cluster.runFor(1_000); // its disk knows what is committed
+        cluster.runFor(1_000); // until the commit index is on disk
         mover.crash();
         mover.move();
-        Machine away = cluster.machine(); // where it is told to ask, and nobody can be reached
+        Machine away = cluster.machine(); // an unreachable address hint
         cluster.network().cutBoth(mover.host(), away.host());
         assertThat(mover.start(MemberBootstrap.Intent.RESUME, List.of(away.address())))
                 .isNull();

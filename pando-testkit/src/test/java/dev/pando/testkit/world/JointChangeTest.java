@@ -9,36 +9,39 @@ import dev.pando.transport.Packet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Several members change at once (§4.3), and what happens in between. */
+/**
+ * Changes of several voters at once, through joint consensus (
+ * 4.3).
+ */
 final class JointChangeTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(5, 1);
     private final Machine leader = cluster.leader();
     private final List<Machine> others = cluster.othersThan(leader);
-    private final MemberId goesFirst = id(others.get(0));
-    private final MemberId goesToo = id(others.get(1));
+    private final MemberId firstRemoved = id(others.get(0));
+    private final MemberId secondRemoved = id(others.get(1));
 
     private static MemberId id(Machine machine) {
         return SimulatedCluster.member(machine).self().id();
     }
 
     private void removeTwo() {
-        cluster.reconfigure(leader, new Change.Remove(goesFirst), new Change.Remove(goesToo));
+        cluster.reconfigure(leader, new Change.Remove(firstRemoved), new Change.Remove(secondRemoved));
         assertThat(cluster.configuration(leader).isJoint()).isTrue();
     }
 
     @Test
-    void itIsLeftByItselfAndThoseWhoGoAreTold() {
+    void jointConsensusEndsAutomaticallyAndRemovedMembersStop() {
         removeTwo();
-        cluster.runUntil(() -> cluster.configuration(leader).voters().size() == 3, 5_000, "it is left");
+        cluster.runUntil(() -> cluster.configuration(leader).voters().size() == 3, 5_000, "joint consensus has ended");
         cluster.runUntil(
                 () -> others.subList(0, 2).stream().allMatch(machine -> machine.member() == null),
                 20_000,
-                "those who were removed have stopped");
+                "the removed members have stopped");
         assertThat(SimulatedCluster.member(leader).roster().voters()).hasSize(3);
     }
 
     @Test
-    void whileItLastsTheVotersAreThoseOfBothHalves() {
+    void rosterListsOldAndNewVotersDuringJointConsensus() {
         removeTwo();
         cluster.runUntil(
                 () -> cluster.configuration(others.get(3)).isJoint(), 5_000, "a follower has the joint configuration");
@@ -46,35 +49,35 @@ final class JointChangeTest {
     }
 
     @Test
-    void s9_aRemovalIsAnsweredOnlyOnceJointConsensusIsOver() {
+    void s9_removalIsAcknowledgedOnlyAfterJointConsensusEnds() {
         removeTwo();
-        Asker asker = Asker.asks(
+        Requester requester = Requester.sendFrom(
                 cluster.machine(),
                 leader,
-                new Packet.Reconfigure(7, Reconfiguration.of(new Change.Remove(goesToo)), false));
-        cluster.runUntil(() -> !asker.answers().isEmpty(), 5_000, "an answer");
-        assertThat(asker.answers()).hasSize(1).first().isInstanceOfSatisfying(Packet.Reconfigured.class, removed -> {
+                new Packet.Reconfigure(7, Reconfiguration.of(new Change.Remove(secondRemoved)), false));
+        cluster.runUntil(() -> !requester.responses().isEmpty(), 5_000, "a response");
+        assertThat(requester.responses()).hasSize(1).first().isInstanceOfSatisfying(Packet.Reconfigured.class, removed -> {
             assertThat(removed.configuration()).isEqualTo(cluster.configuration(leader));
-            assertThat(removed.configuration().contains(goesToo)).isFalse();
+            assertThat(removed.configuration().contains(secondRemoved)).isFalse();
         });
     }
 
     @Test
-    void s9_aRemovalIsNotAnsweredWhenTheJointConfigurationAloneHasCommitted() {
-        // hook on hook: the first entry is C_old,new, the second C_new, which nobody is to get
+    void s9_removalIsNotAcknowledgedIfOnlyTheJointConfigurationCommits() {
+        // The first entry is C_old,new. The second is C_new, which must reach no follower.
         cluster.whenConfigurationIsAppended(
                 leader, () -> cluster.whenConfigurationIsAppended(leader, () -> cluster.cutOff(leader, others)));
         removeTwo();
-        Asker asker = Asker.asks(
+        Requester requester = Requester.sendFrom(
                 cluster.machine(),
                 leader,
-                new Packet.Reconfigure(7, Reconfiguration.of(new Change.Remove(goesToo)), false));
-        cluster.runUntil(() -> !asker.answers().isEmpty(), 20_000, "an answer");
-        assertThat(asker.answers()).hasSize(1).allMatch(Packet.Refused.class::isInstance);
+                new Packet.Reconfigure(7, Reconfiguration.of(new Change.Remove(secondRemoved)), false));
+        cluster.runUntil(() -> !requester.responses().isEmpty(), 20_000, "a response");
+        assertThat(requester.responses()).hasSize(1).allMatch(Packet.Refused.class::isInstance);
     }
 
     @Test
-    void s2_aNewLeaderLeavesItWhenItsOwnEntryIsCommitted() {
+    void s2_newLeaderEndsItsPredecessorsJointConsensus() {
         cluster.whenConfigurationIsAppended(leader, () -> cluster.whenConfigurationIsAppended(leader, leader::crash));
         removeTwo();
         cluster.runUntil(
@@ -85,7 +88,7 @@ final class JointChangeTest {
                                         .size()
                                 == 3),
                 20_000,
-                "it is left");
+                "joint consensus has ended");
         assertThat(cluster.configuration(others.get(2)).isJoint()).isFalse();
         cluster.await(SimulatedCluster.append(others.get(3), "served"));
     }

@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Where a quorum is up and in touch, somebody leads it; and nobody else takes that from it. */
+/** A connected quorum elects a leader, and members outside that quorum do not disrupt it. */
 final class LeadershipTest {
     private static final int LONG_MS = 60_000;
 
-    /** Before ends of connections notice that they are dead: what the rules do by themselves. */
+    /** Shorter than the detection of dead connections, so that only the Raft core can react. */
     private static final int BEFORE_CONNECTIONS_END_MS = 8_000;
 
     private static Status status(Machine machine) {
@@ -29,11 +29,11 @@ final class LeadershipTest {
     }
 
     @Test
-    void l3_whoHearsTheLeaderOfOneThatDoesNotStaysWithIt() {
+    void l3_followerPartitionedOnlyFromTheLeaderDoesNotDeposeIt() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
         Machine leader = cluster.leader();
         List<Machine> others = cluster.othersThan(leader);
-        cluster.cutOff(leader, others.subList(0, 1)); // a chain: the other one is in the middle
+        cluster.cutOff(leader, others.subList(0, 1)); // the second follower still reaches both
         long term = term(leader);
         cluster.runFor(LONG_MS);
         assertThat(cluster.machines()).allMatch(machine -> term(machine) == term);
@@ -41,7 +41,7 @@ final class LeadershipTest {
     }
 
     @Test
-    void l3_aLeaderThatIsHeardButHearsNobodyMakesWay() {
+    void l3_leaderThatSendsButCannotReceiveIsReplaced() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
         Machine leader = cluster.leader();
         List<Machine> others = cluster.othersThan(leader);
@@ -57,11 +57,11 @@ final class LeadershipTest {
         assertThat(appended.term()).isGreaterThan(1);
     }
 
-    /** P20: what was never committed says nothing of how late it is. */
+    /** P20: the timestamps of entries that never committed must not affect replicated time. */
     @Test
-    void timeDoesNotLeapWhenSomebodyLeadsAgainWhoseEntriesWereCut() {
+    void replicatedTimeDoesNotJumpWhenALeaderWithTruncatedEntriesReturns() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-        cluster.runFor(LONG_MS); // and nothing is appended
+        cluster.runFor(LONG_MS); // without appends
         Machine first = cluster.leader();
         List<Machine> others = cluster.othersThan(first);
         cluster.cutOff(first, others);
@@ -78,7 +78,7 @@ final class LeadershipTest {
     }
 
     @Test
-    void l4_twoOfFiveThatWereCutOffDisturbNobodyWhenTheyAreBack() {
+    void l4_returningMinorityDoesNotDisruptTheLeader() {
         SimulatedCluster cluster = SimulatedCluster.of(5, 1);
         Machine leader = cluster.leader();
         List<Machine> others = cluster.othersThan(leader);
@@ -96,7 +96,7 @@ final class LeadershipTest {
     }
 
     @Test
-    void l4_aMemberThatCampaignedInVainComesBack() {
+    void l4_memberWithAnInflatedTermRejoinsAfterAPartition() {
         SimulatedCluster cluster = SimulatedCluster.withoutPreVote(3, 1);
         Machine leader = cluster.leader();
         Machine away = cluster.othersThan(leader).get(0);
@@ -110,35 +110,35 @@ final class LeadershipTest {
                 () -> cluster.machines().stream()
                         .allMatch(machine -> status(machine).appliedIndex() >= appended.index()),
                 20_000,
-                "everybody has what came after");
+                "all members have applied the new entry");
     }
 
-    /** The voter's term is later, the log of the one that it has to elect is longer. */
+    /** The voter has the higher term, and the only electable member has the longer log. */
     @Test
-    void l4_whoHasTheLongerLogAndAnEarlierTermIsElected() {
+    void l4_memberWithALongerLogAndALowerTermIsElected() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
         Machine longer = cluster.leader();
         List<Machine> others = cluster.othersThan(longer);
         cluster.cutOff(longer, others);
-        CompletableFuture<Appended> append = SimulatedCluster.append(longer, "nobody else has it");
+        CompletableFuture<Appended> append = SimulatedCluster.append(longer, "only on the leader");
         long term = term(longer);
-        cluster.runUntil(() -> others.stream().anyMatch(other -> term(other) > term), 20_000, "one campaigns");
+        cluster.runUntil(() -> others.stream().anyMatch(other -> term(other) > term), 20_000, "a follower campaigns");
         Machine candidate = term(others.get(0)) > term ? others.get(0) : others.get(1);
         Machine voter = cluster.othersThan(longer, candidate).get(0);
-        cluster.runUntil(() -> term(voter) > term, 1_000, "the other one votes for it");
-        cluster.cutOff(candidate, cluster.othersThan(candidate)); // before the vote gets there
-        cluster.runFor(LONG_MS); // connections end, and what waited in them
+        cluster.runUntil(() -> term(voter) > term, 1_000, "the other follower votes");
+        cluster.cutOff(candidate, cluster.othersThan(candidate)); // before the vote arrives
+        cluster.runFor(LONG_MS); // connections time out and lose their queued packets
         assertThat(status(voter).lastIndex()).isLessThan(status(longer).lastIndex());
         assertThat(term(voter)).isGreaterThan(term(longer));
 
         cluster.network().heal(longer.host(), voter.host());
         cluster.network().heal(voter.host(), longer.host());
-        cluster.runUntil(append::isDone, 20_000, "the one with the longer log leads");
+        cluster.runUntil(append::isDone, 20_000, "the member with the longer log leads");
         assertThat(append).isCompleted();
     }
 
     @Test
-    void l5_aLoneVoterWaitsForItsSlowDiskAndDoesNotBeginAnew() {
+    void l5_soleVoterWithAStalledDiskCampaignsOnlyOnce() {
         SimulatedCluster cluster = SimulatedCluster.of(1, 1);
         Machine machine = cluster.leader();
         long term = term(machine);
@@ -151,7 +151,7 @@ final class LeadershipTest {
     }
 
     @Test
-    void l5_theOthersCommitWhatTheLeadersDiskHasNotWritten() {
+    void l5_followersCommitWhileTheLeadersDiskIsStalled() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
         Machine leader = cluster.leader();
         Machine other = cluster.othersThan(leader).get(0);
@@ -175,9 +175,9 @@ final class LeadershipTest {
         cluster.await(SimulatedCluster.append(leader, "afterwards"));
     }
 
-    /** 200 ms there and back, now more and now less, and a tenth of all packets lost. */
+    /** The round trip averages 200 ms, and a tenth of all packets is lost. */
     @Test
-    void l3_aSlowAndLossyNetworkCostsNoLeader() {
+    void l3_slowAndLossyNetworkCausesNoElection() {
         SimulatedCluster cluster = SimulatedCluster.of(
                 3,
                 1,

@@ -21,14 +21,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
-/** Leadership is handed over as a user asks for it (§3.10): it comes about, or the leader goes on and says so. */
+/**
+ * A requested leadership transfer (
+ * 3.10) either takes effect, or fails with a reason while the leader continues.
+ */
 final class LeadershipTransferTest {
     private static final int ELECTION_TIMEOUT_MS = 1_000;
 
-    /** Many times a round trip and a write, and less than the least time that an election by time-out takes. */
+    /** Many round trips and writes, but less than the shortest election timeout. */
     private static final int QUICKLY_MS = 500;
 
-    /** So soon that nobody has sent anything again of its own accord. */
+    /** Shorter than any retry interval. */
     private static final int SOON_MS = 100;
 
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
@@ -43,12 +46,11 @@ final class LeadershipTransferTest {
         return SimulatedCluster.member(machine).term().number();
     }
 
-    /** Whom a member takes for the leader. */
     private static Optional<MemberId> leaderAsSeenBy(Machine machine) {
         return SimulatedCluster.member(machine).term().leader().map(peer -> peer.id());
     }
 
-    /** Why it failed; it must, within a time. */
+    /** Waits for the future to fail, and returns its exception. */
     private RaftException failure(CompletableFuture<?> future, int withinMs) {
         cluster.runUntil(future::isDone, withinMs, "the transfer fails");
         return (RaftException) future.handle((done, failure) ->
@@ -62,7 +64,7 @@ final class LeadershipTransferTest {
     }
 
     @Test
-    void aNamedVoterLeadsAndWhoeverAskedSeesIt() {
+    void transferCompletesOnceTheCallerSeesTheTargetLead() {
         Machine target = others.get(0);
         long term = term(leader);
         done(SimulatedCluster.member(leader).transferLeadershipAsync(id(target)), QUICKLY_MS);
@@ -72,43 +74,43 @@ final class LeadershipTransferTest {
     }
 
     @Test
-    void aFollowerIsAskedAndSeesTheOtherOneLead() {
+    void followerCanRequestATransferToAnotherFollower() {
         Machine target = others.get(0);
-        Machine asked = others.get(1);
-        done(SimulatedCluster.member(asked).transferLeadershipAsync(id(target)), QUICKLY_MS);
-        assertThat(leaderAsSeenBy(asked)).contains(id(target));
+        Machine caller = others.get(1);
+        done(SimulatedCluster.member(caller).transferLeadershipAsync(id(target)), QUICKLY_MS);
+        assertThat(leaderAsSeenBy(caller)).contains(id(target));
         assertThat(cluster.leader()).isSameAs(target);
     }
 
     @Test
-    void aFollowerAsksForItself() {
+    void followerCanRequestATransferToItself() {
         Machine target = others.get(1);
         done(SimulatedCluster.member(target).transferLeadershipAsync(id(target)), QUICKLY_MS);
         assertThat(cluster.leader()).isSameAs(target);
     }
 
     @Test
-    void withoutATargetSomebodyElseLeads() {
-        for (Machine asked : cluster.machines()) {
+    void transferWithoutATargetElectsAnotherVoter() {
+        for (Machine caller : cluster.machines()) {
             Machine before = cluster.leader();
-            done(SimulatedCluster.member(asked).transferLeadershipAsync(), QUICKLY_MS);
+            done(SimulatedCluster.member(caller).transferLeadershipAsync(), QUICKLY_MS);
             assertThat(cluster.leader()).isNotSameAs(before);
-            assertThat(leaderAsSeenBy(asked)).contains(id(cluster.leader()));
+            assertThat(leaderAsSeenBy(caller)).contains(id(cluster.leader()));
         }
     }
 
     @Test
-    void whoLeadsAlreadyIsDoneAtOnce() {
+    void transferToTheCurrentLeaderSucceedsWithoutAnElection() {
         long term = term(leader);
-        for (Machine asked : cluster.machines()) {
-            done(SimulatedCluster.member(asked).transferLeadershipAsync(id(leader)), QUICKLY_MS);
+        for (Machine caller : cluster.machines()) {
+            done(SimulatedCluster.member(caller).transferLeadershipAsync(id(leader)), QUICKLY_MS);
         }
         assertThat(term(leader)).isEqualTo(term);
         assertThat(cluster.leader()).isSameAs(leader);
     }
 
     @Test
-    void twoWhoAskForTheSameAreBothAnsweredAndTwoWhoDifferOneAfterTheOther() {
+    void concurrentTransfersToTheSameOrDifferentTargetsAllComplete() {
         LocalMember member = SimulatedCluster.member(leader);
         List<CompletableFuture<Void>> transfers = List.of(
                 member.transferLeadershipAsync(id(others.get(0))),
@@ -126,33 +128,33 @@ final class LeadershipTransferTest {
     }
 
     @Test
-    void underLoadNothingIsLostOrDoubledAndEveryAppendEnds() {
+    void transfersUnderLoadNeitherLoseNorDuplicateAppends() {
         List<Machine> members = List.copyOf(cluster.machines());
         Load load = new Load(cluster);
         load.begin();
         for (int round = 0; round < 12; round++) {
             cluster.runFor(cluster.random().nextInt(20, 200));
             Machine target = members.get(round % 3);
-            Machine asked = members.get(cluster.random().nextInt(3));
-            done(SimulatedCluster.member(asked).transferLeadershipAsync(id(target)), QUICKLY_MS);
+            Machine caller = members.get(cluster.random().nextInt(3));
+            done(SimulatedCluster.member(caller).transferLeadershipAsync(id(target)), QUICKLY_MS);
             assertThat(cluster.leader()).isSameAs(target);
         }
         load.stop();
-        cluster.runUntil(() -> load.open == 0, ELECTION_TIMEOUT_MS, "every append ends");
+        cluster.runUntil(() -> load.inFlight == 0, ELECTION_TIMEOUT_MS, "every append ends");
         assertThat(load.failures).isEmpty();
         assertThat(load.acknowledged).hasSizeGreaterThan(1_000);
         cluster.runFor(ELECTION_TIMEOUT_MS);
         members.forEach(machine -> assertThat(appended(machine)).isEqualTo(load.acknowledged));
     }
 
-    /** Where each payload stands, which must be once. */
+    /** Returns the position of each payload, and asserts that none is duplicated. */
     private Map<String, Appended> appended(Machine machine) {
         Map<String, Appended> found = new TreeMap<>();
         for (Entry entry : cluster.readAll(machine)) {
             if (entry.kind() == Entry.Kind.DATA) {
                 String payload = new String(entry.payload(), UTF_8);
                 assertThat(found.put(payload, new Appended(entry.index(), entry.term())))
-                        .as("%s is there once", payload)
+                        .as("an earlier occurrence of %s", payload)
                         .isNull();
             }
         }
@@ -160,10 +162,10 @@ final class LeadershipTransferTest {
     }
 
     @Test
-    void aTargetWhoseDiskStallsDoesNotTakeOverAndTheLeaderGoesOnAndSaysSo() {
+    void transferToATargetWithAStalledDiskFailsAndTheLeaderContinues() {
         Machine target = others.get(0);
         for (Machine machine : cluster.machines()) {
-            cluster.await(SimulatedCluster.append(machine, "before")); // later ones don't wait for a session
+            cluster.await(SimulatedCluster.append(machine, "before")); // opens the member's session
         }
         cluster.runFor(100);
         target.stallDiskFor(60_000_000_000L);
@@ -179,14 +181,14 @@ final class LeadershipTransferTest {
                         + id(target).brief() + " did not take over within 1000 ms; member "
                         + id(leader).brief() + " is still the leader.");
         appends.forEach(append -> {
-            cluster.runUntil(append::isDone, SOON_MS, "the leader goes on");
+            cluster.runUntil(append::isDone, SOON_MS, "the leader accepts appends again");
             assertThat(append).isCompleted();
         });
         assertThat(cluster.leader()).isSameAs(leader);
     }
 
     @Test
-    void aTargetThatIsBehindAndWhoseDiskStallsIsNotOrdered() {
+    void laggingTargetWithAStalledDiskDoesNotCampaign() {
         Machine target = others.get(0);
         target.stallDiskFor(60_000_000_000L);
         cluster.await(SimulatedCluster.append(leader, "the target does not have this"));
@@ -200,7 +202,7 @@ final class LeadershipTransferTest {
     }
 
     @Test
-    void aLearnerIsRefusedAndSoIsWhoDoesNotBelong() {
+    void transferToALearnerOrNonMemberIsRejected() {
         Machine learner = cluster.machine();
         cluster.whenConfigurationIsAppended(leader, () -> cluster.cutOff(learner, cluster.othersThan(learner)));
         learner.start(MemberBootstrap.Intent.JOIN, List.of(leader.address()));
@@ -216,7 +218,7 @@ final class LeadershipTransferTest {
     }
 
     @Test
-    void aTargetThatTheLeaderDoesNotHearIsRefusedAtOnce() {
+    void transferToAnUnresponsiveTargetIsRejectedImmediately() {
         Machine target = others.get(0);
         MemberId id = id(target);
         target.crash();
@@ -228,7 +230,7 @@ final class LeadershipTransferTest {
     }
 
     @Test
-    void aLoneMemberHasNobodyToHandOverTo() {
+    void transferFromASoleVoterIsRejected() {
         others.forEach(other -> cluster.await(SimulatedCluster.member(other).leaveAsync()));
         assertThat(failure(SimulatedCluster.member(leader).transferLeadershipAsync(), QUICKLY_MS))
                 .isInstanceOf(NotDoneException.class)
@@ -236,20 +238,20 @@ final class LeadershipTransferTest {
     }
 
     @Test
-    void whoAskedAndIsCutOffBeforeTheAnswerIsToldThatTheOutcomeIsNotKnown() {
-        Machine asked = others.get(1);
-        CompletableFuture<Void> transfer = SimulatedCluster.member(asked).transferLeadershipAsync();
+    void outcomeIsUnknownIfTheCallerIsPartitionedBeforeTheResponse() {
+        Machine caller = others.get(1);
+        CompletableFuture<Void> transfer = SimulatedCluster.member(caller).transferLeadershipAsync();
         cluster.runFor(0);
-        cluster.cutOff(asked, cluster.othersThan(asked));
+        cluster.cutOff(caller, cluster.othersThan(caller));
         assertThat(failure(transfer, 10 * ELECTION_TIMEOUT_MS))
                 .isInstanceOf(OutcomeUnknownException.class)
                 .matches(RaftException::mayHaveTakenEffect);
     }
 
     @Test
-    void whoAskedALeaderThatIsThenLostIsToldThatTheOutcomeIsNotKnown() {
+    void outcomeIsUnknownIfTheLeaderCrashesDuringTheTransfer() {
         Machine target = others.get(0);
-        target.stallDiskFor(60_000_000_000L); // without it the one that asked can't elect anybody
+        target.stallDiskFor(60_000_000_000L); // the caller cannot form a quorum without the target
         CompletableFuture<Void> transfer =
                 SimulatedCluster.member(others.get(1)).transferLeadershipAsync(id(target));
         cluster.runFor(100);
@@ -259,16 +261,16 @@ final class LeadershipTransferTest {
                 .matches(RaftException::mayHaveTakenEffect);
     }
 
-    /** 16 appends open through each member and through a client, as long as it goes on. */
+    /** Keeps 16 appends in flight through each member and through a client, until stopped. */
     private static final class Load {
-        private static final int OPEN_EACH = 16;
+        private static final int IN_FLIGHT_EACH = 16;
 
         private final SimulatedCluster cluster;
         private final Map<String, Appended> acknowledged = new TreeMap<>();
         private final List<Throwable> failures = new ArrayList<>();
         private int begun;
-        private int open;
-        private boolean isOver;
+        private int inFlight;
+        private boolean isStopped;
 
         Load(SimulatedCluster cluster) {
             this.cluster = cluster;
@@ -276,33 +278,33 @@ final class LeadershipTransferTest {
 
         void begin() {
             for (Machine machine : cluster.machines()) {
-                keepOpen(payload -> SimulatedCluster.append(machine, payload));
+                keepInFlight(payload -> SimulatedCluster.append(machine, payload));
             }
             List<String> via = cluster.machines().stream().map(Machine::address).toList();
             cluster.machine().startClient((loop, transport) -> {
                 ThreadlessClient client = new ThreadlessClient(loop, transport, new SeededRandom(1), via);
-                keepOpen(payload -> client.append(payload.getBytes(UTF_8)));
+                keepInFlight(payload -> client.append(payload.getBytes(UTF_8)));
             });
         }
 
         void stop() {
-            isOver = true;
+            isStopped = true;
         }
 
-        private void keepOpen(Appender appender) {
-            for (int i = 0; i < OPEN_EACH; i++) {
+        private void keepInFlight(Appender appender) {
+            for (int i = 0; i < IN_FLIGHT_EACH; i++) {
                 append(appender);
             }
         }
 
         private void append(Appender appender) {
-            if (isOver) {
+            if (isStopped) {
                 return;
             }
             String payload = "payload " + begun++;
-            open++;
+            inFlight++;
             CompletableFuture<?> unused = appender.append(payload).whenComplete((where, failure) -> {
-                open--;
+                inFlight--;
                 if (failure == null) {
                     acknowledged.put(payload, where);
                     append(appender);
@@ -312,7 +314,6 @@ final class LeadershipTransferTest {
             });
         }
 
-        /** A way to append. */
         private interface Appender {
             CompletableFuture<Appended> append(String payload);
         }

@@ -33,7 +33,7 @@ final class LeaseTest {
         return SumMachine.on(on).readAsync(0L, consistency);
     }
 
-    /** Whether they are answered, and how, is the cluster's to note. */
+    /** Ignores the results, because the cluster fixture records each read that is served by lease. */
     private static void readsEvery10Ms(SimulatedCluster cluster, Machine leader, int times) {
         for (int i = 0; i < times; i++) {
             CompletableFuture<Long> unused = read(leader, Consistency.LEASE);
@@ -42,12 +42,12 @@ final class LeaseTest {
     }
 
     @Test
-    void untilItEndsALeaderThatIsCutOffAnswersAndAsksNobody() {
+    void partitionedLeaderServesLeaseReadsOnlyUntilTheLeaseExpires() {
         SimulatedCluster cluster = cluster(1);
         Machine leader = cluster.leader();
         cluster.await(SumMachine.on(leader).submitAsync(5L));
         assertThat(cluster.await(read(leader, Consistency.LEASE))).isEqualTo(5);
-        assertThat(cluster.readsByLease()).isZero(); // there was none yet
+        assertThat(cluster.readsByLease()).isZero(); // there was no lease yet
         cluster.cutOff(leader, cluster.othersThan(leader));
         CompletableFuture<Long> linearizable = read(leader, Consistency.LINEARIZABLE);
         for (int i = 1; i <= 8; i++) {
@@ -68,7 +68,7 @@ final class LeaseTest {
     }
 
     @Test
-    void aFollowerAsksTheLeaderAloneAndNobodyWaitsForRenewals() {
+    void followerReadsUseTheLeadersLeaseWithoutWaitingForRenewals() {
         SimulatedCluster cluster = cluster(2);
         Machine follower = cluster.othersThan(cluster.leader()).get(0);
         cluster.await(read(follower, Consistency.LEASE));
@@ -79,14 +79,14 @@ final class LeaseTest {
         }
     }
 
-    /** S20: answers that come late say how it was when they were asked for. */
+    /** S20: a late response confirms the leadership only as of the time of its request. */
     @Test
-    void aLeaseBeginsWhenItWasAskedFor() {
+    void leaseStartsWhenItsRequestIsSent() {
         for (long seed = 1; seed <= 6; seed++) {
             SimulatedCluster cluster = cluster(seed);
             Machine leader = cluster.leader();
             CompletableFuture<Long> first = read(leader, Consistency.LEASE);
-            cluster.runFor(1); // the round is under way, and its answers will be late
+            cluster.runFor(1); // the round is in flight, and its responses will be late
             cluster.network().packetFaults(new PacketFaults(0, 0, 0, 200));
             cluster.runFor(5);
             cluster.othersThan(leader).forEach(other -> cluster.network().cut(leader.host(), other.host()));
@@ -100,9 +100,9 @@ final class LeaseTest {
         }
     }
 
-    /** S20: a tenth is allowed for. */
+    /** S20: the leader's clock runs 5% slow, and the followers' clocks run 5% fast. */
     @Test
-    void clocksMayDiffer() {
+    void leaseToleratesTenPercentClockDrift() {
         for (long seed = 1; seed <= 12; seed++) {
             SimulatedCluster cluster = cluster(seed);
             Machine leader = cluster.leader();
@@ -118,16 +118,16 @@ final class LeaseTest {
         }
     }
 
-    /** S20: the successor gets votes from those who have only just heard from the leader. */
+    /** S20: the successor gets votes even from followers that have just received a heartbeat. */
     @Test
-    void aLeaseEndsWhenSomebodyIsToldToCampaign() {
+    void leadershipTransferEndsTheLease() {
         SimulatedCluster cluster = cluster(1);
         Machine leader = cluster.leader();
         Machine next = cluster.othersThan(leader).get(0);
         cluster.await(read(leader, Consistency.LEASE));
         CompletableFuture<Void> transfer = SimulatedCluster.member(leader)
                 .transferLeadershipAsync(SimulatedCluster.member(next).self().id());
-        cluster.runFor(1); // it has been told
+        cluster.runFor(1); // the leader has sent the request to campaign
         leader.pauseFor(400 * MILLI);
         cluster.runFor(1);
         CompletableFuture<Long> read = read(leader, Consistency.LEASE);
@@ -139,15 +139,15 @@ final class LeaseTest {
         assertThat(cluster.readsByLeaseTooLate()).isEmpty();
     }
 
-    /** S20: it has heard from the leader just before, and does not know it any more. */
+    /** S20: the member has forgotten the heartbeat that it received just before its restart. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void whoHasRestartedElectsNobodyWhileTheLeaseLasts(long seed) {
+    void restartedMemberElectsNoLeaderWhileTheLeaseLasts(long seed) {
         SimulatedCluster cluster = cluster(seed);
         Machine leader = cluster.leader();
-        Machine silent = cluster.othersThan(leader).get(0);
-        Machine restarted = cluster.othersThan(leader, silent).get(0);
-        cluster.cutOff(silent, List.of(leader));
+        Machine partitioned = cluster.othersThan(leader).get(0);
+        Machine restarted = cluster.othersThan(leader, partitioned).get(0);
+        cluster.cutOff(partitioned, List.of(leader));
         cluster.runFor(5_000);
         cluster.await(read(leader, Consistency.LEASE));
         cluster.cutOff(leader, List.of(restarted));

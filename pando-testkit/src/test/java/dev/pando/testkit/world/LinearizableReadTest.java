@@ -7,10 +7,13 @@ import dev.pando.NoLeaderException;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A read that begins after an append was acknowledged sees it, wherever it is asked (§6.4). */
+/**
+ * A read on any member sees every append that was acknowledged before the read began (
+ * 6.4).
+ */
 final class LinearizableReadTest {
     @Test
-    void s17_aLeaderThatStoodStillDoesNotTakeItsOwnWordForItThatItLeads() {
+    void s17_leaderDeposedDuringAPauseServesNoStaleRead() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
         Machine stale = cluster.leader();
         cluster.cutOff(stale, cluster.othersThan(stale));

@@ -21,22 +21,22 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A member comes back whose log has rotted, and the others don't have what stood there, but something else. */
+/** A member restarts with corrupt entries that the other members have compacted or never had. */
 final class LogRepairTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
     private final Machine leader = cluster.leader();
     private final Machine away = cluster.othersThan(leader).get(0);
     private final MemberId awayId = SimulatedCluster.member(away).self().id();
 
-    private void append(Machine machine, String what, int count) {
+    private void append(Machine machine, String prefix, int count) {
         List<CompletableFuture<?>> appends = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            appends.add(SimulatedCluster.append(machine, what + " " + i + " " + "x".repeat(2_000)));
+            appends.add(SimulatedCluster.append(machine, prefix + " " + i + " " + "x".repeat(2_000)));
         }
         appends.forEach(cluster::await);
     }
 
-    /** The block that the first such payload begins in can't be read any more: of those in the newest segment that has one. */
+    /** Makes the block unreadable in which the payload first occurs, in the newest segment that contains it. */
     private static void lose(MemoryDisk disk, String payload) {
         for (Map.Entry<Path, byte[]> file : disk.files().descendingMap().entrySet()) {
             int at = new String(file.getValue(), ISO_8859_1).indexOf(payload);
@@ -49,7 +49,7 @@ final class LogRepairTest {
                 }
             }
         }
-        throw new AssertionError(payload + " is nowhere");
+        throw new AssertionError(payload + " is in no segment");
     }
 
     /** Makes all frames of the newest segment unreadable, so that the end of the log is unknown. */
@@ -64,26 +64,26 @@ final class LogRepairTest {
         }
     }
 
-    /** Refused at first, then repaired, then started. */
-    private void comesBack(Machine machine) {
-        assertThat(repaired(machine)).isNull();
+    /** Repairs the member's log, resumes the member and appends through it. */
+    private void repairAndResume(Machine machine) {
+        assertThat(tryRepair(machine)).isNull();
         cluster.up(machine, MemberBootstrap.Intent.RESUME);
         append(machine, "afterwards", 1);
     }
 
-    /** Why its log was not repaired; null if it was. */
-    private @Nullable Throwable repaired(Machine machine) {
+    /** Asserts that the start fails, and runs a repair. Returns the repair's failure, or null. */
+    private @Nullable Throwable tryRepair(Machine machine) {
         List<String> others =
                 cluster.othersThan(machine).stream().map(Machine::address).toList();
-        RaftException refusal = machine.start(MemberBootstrap.Intent.RESUME, others);
-        assertThat(refusal).isNotNull().matches(MemberBootstrap::isRepairable);
-        List<@Nullable Throwable> ends = new ArrayList<>();
-        machine.repair(others, ends::add);
-        cluster.runUntil(() -> !ends.isEmpty(), 60_000, "the repair is over");
-        return ends.get(0);
+        RaftException rejection = machine.start(MemberBootstrap.Intent.RESUME, others);
+        assertThat(rejection).isNotNull().matches(MemberBootstrap::isRepairable);
+        List<@Nullable Throwable> outcomes = new ArrayList<>();
+        machine.repair(others, outcomes::add);
+        cluster.runUntil(() -> !outcomes.isEmpty(), 60_000, "the repair is over");
+        return outcomes.get(0);
     }
 
-    private void othersDropWhatIsDamaged() {
+    private void compactOnOtherMembers() {
         append(leader, "later", 100);
         for (Machine machine : cluster.othersThan(away)) {
             long last = SimulatedCluster.member(machine).status().appliedIndex();
@@ -91,35 +91,35 @@ final class LogRepairTest {
         }
     }
 
-    private void isAwayAndDamaged() {
+    private void killAndCorruptFollower() {
         append(leader, "first", 20);
         away.kill();
         lose(away.disk(), "first 7 ");
-        cluster.runFor(2_000); // the leader keeps nothing for whom it has not heard of so long
+        cluster.runFor(2_000); // the leader retains no entries for a member that is unresponsive this long
     }
 
     @Test
-    void whatTheOthersHaveDroppedTheirSnapshotStandsFor() {
-        isAwayAndDamaged();
-        othersDropWhatIsDamaged();
-        comesBack(away);
+    void corruptEntriesThatPeersHaveCompactedAreReplacedByASnapshot() {
+        killAndCorruptFollower();
+        compactOnOtherMembers();
+        repairAndResume(away);
         assertThat(SimulatedCluster.member(away).log().snapshot()).isPresent();
     }
 
     @Test
-    void whoWasRemovedMeanwhileHearsOfIt() {
-        isAwayAndDamaged();
+    void repairOfARemovedMemberReportsTheRemoval() {
+        killAndCorruptFollower();
         cluster.await(SimulatedCluster.member(leader).removeAsync(awayId));
-        othersDropWhatIsDamaged(); // but for what may have to be sent to it
-        othersDropWhatIsDamaged();
-        assertThat(repaired(away)).isInstanceOf(RemovedException.class);
+        compactOnOtherMembers(); // still retains the entries that the removed member may need
+        compactOnOtherMembers();
+        assertThat(tryRepair(away)).isInstanceOf(RemovedException.class);
         assertThat(away.start(MemberBootstrap.Intent.RESUME, List.of()))
                 .hasMessageContaining("was removed from its cluster");
     }
 
-    /** A leader that was cut off has appended what was never committed, over several segments; it is damaged near its end. */
+    /** A partitioned leader has appended several segments of uncommitted entries, and the end of its log is corrupt. */
     @Test
-    void aLogThatPartsFromTheOthersLongBeforeItsDamageBecomesTheirs() throws IOException {
+    void logThatDivergesLongBeforeItsCorruptionIsReplacedByThePeersLog() throws IOException {
         append(leader, "first", 20);
         Machine former = leader;
         cluster.cutOff(former, cluster.othersThan(former));
@@ -131,19 +131,19 @@ final class LogRepairTest {
         loseEnd(former.disk());
         cluster.network().healAll();
         append(away, "later", 5);
-        former.setHeapBytes(40_000); // less than its log: what takes its place comes in parts
-        comesBack(former);
+        former.setHeapBytes(40_000); // less than the log, so the replacement arrives in parts
+        repairAndResume(former);
         assertThat(texts(former)).isEqualTo(texts(away)).hasSize(26).noneMatch(text -> text.startsWith("never"));
     }
 
-    /** What has to be put back at once may be more than the process has room for. A snapshot that stands for it is not. */
+    /** The entries to repair at once may exceed the heap. A snapshot that covers them has no such limit. */
     @Test
-    void whatIsTooMuchASnapshotStandsForOnceOneIsThere() {
-        isAwayAndDamaged();
+    void repairTooLargeForTheHeapSucceedsOnceASnapshotCoversIt() {
+        killAndCorruptFollower();
         away.setHeapBytes(6_000);
-        assertThat(repaired(away)).hasMessageContaining("exceed the 1 KiB that this process can repair at once");
-        othersDropWhatIsDamaged();
-        comesBack(away);
+        assertThat(tryRepair(away)).hasMessageContaining("exceed the 1 KiB that this process can repair at once");
+        compactOnOtherMembers();
+        repairAndResume(away);
         assertThat(SimulatedCluster.member(away).log().snapshot()).isPresent();
     }
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
-/** One of three is down: a second must not go, but the first may be removed (L1). */
+/** While one of three members is down, that member may be removed but no other may leave (L1). */
 final class LostQuorumTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
     private final Machine leader = cluster.leader();
@@ -26,9 +26,9 @@ final class LostQuorumTest {
     }
 
     @Test
-    void l1_whoeverWouldTakeTheQuorumAlongDoesNotLeave() {
+    void l1_leaveThatWouldLoseTheQuorumIsRejected() {
         var leaving = SimulatedCluster.member(other).leaveAsync();
-        cluster.runUntil(leaving::isDone, 20_000, "an answer");
+        cluster.runUntil(leaving::isDone, 20_000, "a response");
         assertThatThrownBy(leaving::join)
                 .isInstanceOf(CompletionException.class)
                 .cause()
@@ -40,13 +40,13 @@ final class LostQuorumTest {
     }
 
     @Test
-    void whoIsDownCanBeRemovedAndThenAnotherMayLeave() {
-        Asker asker = Asker.asks(
+    void memberMayLeaveOnceTheDownMemberIsRemoved() {
+        Requester requester = Requester.sendFrom(
                 cluster.machine(),
                 leader,
                 new Packet.Reconfigure(7, Reconfiguration.of(new Change.Remove(downId)), false));
-        cluster.runUntil(() -> !asker.answers().isEmpty(), 5_000, "an answer");
-        assertThat(asker.answers()).hasSize(1).allMatch(Packet.Reconfigured.class::isInstance);
+        cluster.runUntil(() -> !requester.responses().isEmpty(), 5_000, "a response");
+        assertThat(requester.responses()).hasSize(1).allMatch(Packet.Reconfigured.class::isInstance);
         cluster.await(SimulatedCluster.member(other).leaveAsync());
         assertThat(SimulatedCluster.member(leader).roster().voters())
                 .isEqualTo(List.of(SimulatedCluster.member(leader).self()));

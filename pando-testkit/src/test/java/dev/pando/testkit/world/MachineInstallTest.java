@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A snapshot that takes the place of a log holds what became of the commands in it (S26). */
+/** An installed snapshot holds the results of the commands that it covers (S26). */
 final class MachineInstallTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(
             3,
@@ -20,35 +20,35 @@ final class MachineInstallTest {
                     .machine(SumMachine.TYPE, SumMachine::new)
                     .compaction(CompactionPolicy.bySize(4 << 10)));
 
-    /** Its commands get to the leader, and no word of them comes back before their entries are dropped everywhere. */
+    /** The follower's commands reach the leader, but no response arrives before their entries are compacted. */
     @Test
-    void resultsComeFromTheSnapshotThatTookThePlaceOfTheirCommands() {
+    void pendingCommandsGetTheirResultsFromAnInstalledSnapshot() {
         Machine leader = cluster.leader();
-        Machine deaf = cluster.othersThan(leader).get(0);
-        cluster.await(SumMachine.on(deaf).submitAsync(1L));
-        for (Machine other : cluster.othersThan(deaf)) {
-            cluster.network().cut(other.host(), deaf.host());
+        Machine follower = cluster.othersThan(leader).get(0);
+        cluster.await(SumMachine.on(follower).submitAsync(1L));
+        for (Machine other : cluster.othersThan(follower)) {
+            cluster.network().cut(other.host(), follower.host());
         }
         List<CompletableFuture<Long>> results = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
-            results.add(SumMachine.on(deaf).submitAsync(1L));
+            results.add(SumMachine.on(follower).submitAsync(1L));
         }
-        cluster.runFor(3_000); // the leader keeps nothing for whom it has not heard of so long
+        cluster.runFor(3_000); // the leader retains no entries for a member that is unresponsive this long
         for (int i = 0; i < 500; i++) {
             cluster.await(SumMachine.on(leader).submitAsync(0L));
         }
         assertThat(results).noneMatch(CompletableFuture::isDone);
-        for (Machine other : cluster.othersThan(deaf)) {
-            cluster.network().breakConnections(other.host(), deaf.host());
+        for (Machine other : cluster.othersThan(follower)) {
+            cluster.network().breakConnections(other.host(), follower.host());
         }
         cluster.network().healAll();
-        List<Long> said = new ArrayList<>();
+        List<Long> returned = new ArrayList<>();
         for (CompletableFuture<Long> result : results) {
-            said.add(cluster.await(result));
+            returned.add(cluster.await(result));
         }
-        assertThat(said).containsExactly(2L, 3L, 4L, 5L, 6L);
-        assertThat(SimulatedCluster.member(deaf).log().snapshot()).isPresent();
-        assertThat(cluster.await(SumMachine.on(deaf).readAsync(0L, Consistency.LINEARIZABLE)))
+        assertThat(returned).containsExactly(2L, 3L, 4L, 5L, 6L);
+        assertThat(SimulatedCluster.member(follower).log().snapshot()).isPresent();
+        assertThat(cluster.await(SumMachine.on(follower).readAsync(0L, Consistency.LINEARIZABLE)))
                 .isEqualTo(6);
     }
 }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What a member shows of itself, and of its cluster. */
+/** Tests the status, metrics and events that a member reports. */
 final class ObservationTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
     private final Machine leader = cluster.leader();
@@ -32,7 +32,7 @@ final class ObservationTest {
     }
 
     @Test
-    void whatGoesThroughTheLogIsCountedOnAllMembers() {
+    void appendsAreCountedOnAllMembers() {
         for (int i = 0; i < 50; i++) {
             cluster.await(SimulatedCluster.append(others.get(0), "payload"));
         }
@@ -49,7 +49,7 @@ final class ObservationTest {
             assertThat(vitals.waiting()).isEqualTo(new Vitals.Waiting(0, 0, 0));
         }
         Vitals.Latency commit = status(leader).vitals().appends().commit();
-        assertThat(commit.count()).as("and what opened the sessions").isBetween(50L, 55L);
+        assertThat(commit.count()).as("commits, including those that open sessions").isBetween(50L, 55L);
         assertThat(commit.p50Micros()).isPositive().isLessThanOrEqualTo(commit.p99Micros());
         assertThat(commit.p99Micros()).isLessThanOrEqualTo(commit.maxMicros());
         assertThat(commit.totalMicros()).isGreaterThan(50 * commit.p50Micros() / 2);
@@ -57,10 +57,10 @@ final class ObservationTest {
     }
 
     @Test
-    void aLeaderSaysWhoIsSilentAndWhoAnswersAgain() {
-        Machine silent = others.get(0);
-        MemberId id = id(silent);
-        silent.crash();
+    void leaderReportsAnUnresponsiveMemberAndItsReturn() {
+        Machine unresponsive = others.get(0);
+        MemberId id = id(unresponsive);
+        unresponsive.crash();
         cluster.runFor(5_000);
         assertThat(status(leader).members())
                 .filteredOn(member -> member.id().equals(id))
@@ -71,7 +71,7 @@ final class ObservationTest {
         assertThat(last.about()).isEqualTo(Optional.of(id));
         assertThat(status(leader).canCommit()).isTrue();
 
-        cluster.up(silent, MemberBootstrap.Intent.RESUME);
+        cluster.up(unresponsive, MemberBootstrap.Intent.RESUME);
         cluster.runFor(5_000);
         assertThat(last(leader).kind()).isEqualTo(Kind.HEARD);
         assertThat(status(leader).members()).allMatch(member -> member.state().equals("ok"));
@@ -86,7 +86,7 @@ final class ObservationTest {
     }
 
     @Test
-    void whoeverCannotCommitSaysWhy() {
+    void memberThatCannotCommitReportsTheCause() {
         others.forEach(Machine::crash);
         cluster.runFor(900);
         assertThat(status(leader).obstacle()).isEmpty();
@@ -98,7 +98,7 @@ final class ObservationTest {
     }
 
     @Test
-    void anElectionIsTold() {
+    void electionIsReportedInEventsAndMetrics() {
         leader.crash();
         cluster.runFor(10_000);
         Machine next = cluster.leader();
@@ -108,24 +108,24 @@ final class ObservationTest {
     }
 
     @Test
-    void whoWatchesHearsOfEachEventOnceAndInOrder() {
-        List<Long> heard = new ArrayList<>();
-        var subscription = SimulatedCluster.member(others.get(0)).onEvent(event -> heard.add(event.number()));
+    void subscriberReceivesEachEventOnceAndInOrder() {
+        List<Long> received = new ArrayList<>();
+        var subscription = SimulatedCluster.member(others.get(0)).onEvent(event -> received.add(event.number()));
         others.get(1).crash();
         leader.crash();
         cluster.runFor(10_000);
         List<Long> all =
                 status(others.get(0)).events().stream().map(MemberEvent::number).toList();
-        assertThat(heard).isEqualTo(all).hasSizeGreaterThan(3);
+        assertThat(received).isEqualTo(all).hasSizeGreaterThan(3);
         subscription.close();
         cluster.up(leader, MemberBootstrap.Intent.RESUME);
         cluster.runFor(10_000);
-        assertThat(heard).isEqualTo(all);
+        assertThat(received).isEqualTo(all);
         assertThat(status(others.get(0)).events()).hasSizeGreaterThan(all.size());
     }
 
     @Test
-    void aDiskThatTakesLongIsNoticedAndNotSaidAgainAtOnce() {
+    void repeatedDiskStallsRaiseOneEvent() {
         for (int i = 0; i < 5; i++) {
             leader.stallLogFor(800_000_000);
             cluster.await(SimulatedCluster.append(leader, "payload"));

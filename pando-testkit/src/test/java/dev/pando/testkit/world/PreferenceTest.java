@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Leadership goes to whom the user prefers, while that one is there, and to nobody who can't lead. */
+/** Leadership moves to the member with the highest priority, provided that it is running and caught up. */
 final class PreferenceTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
     private final Machine first = cluster.leader();
@@ -21,7 +21,7 @@ final class PreferenceTest {
         cluster.up(machine, MemberBootstrap.Intent.RESUME);
     }
 
-    private void leads(Machine machine) {
+    private void awaitLeadership(Machine machine) {
         cluster.runUntil(
                 () -> machine.member() != null
                         && SimulatedCluster.member(machine)
@@ -34,31 +34,31 @@ final class PreferenceTest {
     }
 
     @Test
-    void itLeadsWhenItHasComeBackAndOthersLeadWhileItIsAway() {
+    void preferredMemberRegainsLeadershipAfterARestart() {
         prefer(preferred, 1);
-        leads(preferred);
+        awaitLeadership(preferred);
         cluster.runFor(30_000);
         assertThat(cluster.leader()).isEqualTo(preferred);
 
         preferred.crash();
         cluster.await(SimulatedCluster.append(first, "without it"));
         cluster.up(preferred, MemberBootstrap.Intent.RESUME);
-        leads(preferred);
+        awaitLeadership(preferred);
         cluster.await(SimulatedCluster.append(first, "with it"));
     }
 
     @Test
     void theHigherPriorityWins() {
-        Machine more = cluster.othersThan(first, preferred).get(0);
+        Machine highest = cluster.othersThan(first, preferred).get(0);
         prefer(preferred, 1);
-        prefer(more, 2);
-        leads(more);
+        prefer(highest, 2);
+        awaitLeadership(highest);
         cluster.runFor(30_000);
-        assertThat(cluster.leader()).isEqualTo(more);
+        assertThat(cluster.leader()).isEqualTo(highest);
     }
 
     @Test
-    void whoDoesNotKeepUpIsNotHandedLeadership() {
+    void laggingPreferredMemberLeadsOnlyAfterCatchingUp() {
         prefer(preferred, 1);
         cluster.runFor(100);
         preferred.stallDiskFor(60_000_000_000L);
@@ -69,7 +69,7 @@ final class PreferenceTest {
         }
         assertThat(appends).allMatch(CompletableFuture::isDone);
         assertThat(cluster.leader()).isNotEqualTo(preferred);
-        leads(preferredAgain());
+        awaitLeadership(preferredAgain());
     }
 
     private Machine preferredAgain() {
@@ -78,7 +78,7 @@ final class PreferenceTest {
     }
 
     @Test
-    void appendsAreEachAnsweredAcrossIt() {
+    void appendsCompleteAcrossATransferToThePreferredMember() {
         List<CompletableFuture<?>> appends = new ArrayList<>();
         prefer(preferred, 1);
         for (int i = 0; i < 100; i++) {

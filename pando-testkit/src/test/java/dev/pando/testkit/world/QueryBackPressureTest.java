@@ -91,10 +91,10 @@ final class QueryBackPressureTest {
         Packet[] queries = IntStream.range(0, QUERIES)
                 .mapToObj(i -> new Packet.Query(i, TYPE.id(), Packet.Query.Freshness.LOCAL, new byte[] {(byte) i}))
                 .toArray(Packet[]::new);
-        Asker asker = Asker.asks(remote, member, queries);
-        cluster.runUntil(() -> asker.answers().size() == QUERIES, 60_000, "all results");
+        Requester requester = Requester.sendFrom(remote, member, queries);
+        cluster.runUntil(() -> requester.responses().size() == QUERIES, 60_000, "all results");
         for (int i = 0; i < QUERIES; i++) {
-            Packet.QueryReply reply = (Packet.QueryReply) asker.answers().get(i);
+            Packet.QueryReply reply = (Packet.QueryReply) requester.responses().get(i);
             assertThat(reply.requestId()).isEqualTo(i);
             assertThat(Arrays.equals(reply.result(), filled(i))).isTrue();
         }
@@ -109,10 +109,10 @@ final class QueryBackPressureTest {
         Packet[] queries = IntStream.range(0, 8)
                 .mapToObj(i -> new Packet.Query(i, TYPE.id(), Packet.Query.Freshness.LOCAL, new byte[4 << 20]))
                 .toArray(Packet[]::new);
-        Asker asker = Asker.asks(client, roomy.leader(), queries);
-        roomy.runUntil(() -> asker.answers().size() == queries.length, 60_000, "all responses");
+        Requester requester = Requester.sendFrom(client, roomy.leader(), queries);
+        roomy.runUntil(() -> requester.responses().size() == queries.length, 60_000, "all responses");
         assertThat(queriesRun).isBetween(4, 5);
-        assertThat(asker.answers())
+        assertThat(requester.responses())
                 .filteredOn(Packet.Refused.class::isInstance)
                 .hasSize(queries.length - queriesRun)
                 .allMatch(answer -> ((Packet.Refused) answer).refusal().code() == Packet.Refusal.Code.BUSY);

@@ -18,7 +18,7 @@ final class ReadReplicaTest {
 
     ReadReplicaTest() {
         cluster.reconfigure(leader, new Change.Demote(self.id()));
-        cluster.runUntil(() -> roster(replica).replicas().size() == 1, 5_000, "it knows that it is a replica");
+        cluster.runUntil(() -> roster(replica).replicas().size() == 1, 5_000, "the member learns of its demotion");
     }
 
     private static Roster roster(Machine machine) {
@@ -26,7 +26,7 @@ final class ReadReplicaTest {
     }
 
     @Test
-    void itIsShownAsOne() {
+    void rosterAndStatusListTheReadReplica() {
         assertThat(roster(leader).voters()).hasSize(2).doesNotContain(self);
         assertThat(roster(leader).learners()).isEmpty();
         assertThat(roster(leader).replicas()).containsExactly(self);
@@ -37,7 +37,7 @@ final class ReadReplicaTest {
     }
 
     @Test
-    void itHasWhatIsAppendedThereAndElsewhere() {
+    void readReplicaReceivesItsOwnAndTheLeadersAppends() {
         cluster.await(SimulatedCluster.append(replica, "there"));
         cluster.await(SimulatedCluster.append(leader, "elsewhere"));
         cluster.runFor(1_000);
@@ -45,17 +45,17 @@ final class ReadReplicaTest {
     }
 
     @Test
-    void itStaysSoWhenItIsResumedAndUntilItIsPromoted() {
+    void readReplicaKeepsItsRoleAcrossARestartUntilPromoted() {
         replica.crash();
         cluster.up(replica, MemberBootstrap.Intent.RESUME);
         cluster.runFor(30_000);
         assertThat(roster(replica).replicas()).containsExactly(self);
         cluster.reconfigure(leader, new Change.Promote(self.id()));
-        cluster.runUntil(() -> roster(replica).voters().size() == 3, 5_000, "it is a voter again");
+        cluster.runUntil(() -> roster(replica).voters().size() == 3, 5_000, "the replica is a voter again");
     }
 
     @Test
-    void itIsNoneOfThoseWhoseMajorityCommits() {
+    void readReplicaDoesNotCountTowardsTheQuorum() {
         cluster.othersThan(leader, replica).get(0).crash();
         var append = SimulatedCluster.append(leader, "too few");
         cluster.runFor(500);

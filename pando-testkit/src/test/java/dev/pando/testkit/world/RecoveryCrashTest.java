@@ -17,10 +17,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A new cluster is made of one member's data, with a crash at every step of it. */
+/** Recovers a new cluster from one member's data, with a crash at each disk operation. */
 @Tag("slow")
 final class RecoveryCrashTest {
-    /** @return whether it came to its end */
+    /** Returns whether the recovery finished without a crash. */
     private static boolean recover(Machine machine, int seed) {
         Path data = Path.of("/" + machine.host());
         try (Recovery recovery =
@@ -40,7 +40,7 @@ final class RecoveryCrashTest {
     }
 
     @Test
-    void whateverStepItCrashesAtItIsRunAgainAndNeverMixesWithTheClusterOfBefore() {
+    void recoveryIsRepeatableAfterAnyCrashAndStaysApartFromTheOldCluster() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
         Machine machine = cluster.leader();
         ClusterId before = SimulatedCluster.member(machine).status().cluster();
@@ -72,9 +72,12 @@ final class RecoveryCrashTest {
                 .containsExactly(SimulatedCluster.member(machine).self());
     }
 
-    /** Each time with the same data: what an earlier attempt has left would change the number of steps, and some would be passed over. */
+    /**
+     * Each attempt starts from the same data, because the remains of an earlier attempt would cause steps to be
+     * skipped.
+     */
     @Test
-    void crashedInItsMiddleTheMemberLeadsNobody() {
+    void partlyRecoveredMemberNeverLeadsTheOldCluster() {
         List<String> outcomes = new ArrayList<>();
         for (int step = 1; !outcomes.contains("done"); step++) {
             outcomes.add(outcomeOfCrashAt(step));
@@ -95,8 +98,8 @@ final class RecoveryCrashTest {
             return "done";
         }
         machine.disk().crash(step);
-        RaftException refusal = machine.start(MemberBootstrap.Intent.RESUME, List.of());
-        assertThat(refusal).as("a start after a crash at step %d", step).isNull();
+        RaftException rejection = machine.start(MemberBootstrap.Intent.RESUME, List.of());
+        assertThat(rejection).as("a start after a crash at step %d", step).isNull();
         cluster.runFor(2_000);
         Member member = SimulatedCluster.member(machine);
         return (member.term().leader().isPresent() ? "leads " : "waits in ")

@@ -31,25 +31,25 @@ final class RemoteRequestValidationTest {
                 : cluster.othersThan(cluster.leader()).get(0);
     }
 
-    private static Packet firstResponse(SimulatedCluster cluster, Asker asker) {
-        cluster.runUntil(() -> !asker.answers().isEmpty(), 10_000, "a response");
-        return asker.answers().get(0);
+    private static Packet firstResponse(SimulatedCluster cluster, Requester requester) {
+        cluster.runUntil(() -> !requester.responses().isEmpty(), 10_000, "a response");
+        return requester.responses().get(0);
     }
 
     /** Sends one payload in a client session, which is opened if necessary. */
     private static Packet append(SimulatedCluster cluster, Machine via, long sequence, int machine, byte[] payload) {
         Packet open = new Packet.OpenSession(1, SESSION, null, 60_000, false);
-        long opened = ((Packet.SessionOpened) firstResponse(cluster, Asker.asks(cluster.machine(), via, open))).index();
+        long opened = ((Packet.SessionOpened) firstResponse(cluster, Requester.sendFrom(cluster.machine(), via, open))).index();
         Packet append = new Packet.Append(SESSION, opened, sequence, false, machine, List.of(payload));
-        return firstResponse(cluster, Asker.asks(cluster.machine(), via, append));
+        return firstResponse(cluster, Requester.sendFrom(cluster.machine(), via, append));
     }
 
     /** Sends a request to the leader over a member's connection, as a server that is not in the configuration. */
-    private static Asker sendAsOutsider(SimulatedCluster cluster, Packet request) {
+    private static Requester sendAsOutsider(SimulatedCluster cluster, Packet request) {
         Machine leader = cluster.leader();
         ClusterId id = SimulatedCluster.member(leader).status().cluster();
         Hello hello = new Hello(1, Hello.LEVEL, id, OUTSIDER, null, MAX_ENTRY_BYTES, OPTIONS.electionTimeoutMs(), 99);
-        return Asker.asks(cluster.machine(), hello, leader, request);
+        return Requester.sendFrom(cluster.machine(), hello, leader, request);
     }
 
     private static void assertInvalid(Packet response, String detail) {
@@ -95,18 +95,18 @@ final class RemoteRequestValidationTest {
         MemberId follower =
                 SimulatedCluster.member(leaderOrFollower(cluster, false)).self().id();
 
-        Asker asker = sendAsOutsider(cluster, new Packet.OpenSession(1, SESSION, follower, 0, true));
+        Requester requester = sendAsOutsider(cluster, new Packet.OpenSession(1, SESSION, follower, 0, true));
 
-        assertInvalid(firstResponse(cluster, asker), "only for itself");
+        assertInvalid(firstResponse(cluster, requester), "only for itself");
     }
 
     @Test
     void aServerOutsideTheConfigurationCannotOpenASession() {
         SimulatedCluster cluster = SimulatedCluster.of(2, 1, OPTIONS);
 
-        Asker asker = sendAsOutsider(cluster, new Packet.OpenSession(1, SESSION, OUTSIDER, 0, true));
+        Requester requester = sendAsOutsider(cluster, new Packet.OpenSession(1, SESSION, OUTSIDER, 0, true));
 
-        assertInvalid(firstResponse(cluster, asker), OUTSIDER.brief());
+        assertInvalid(firstResponse(cluster, requester), OUTSIDER.brief());
     }
 
     @Test
@@ -119,10 +119,10 @@ final class RemoteRequestValidationTest {
         Message fromFollower = new Message.AppendResponse(
                 follower, SimulatedCluster.member(leader).self().id(), term + 10, false, 0, 0, 0, 0);
 
-        Asker asker = sendAsOutsider(cluster, new Packet.Raft(fromFollower));
+        Requester requester = sendAsOutsider(cluster, new Packet.Raft(fromFollower));
         cluster.runFor(500);
 
-        assertThat(asker.isClosed()).isFalse();
+        assertThat(requester.isClosed()).isFalse();
         assertThat(cluster.await(SimulatedCluster.append(leader, "after")).term())
                 .isEqualTo(term);
     }

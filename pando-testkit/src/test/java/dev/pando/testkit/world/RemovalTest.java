@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
-/** A member is removed by others: mostly one that is lost for good. */
+/** Removal of a member, usually a permanently lost one, at another member's request. */
 final class RemovalTest {
     private static final int LONG_MS = 20_000;
 
@@ -33,53 +33,53 @@ final class RemovalTest {
     }
 
     private RaftException failure(CompletableFuture<?> future) {
-        cluster.runUntil(future::isDone, 100_000, "it fails");
+        cluster.runUntil(future::isDone, 100_000, "the call fails");
         return (RaftException) future.handle((done, failure) ->
                         failure instanceof CompletionException wrapped ? wrapped.getCause() : failure)
                 .join();
     }
 
     @Test
-    void aDeadMemberIsRemovedByAFollowerAndAppendsGoOn() {
+    void followerRemovesADeadMemberAndAppendsContinue() {
         Machine dead = others.get(0);
         MemberId id = id(dead);
-        LocalMember asked = SimulatedCluster.member(others.get(1));
+        LocalMember caller = SimulatedCluster.member(others.get(1));
         dead.crash();
-        cluster.await(asked.removeAsync(id));
-        assertThat(asked.roster().voters()).hasSize(2).noneMatch(peer -> peer.id()
+        cluster.await(caller.removeAsync(id));
+        assertThat(caller.roster().voters()).hasSize(2).noneMatch(peer -> peer.id()
                 .equals(id));
         Appended appended = cluster.await(SimulatedCluster.append(others.get(1), "afterwards"));
         assertThat(cluster.await(SimulatedCluster.append(leader, "and once more"))
                         .index())
                 .isGreaterThan(appended.index());
-        assertThat(failure(asked.removeAsync(asked.self().id()))).isInstanceOf(NotDoneException.class);
+        assertThat(failure(caller.removeAsync(caller.self().id()))).isInstanceOf(NotDoneException.class);
     }
 
     @Test
     void aDeadLeaderIsRemovedOnceThereIsAnotherOne() {
         MemberId id = id(leader);
         leader.crash();
-        LocalMember asked = SimulatedCluster.member(others.get(0));
-        cluster.await(asked.removeAsync(id));
-        assertThat(asked.roster().voters()).hasSize(2);
+        LocalMember caller = SimulatedCluster.member(others.get(0));
+        cluster.await(caller.removeAsync(id));
+        assertThat(caller.roster().voters()).hasSize(2);
         cluster.await(SimulatedCluster.append(others.get(1), "afterwards"));
     }
 
     @Test
-    void whoIsNotThereIsRemovedAlreadyAndTwiceIsAsOnce() {
-        LocalMember asked = SimulatedCluster.member(others.get(1));
-        cluster.await(asked.removeAsync(new MemberId(1, 2)));
-        assertThat(asked.roster().voters()).hasSize(3);
+    void removingAnUnknownOrRemovedMemberSucceeds() {
+        LocalMember caller = SimulatedCluster.member(others.get(1));
+        cluster.await(caller.removeAsync(new MemberId(1, 2)));
+        assertThat(caller.roster().voters()).hasSize(3);
 
         MemberId id = id(others.get(0));
         others.get(0).crash();
         CompletableFuture<Void> once = SimulatedCluster.member(leader).removeAsync(id);
-        CompletableFuture<Void> twice = asked.removeAsync(id);
+        CompletableFuture<Void> twice = caller.removeAsync(id);
         cluster.await(once);
         cluster.await(twice);
-        long index = asked.roster().index();
-        cluster.await(asked.removeAsync(id));
-        assertThat(asked.roster().index()).isEqualTo(index);
+        long index = caller.roster().index();
+        cluster.await(caller.removeAsync(id));
+        assertThat(caller.roster().index()).isEqualTo(index);
     }
 
     @Test
@@ -92,7 +92,7 @@ final class RemovalTest {
     }
 
     @Test
-    void aLeaderThatRunsIsRemovedAndAppendsGoOn() {
+    void appendsContinueAfterTheRunningLeaderIsRemoved() {
         LocalMember member = SimulatedCluster.member(leader);
         cluster.await(SimulatedCluster.member(others.get(0)).removeAsync(id(leader)));
         cluster.await(SimulatedCluster.append(others.get(0), "afterwards"));
@@ -100,29 +100,29 @@ final class RemovalTest {
     }
 
     @Test
-    void theLastVoterIsRefusedAndOneselfIsToLeave() {
+    void removingOneselfOrTheLastVoterIsRejected() {
         others.forEach(other -> cluster.await(SimulatedCluster.member(other).leaveAsync()));
         LocalMember last = SimulatedCluster.member(leader);
         assertThat(failure(last.removeAsync(last.self().id())))
                 .isInstanceOf(NotDoneException.class)
                 .hasMessageContaining("leave()");
 
-        Asker asker = Asker.asks(
+        Requester requester = Requester.sendFrom(
                 cluster.machine(),
                 leader,
                 new Packet.Reconfigure(
                         7, Reconfiguration.of(new Change.Remove(last.self().id())), false));
-        cluster.runUntil(() -> !asker.answers().isEmpty(), LONG_MS, "it is answered");
-        Packet.Refusal refusal = new Packet.Refusal(
+        cluster.runUntil(() -> !requester.responses().isEmpty(), LONG_MS, "the removal gets a response");
+        Packet.Refusal rejection = new Packet.Refusal(
                 Packet.Refusal.Code.INVALID,
                 leader.address(),
                 "The last voter can't be removed or demoted to a replica.");
-        assertThat(asker.answers()).containsExactly(new Packet.Refused(7, refusal));
+        assertThat(requester.responses()).containsExactly(new Packet.Refused(7, rejection));
         assertThat(last.roster().voters()).containsExactly(last.self());
     }
 
     @Test
-    void withoutAMajorityItIsNotKnownWhetherItWillComeAboutAndWithoutALeaderItWillNot() {
+    void removalHasAnUnknownOutcomeWithoutAQuorumAndFailsWithoutALeader() {
         MemberId id = id(others.get(0));
         others.forEach(Machine::crash);
         assertThat(failure(SimulatedCluster.member(leader).removeAsync(id)))
@@ -134,14 +134,14 @@ final class RemovalTest {
     }
 
     @Test
-    void l2_aLeaderThatIsRemovedAnswersWhenThatIsCommittedAndNamesASuccessor() {
+    void l2_removedLeaderAcknowledgesItsRemovalAndTransfersLeadership() {
         LocalMember old = SimulatedCluster.member(leader);
-        Asker asker = Asker.asks(
+        Requester requester = Requester.sendFrom(
                 cluster.machine(),
                 leader,
                 new Packet.Reconfigure(7, Reconfiguration.of(new Change.Remove(id(leader))), false));
-        cluster.runUntil(() -> !asker.answers().isEmpty(), 2_000, "the removal is answered");
-        assertThat(asker.answers()).hasSize(1).allMatch(Packet.Reconfigured.class::isInstance);
+        cluster.runUntil(() -> !requester.responses().isEmpty(), 2_000, "the removal gets a response");
+        assertThat(requester.responses()).hasSize(1).allMatch(Packet.Reconfigured.class::isInstance);
         cluster.runUntil(
                 () -> others.stream()
                         .anyMatch(other ->
@@ -151,24 +151,24 @@ final class RemovalTest {
         cluster.runUntil(() -> old.closed().isDone(), 10_000, "the removed member stops");
     }
 
-    /** The leader is the same all the time, so nothing else says that its answer will not come. */
+    /** The leader does not change, so only the broken connection shows that no response will arrive. */
     @Test
-    void whatWasLostWithTheConnectionToTheLeaderIsAskedForAgainAtOnce() {
-        Machine asked = others.get(1);
-        cluster.network().cut(asked.host(), leader.host());
-        CompletableFuture<Void> removal = SimulatedCluster.member(asked).removeAsync(id(others.get(0)));
+    void removalLostWithItsConnectionIsRetriedImmediately() {
+        Machine caller = others.get(1);
+        cluster.network().cut(caller.host(), leader.host());
+        CompletableFuture<Void> removal = SimulatedCluster.member(caller).removeAsync(id(others.get(0)));
         cluster.runFor(10);
 
-        cluster.network().breakConnections(asked.host(), leader.host());
+        cluster.network().breakConnections(caller.host(), leader.host());
         cluster.network().healAll();
 
-        cluster.runUntil(removal::isDone, 2_000, "it is answered");
+        cluster.runUntil(removal::isDone, 2_000, "the removal gets a response");
         assertThat(removal).isCompleted();
         assertThat(cluster.leader()).isEqualTo(leader);
     }
 
     @Test
-    void whoAppendsWhileItsMemberLeavesIsToldSo() {
+    void appendOnALeavingMemberIsRejected() {
         Machine leaving = others.get(0);
         cluster.cutOff(leaving, cluster.othersThan(leaving));
         CompletableFuture<Void> left = SimulatedCluster.member(leaving).leaveAsync();

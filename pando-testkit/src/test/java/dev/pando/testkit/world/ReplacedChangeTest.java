@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A leader appends a change of the membership, and another leader replaces it before anybody else has it (S28). */
+/** A leader appends a membership change, and the next leader overwrites it before any other voter has it (S28). */
 final class ReplacedChangeTest {
     private static final int PAUSE_MS = 4_000;
 
@@ -32,8 +32,8 @@ final class ReplacedChangeTest {
         cluster.network().healAll();
     }
 
-    /** The others elect one of theirs, and commit more than the old leader has appended. */
-    private void othersGoOn() {
+    /** The other members elect a leader, and commit more entries than the old leader has appended. */
+    private void commitUnderNewLeader() {
         Machine other = others.get(0);
         for (int i = 0; i < 5; i++) {
             cluster.await(SimulatedCluster.append(other, "entry " + i));
@@ -50,19 +50,20 @@ final class ReplacedChangeTest {
             isAppended[0] = true;
         });
         LocalMember member = SimulatedCluster.member(oldLeader);
-        Asker asker = Asker.asks(
+        Requester requester = Requester.sendFrom(
                 cluster.machine(),
                 oldLeader,
                 new Packet.Reconfigure(7, Reconfiguration.of(new Change.Remove(victim)), false));
         cluster.runUntil(() -> isAppended[0], 5_000, "the removal is appended");
-        othersGoOn();
+        commitUnderNewLeader();
         cluster.runUntil(() -> member.log().head() > 0 && !oldLeader.pace().isStalled(), 10_000, "the pause is over");
         cluster.runFor(1);
-        // It still takes itself for the leader. Now it hears of the other one, and of the time, at once.
+        // The old leader has not stepped down. After this pause, it handles its successor's messages and its ticks
+        // together.
         oldLeader.pauseFor(300_000_000L);
         healAll();
         cluster.runFor(20_000);
-        assertThat(asker.answers()).hasSize(1).allMatch(Packet.Refused.class::isInstance);
+        assertThat(requester.responses()).hasSize(1).allMatch(Packet.Refused.class::isInstance);
         assertThat(others)
                 .allMatch(other ->
                         SimulatedCluster.member(other).roster().voters().size() == 3);
@@ -70,7 +71,7 @@ final class ReplacedChangeTest {
     }
 
     @Test
-    void s28_aJoinerThatAReplacedEntryNamedGoesOnAsking() {
+    void s28_joinerRetriesAfterItsAdmissionIsOverwritten() {
         Machine joiner = cluster.machine();
         cluster.whenConfigurationIsAppended(oldLeader, this::cutOff);
         joiner.start(
@@ -79,7 +80,7 @@ final class ReplacedChangeTest {
         LocalMember member = SimulatedCluster.member(joiner);
         cluster.runUntil(() -> !member.roster().learners().isEmpty(), 10_000, "the joiner has the entry that names it");
         oldLeader.pauseFor(PAUSE_MS * 1_000_000L);
-        othersGoOn();
+        commitUnderNewLeader();
         healAll();
         cluster.runUntil(joiner::isReady, 60_000, "the joiner is a voter");
         assertThat(SimulatedCluster.member(others.get(0)).roster().voters()).hasSize(4);

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A new member takes the place of one that is lost, and of nobody else; changes that can't be made wait in nobody's way. */
+/** A new member replaces only a lost member, and a blocked membership change delays no other change. */
 final class ReplacementTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
     private final Machine leader = cluster.leader();
@@ -24,20 +24,20 @@ final class ReplacementTest {
         return SimulatedCluster.member(leader).roster();
     }
 
-    private Admission inItsPlace() {
+    private Admission asReplacement() {
         return new Admission(List.of(leader.address()), false, id);
     }
 
     @Test
-    void aMemberThatAnswersIsNotReplacedUntilItIsSilent() {
+    void memberIsReplacedOnlyOnceItIsUnresponsive() {
         Machine machine = cluster.machine();
-        machine.start(MemberBootstrap.Intent.JOIN, inItsPlace());
+        machine.start(MemberBootstrap.Intent.JOIN, asReplacement());
         cluster.runFor(20_000);
         assertThat(roster().voters()).extracting(Peer::id).hasSize(3).contains(id);
         assertThat(roster().learners()).isEmpty();
 
         lost.crash();
-        cluster.runUntil(machine::isReady, 20_000, "the other one takes its place");
+        cluster.runUntil(machine::isReady, 20_000, "the replacement is ready");
         assertThat(roster().voters())
                 .hasSize(3)
                 .contains(SimulatedCluster.member(machine).self())
@@ -46,42 +46,42 @@ final class ReplacementTest {
     }
 
     @Test
-    void aReplacementThatCrashesOnItsWayGoesOnByItself() {
+    void replacementCompletesDespiteRepeatedCrashes() {
         lost.crash();
         lost.disk().wipe();
         for (int i = 0; i < 20; i++) {
-            lost.start(i == 0 ? MemberBootstrap.Intent.JOIN : MemberBootstrap.Intent.RESUME, inItsPlace());
+            lost.start(i == 0 ? MemberBootstrap.Intent.JOIN : MemberBootstrap.Intent.RESUME, asReplacement());
             cluster.runFor(100);
             lost.crash();
         }
         cluster.up(lost, MemberBootstrap.Intent.RESUME);
         MemberId replacement = SimulatedCluster.member(lost).self().id();
         cluster.runUntil(
-                () -> roster().voters().contains(new Peer(replacement, lost.address())), 20_000, "it is a voter");
+                () -> roster().voters().contains(new Peer(replacement, lost.address())), 20_000, "the replacement is a voter");
         assertThat(roster().voters()).hasSize(3).extracting(Peer::id).doesNotContain(id);
     }
 
     @Test
-    void aReplicaThatWasLetInByALostEntryJoinsAgainWhenItIsResumed() {
+    void replicaAdmittedByALostEntryRejoinsOnResume() {
         Machine replica = cluster.machine();
         List<Machine> others = cluster.othersThan(leader, replica);
         boolean[] isAppended = {false};
         cluster.whenConfigurationIsAppended(leader, () -> {
             isAppended[0] = true;
-            cluster.cutOff(leader, others); // nobody but the replica hears of it
+            cluster.cutOff(leader, others); // only the replica receives the entry
         });
         replica.start(
                 MemberBootstrap.Intent.JOIN,
                 new Admission(List.of(leader.address(), others.get(0).address()), true, null));
-        cluster.runUntil(() -> isAppended[0], 10_000, "the leader lets it in");
+        cluster.runUntil(() -> isAppended[0], 10_000, "the leader admits the replica");
         cluster.runUntil(
-                () -> !SimulatedCluster.member(replica).roster().replicas().isEmpty(), 5_000, "the replica has that");
+                () -> !SimulatedCluster.member(replica).roster().replicas().isEmpty(), 5_000, "the replica has the entry");
         cluster.runFor(100);
         leader.crash();
         cluster.runUntil(
-                () -> SimulatedCluster.member(others.get(0)).term().number() > 1, 20_000, "somebody else leads");
+                () -> SimulatedCluster.member(others.get(0)).term().number() > 1, 20_000, "a new term has begun");
         cluster.runUntil(
-                () -> SimulatedCluster.member(others.get(0)).term().leader().isPresent(), 20_000, "and is known");
+                () -> SimulatedCluster.member(others.get(0)).term().leader().isPresent(), 20_000, "the new leader is known");
         replica.crash();
         replica.start(MemberBootstrap.Intent.RESUME, List.of());
         cluster.runUntil(
@@ -90,30 +90,30 @@ final class ReplacementTest {
                         .replicas()
                         .isEmpty(),
                 20_000,
-                "it is let in again");
+                "the replica is admitted again");
     }
 
     @Test
-    void aReplicaThatDoesNotCatchUpKeepsNobodyWaiting() {
+    void promotionOfAStalledReplicaDoesNotBlockOtherChanges() {
         Machine slow = cluster.machine();
         slow.start(MemberBootstrap.Intent.JOIN, new Admission(List.of(leader.address()), true, null));
         cluster.runUntil(slow::isReady, 20_000, "the replica has joined");
         slow.stallDiskFor(60_000_000_000L);
         Machine other = cluster.machine();
         other.start(MemberBootstrap.Intent.JOIN, new Admission(List.of(leader.address()), true, null));
-        cluster.runUntil(other::isReady, 20_000, "another one has joined");
+        cluster.runUntil(other::isReady, 20_000, "a second replica has joined");
 
         Change promotion =
                 new Change.Promote(SimulatedCluster.member(slow).self().id());
-        CompletableFuture<Void> waits = SimulatedCluster.member(leader).reconfigureAsync(Reconfiguration.of(promotion));
+        CompletableFuture<Void> pendingPromotion = SimulatedCluster.member(leader).reconfigureAsync(Reconfiguration.of(promotion));
         cluster.runFor(10);
         CompletableFuture<Void> removal = SimulatedCluster.member(leader)
                 .removeAsync(SimulatedCluster.member(other).self().id());
-        cluster.runUntil(removal::isDone, 5_000, "the one behind is done");
+        cluster.runUntil(removal::isDone, 5_000, "the removal ends");
         assertThat(removal).isCompleted();
-        assertThat(waits).isNotDone();
+        assertThat(pendingPromotion).isNotDone();
 
-        cluster.runUntil(waits::isDone, 120_000, "the one in front is done when the disk works again, or given up");
-        assertThat(roster().voters()).hasSize(waits.isCompletedExceptionally() ? 3 : 4);
+        cluster.runUntil(pendingPromotion::isDone, 120_000, "the promotion succeeds or times out");
+        assertThat(roster().voters()).hasSize(pendingPromotion.isCompletedExceptionally() ? 3 : 4);
     }
 }

@@ -48,7 +48,7 @@ final class RequiredLevelTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void itIsRejectedUntilAllMembersAreUpgraded(boolean isThroughClient) {
+    void levelTwoCommandIsRejectedUntilAllMembersAreUpgraded(boolean isThroughClient) {
         List<Machine> members =
                 cluster.grow(3, 1, options -> options.segmentBytes(64 << 10).machine(TYPE, SumMachine::new));
         Machine follower = members.get(2);

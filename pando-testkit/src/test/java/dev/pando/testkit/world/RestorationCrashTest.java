@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A new cluster is made of a backup, with a crash at every step of it: all of it is there, or nobody takes it for a member. */
+/** Restores a backup with a crash at each disk operation. A member starts only from a complete restore. */
 @Tag("slow")
 final class RestorationCrashTest {
     private static final long SNAPSHOT_INDEX = 40;
@@ -81,7 +81,7 @@ final class RestorationCrashTest {
         };
     }
 
-    /** @return whether it came to its end */
+    /** Returns whether the restore finished without a crash. */
     private boolean restore(BackupReader.Source backup, long advanceBy) {
         Path path = Path.of("/" + machine.host());
         LogOptions options = LogOptions.defaults().withSegmentBytes(64 << 10);
@@ -98,29 +98,29 @@ final class RestorationCrashTest {
     /** Leaves the member running after a complete restore. */
     private void crashAtEveryStep(BackupReader.Source backup, long advanceBy) {
         int crashes = 0;
-        int halves = 0;
+        int partialRestores = 0;
         while (true) {
             machine.disk().dieAtOperation(crashes + 1L);
             boolean isDone = restore(backup, advanceBy);
             machine.disk().crash(crashes);
             crashes++;
-            RaftException refusal = machine.start(MemberBootstrap.Intent.RESUME, List.of());
+            RaftException rejection = machine.start(MemberBootstrap.Intent.RESUME, List.of());
             if (isDone) {
-                assertThat(refusal).isNull();
+                assertThat(rejection).isNull();
                 break;
             }
-            if (refusal == null) { // the last that was asked of the disk was done
+            if (rejection == null) { // the final disk operation took effect
                 machine.kill();
             } else {
-                assertThat(refusal).isInstanceOf(InvalidDataException.class);
-                halves += String.valueOf(refusal.getMessage()).contains("Restoring a backup into") ? 1 : 0;
+                assertThat(rejection).isInstanceOf(InvalidDataException.class);
+                partialRestores += String.valueOf(rejection.getMessage()).contains("Restoring a backup into") ? 1 : 0;
             }
             machine.disk().wipe();
         }
         assertThat(crashes).isGreaterThan(15);
-        assertThat(halves).isGreaterThan(5);
+        assertThat(partialRestores).isGreaterThan(5);
 
-        cluster.runUntil(machine::isReady, 10_000, "it is resumed");
+        cluster.runUntil(machine::isReady, 10_000, "the member has resumed");
     }
 
     @ParameterizedTest
@@ -140,7 +140,7 @@ final class RestorationCrashTest {
     }
 
     @Test
-    void itIsWholeOrNoMember() throws IOException {
+    void aLogIsRestoredCompletelyOrNotAtAll() throws IOException {
         crashAtEveryStep(backup(false), 0);
 
         cluster.await(SimulatedCluster.append(machine, "after that"));

@@ -12,19 +12,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A member whose data was put back to what it was earlier lacks what it has acknowledged since, and is told so. */
+/** A member whose directory was rolled back to an earlier copy lacks acknowledged entries, and must stop. */
 final class RestoredDirectoryTest implements Machine.Owner {
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
     private final Machine leader = cluster.leader();
     private final Machine restored = cluster.machine(this);
-    private @Nullable Throwable end;
+    private @Nullable Throwable stopCause;
 
     @Override
     public void stopped(Machine machine, @Nullable Throwable cause) {
-        end = cause;
+        stopCause = cause;
     }
 
-    /** Three members, of which one is put back by some entries. */
+    /** Adds a third member, and rolls its directory back by ten entries. */
     private MemberId restore() throws IOException {
         cluster.up(restored, MemberBootstrap.Intent.JOIN, leader);
         MemberId id = SimulatedCluster.member(restored).self().id();
@@ -35,50 +35,50 @@ final class RestoredDirectoryTest implements Machine.Owner {
         for (int i = 0; i < 10; i++) {
             cluster.await(SimulatedCluster.append(restored, "lost " + i));
         }
-        cluster.runFor(1_000); // so that it has them, and has said so
+        cluster.runFor(1_000); // until the member has stored and acknowledged the entries
         restored.crash();
         saved.putOn(restored);
         return id;
     }
 
     @Test
-    void itIsToldStopsAndDoesNotComeBack() throws IOException {
+    void rolledBackMemberStopsAndMustBeReplaced() throws IOException {
         MemberId id = restore();
         assertThat(restored.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
-        cluster.runUntil(() -> restored.member() == null, 20_000, "it stops");
-        assertThat(end)
+        cluster.runUntil(() -> restored.member() == null, 20_000, "the member stops");
+        assertThat(stopCause)
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageContaining("Member " + id + " has acknowledged entries up to")
                 .hasMessageContaining("Its data was restored from an earlier copy");
 
         restored.kill();
-        RaftException refusal = restored.start(MemberBootstrap.Intent.RESUME, List.of());
-        assertThat(refusal)
+        RaftException rejection = restored.start(MemberBootstrap.Intent.RESUME, List.of());
+        assertThat(rejection)
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageContaining("lacks entries that it had acknowledged");
 
         restored.disk().wipe();
         restored.start(MemberBootstrap.Intent.JOIN, new Admission(List.of(leader.address()), false, id));
-        cluster.runUntil(restored::isReady, 20_000, "a new member takes its place");
+        cluster.runUntil(restored::isReady, 20_000, "the replacement is ready");
         assertThat(SimulatedCluster.member(leader).roster().voters())
                 .hasSize(3)
                 .contains(SimulatedCluster.member(restored).self());
     }
 
     @Test
-    void itsAcknowledgementsCountNoMore() throws IOException {
+    void rolledBackMemberDoesNotCountTowardsTheQuorum() throws IOException {
         restore();
         Machine other = cluster.othersThan(leader, restored).get(0);
         restored.start(MemberBootstrap.Intent.RESUME, List.of());
-        cluster.runUntil(() -> restored.member() == null, 20_000, "it stops");
+        cluster.runUntil(() -> restored.member() == null, 20_000, "the member stops");
         other.crash();
-        var waits = SimulatedCluster.append(leader, "needs two");
+        var pending = SimulatedCluster.append(leader, "needs two");
         cluster.runFor(3_000);
-        assertThat(waits).isNotDone();
+        assertThat(pending).isNotDone();
     }
 
     @Test
-    void whoKeptEverythingIsNotToldSo() {
+    void crashedMemberIsNotMistakenForARolledBackOne() {
         cluster.up(restored, MemberBootstrap.Intent.JOIN, leader);
         for (int i = 0; i < 20; i++) {
             cluster.await(SimulatedCluster.append(restored, "kept " + i));
@@ -87,6 +87,6 @@ final class RestoredDirectoryTest implements Machine.Owner {
         }
         cluster.runFor(10_000);
         assertThat(restored.member()).isNotNull();
-        assertThat(end).isNull();
+        assertThat(stopCause).isNull();
     }
 }

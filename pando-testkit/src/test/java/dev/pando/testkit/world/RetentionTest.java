@@ -317,7 +317,7 @@ final class RetentionTest {
         Machine only = cluster.leader();
         long index = write(only, 1);
         cluster.await(member(only).log().compactAsync(index, List.of(new byte[] {7})));
-        try (MemberLines lines = new MemberLines()) {
+        try (MemberLogCapture lines = new MemberLogCapture()) {
             long last = write(only, 80);
             cluster.runFor(30_000);
             assertThat(cluster.failureOf(member(only).compactAsync(last)))

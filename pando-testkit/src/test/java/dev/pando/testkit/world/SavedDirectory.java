@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** What is in a member's data directory at a moment, to be put somewhere else, or back. */
+/** A copy of a member's data directory. */
 record SavedDirectory(Map<Path, byte[]> files) {
 
-    /** What is on a machine's disk now. */
+    /** Copies the host's current files. */
     static SavedDirectory of(Machine machine) {
         Path directory = directory(machine);
         Map<Path, byte[]> files = new TreeMap<>();
@@ -23,7 +23,7 @@ record SavedDirectory(Map<Path, byte[]> files) {
         return new SavedDirectory(files);
     }
 
-    /** Puts it on a machine on which nothing runs, in the place of whatever is there, durably. */
+    /** Durably replaces all files of a stopped host with this copy. */
     void putOn(Machine machine) throws IOException {
         Disk disk = machine.disk();
         machine.disk().wipe();

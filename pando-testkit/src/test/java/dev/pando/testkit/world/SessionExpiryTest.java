@@ -10,28 +10,31 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** §6.3: a client's session that nothing is heard of is gone, and nothing brings it back. */
+/**
+ * An inactive client session expires permanently (
+ * 6.3).
+ */
 final class SessionExpiryTest {
     private static final long SESSION = 77;
     private static final int TTL_MS = 1_000;
 
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
 
-    /** Through a follower, as a client that it does not know. */
-    private Packet ask(Packet request) {
+    /** Sends a request to a follower over a new client connection, and returns the response. */
+    private Packet exchange(Packet request) {
         Machine follower = cluster.machines().stream()
                 .filter(machine -> machine.member() != null && machine != cluster.leader())
                 .findFirst()
                 .orElseThrow();
-        Asker asker = Asker.asks(cluster.machine(), follower, request);
-        cluster.runUntil(() -> !asker.answers().isEmpty(), 10_000, "an answer to " + request);
-        return asker.answers().get(0);
+        Requester requester = Requester.sendFrom(cluster.machine(), follower, request);
+        cluster.runUntil(() -> !requester.responses().isEmpty(), 10_000, "a response to " + request);
+        return requester.responses().get(0);
     }
 
     private long open() {
-        Packet answer = ask(new Packet.OpenSession(1, SESSION, null, TTL_MS, false));
-        assertThat(answer).isInstanceOf(Packet.SessionOpened.class);
-        return ((Packet.SessionOpened) answer).index();
+        Packet response = exchange(new Packet.OpenSession(1, SESSION, null, TTL_MS, false));
+        assertThat(response).isInstanceOf(Packet.SessionOpened.class);
+        return ((Packet.SessionOpened) response).index();
     }
 
     private static Packet.Append append(long opened, String... payloads) {
@@ -57,33 +60,33 @@ final class SessionExpiryTest {
                 .toList();
     }
 
-    private static void isGone(Packet answer) {
-        assertThat(answer).isInstanceOfSatisfying(Packet.AppendRefused.class, refused -> assertThat(
+    private static void assertNoSession(Packet response) {
+        assertThat(response).isInstanceOfSatisfying(Packet.AppendRefused.class, refused -> assertThat(
                         refused.refusal().code())
                 .isEqualTo(Packet.Refusal.Code.NO_SESSION));
     }
 
     @Test
-    void s24_whatExpiredIsNotBroughtBackByARequestToOpenItThatComesLate() {
+    void s24_lateOpenRequestDoesNotReviveAnExpiredSession() {
         long opened = open();
-        assertThat(ask(append(opened, "once"))).isInstanceOf(Packet.Appended.class);
+        assertThat(exchange(append(opened, "once"))).isInstanceOf(Packet.Appended.class);
         othersAppendFor(2 * TTL_MS);
-        isGone(ask(append(opened, "once")));
-        isGone(ask(append(opened))); // a renewal
+        assertNoSession(exchange(append(opened, "once")));
+        assertNoSession(exchange(append(opened))); // a renewal
 
         long again = open();
         assertThat(again).isGreaterThan(opened);
-        isGone(ask(append(opened, "once")));
-        isGone(ask(append(opened)));
-        assertThat(ask(append(again))).isInstanceOf(Packet.Appended.class);
+        assertNoSession(exchange(append(opened, "once")));
+        assertNoSession(exchange(append(opened)));
+        assertThat(exchange(append(again))).isInstanceOf(Packet.Appended.class);
         assertThat(texts()).containsExactly("once");
     }
 
     @Test
-    void whereNothingIsAppendedNoTimePasses() {
+    void sessionDoesNotExpireWhileTheLogIsIdle() {
         long opened = open();
         cluster.runFor(10 * TTL_MS);
-        assertThat(ask(append(opened, "late"))).isInstanceOf(Packet.Appended.class);
+        assertThat(exchange(append(opened, "late"))).isInstanceOf(Packet.Appended.class);
     }
 
     @Test
@@ -98,7 +101,7 @@ final class SessionExpiryTest {
         othersAppendFor(10 * TTL_MS);
         Machine former = cluster.leader();
         cluster.await(SimulatedCluster.member(former).transferLeadershipAsync());
-        cluster.runUntil(() -> cluster.leader() != former, 10_000, "another leads");
+        cluster.runUntil(() -> cluster.leader() != former, 10_000, "another member leads");
         othersAppendFor(10 * TTL_MS);
         cluster.await(client.append("last".getBytes(UTF_8)));
 

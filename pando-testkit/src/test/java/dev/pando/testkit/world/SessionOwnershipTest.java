@@ -14,14 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Whoever reads the log knows which sessions there are, and can append in none but its own. */
+/** Any reader of the log can see the sessions, but only a session's owner can append in it. */
 final class SessionOwnershipTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
     private final Machine leader = cluster.leader();
     private final Machine owner = cluster.othersThan(leader).get(0);
     private final Machine other = cluster.othersThan(leader).get(1);
 
-    /** The entry that has opened the latest session, as any client can read it. */
+    /** Returns the entry that opened the latest session, which any client can read. */
     private Entry latestOpening() {
         List<Entry> openings = cluster.readAll(leader).stream()
                 .filter(entry -> entry.kind() == Entry.Kind.SESSION)
@@ -34,16 +34,16 @@ final class SessionOwnershipTest {
                 opening.session(), opening.index(), sequence, false, 0, List.of("forged".getBytes(UTF_8)));
     }
 
-    private Packet ask(Machine member, Packet request) {
-        Asker asker = Asker.asks(cluster.machine(), member, request);
-        cluster.runUntil(() -> !asker.answers().isEmpty(), 10_000, "an answer to " + request);
-        return asker.answers().get(0);
+    private Packet exchange(Machine member, Packet request) {
+        Requester requester = Requester.sendFrom(cluster.machine(), member, request);
+        cluster.runUntil(() -> !requester.responses().isEmpty(), 10_000, "a response to " + request);
+        return requester.responses().get(0);
     }
 
-    private void isNothingToAnybody(Packet request) {
+    private void assertNoSessionOnAnyMember(Packet request) {
         for (Machine member : List.of(owner, leader, other)) {
-            Packet answer = ask(member, request);
-            assertThat(answer).isInstanceOfSatisfying(Packet.AppendRefused.class, refused -> assertThat(
+            Packet response = exchange(member, request);
+            assertThat(response).isInstanceOfSatisfying(Packet.AppendRefused.class, refused -> assertThat(
                             refused.refusal().code())
                     .isEqualTo(Packet.Refusal.Code.NO_SESSION));
         }
@@ -56,7 +56,7 @@ final class SessionOwnershipTest {
                 .toList();
     }
 
-    private void appends(Machine machine, String text) {
+    private void assertAppends(Machine machine, String text) {
         Appended where = cluster.await(SimulatedCluster.append(machine, text));
         assertThat(cluster.readAll(leader).get((int) where.index() - 1).payload())
                 .asString(UTF_8)
@@ -64,70 +64,72 @@ final class SessionOwnershipTest {
     }
 
     @Test
-    void aClientDoesNotAppendInAMembersSession() {
-        appends(owner, "first");
+    void clientCannotAppendInAFollowersSession() {
+        assertAppends(owner, "first");
         Entry opening = latestOpening();
-        isNothingToAnybody(forged(opening, 2));
-        assertThat(ask(other, new Packet.OpenSession(1, opening.session(), null, 60_000, false)))
+        assertNoSessionOnAnyMember(forged(opening, 2));
+        assertThat(exchange(other, new Packet.OpenSession(1, opening.session(), null, 60_000, false)))
                 .isInstanceOfSatisfying(Packet.SessionOpened.class, opened -> assertThat(opened.index())
-                        .isGreaterThan(opening.index())); // another one, as it turns out
-        isNothingToAnybody(forged(opening, 2));
-        appends(owner, "second");
+                        .isGreaterThan(opening.index())); // a different session
+        assertNoSessionOnAnyMember(forged(opening, 2));
+        assertAppends(owner, "second");
         assertThat(texts()).containsExactly("first", "second");
     }
 
     @Test
-    void norInThatOfTheLeader() {
-        appends(leader, "first");
-        isNothingToAnybody(forged(latestOpening(), 2));
-        appends(leader, "second");
+    void clientCannotAppendInTheLeadersSession() {
+        assertAppends(leader, "first");
+        assertNoSessionOnAnyMember(forged(latestOpening(), 2));
+        assertAppends(leader, "second");
         assertThat(texts()).containsExactly("first", "second");
     }
 
     @Test
-    void norThroughAMemberThatHasNotHeardOfTheSession() {
+    void clientCannotAppendInAMembersSessionThroughALaggingFollower() {
         cluster.network().cut(leader.host(), other.host());
-        appends(owner, "first");
-        Asker.asks(cluster.machine(), other, forged(latestOpening(), 2));
+        assertAppends(owner, "first");
+        Requester.sendFrom(cluster.machine(), other, forged(latestOpening(), 2));
         cluster.runFor(100);
-        appends(owner, "second");
+        assertAppends(owner, "second");
         assertThat(texts()).containsExactly("first", "second");
     }
 
     @Test
-    void norInOneWhoseMemberHasStartedAnew() {
-        appends(owner, "first");
+    void clientCannotAppendInARestartedMembersFormerSession() {
+        assertAppends(owner, "first");
         Entry former = latestOpening();
         owner.kill();
         cluster.up(owner, MemberBootstrap.Intent.RESUME);
-        assertThat(ask(leader, forged(former, 2))).isInstanceOf(Packet.AppendRefused.class);
-        assertThat(ask(owner, forged(former, 2))).isInstanceOf(Packet.AppendRefused.class);
-        appends(owner, "second");
+        assertThat(exchange(leader, forged(former, 2))).isInstanceOf(Packet.AppendRefused.class);
+        assertThat(exchange(owner, forged(former, 2))).isInstanceOf(Packet.AppendRefused.class);
+        assertAppends(owner, "second");
         assertThat(texts()).containsExactly("first", "second");
     }
 
-    /** What the log says of a client's session is not what one has to know to append in it. */
+    /** The session id in the log differs from the number that the client needs to append. */
     @Test
-    void norDoesAClientAppendInAnothersSession() {
+    void clientCannotAppendInAnotherClientsSession() {
         long number = 77;
-        Packet opened = ask(owner, new Packet.OpenSession(1, number, null, 60_000, false));
+        Packet opened = exchange(owner, new Packet.OpenSession(1, number, null, 60_000, false));
         Entry opening = latestOpening();
         assertThat(opened).isEqualTo(new Packet.SessionOpened(1, number, opening.index()));
         assertThat(opening.session()).isNotEqualTo(number);
-        isNothingToAnybody(forged(opening, 1));
+        assertNoSessionOnAnyMember(forged(opening, 1));
         for (Machine member : List.of(other, leader)) {
             Packet.Append append =
                     new Packet.Append(number, opening.index(), 1, false, 0, List.of("its own".getBytes(UTF_8)));
-            assertThat(ask(member, append)).isInstanceOf(Packet.Appended.class);
+            assertThat(exchange(member, append)).isInstanceOf(Packet.Appended.class);
         }
         assertThat(texts()).containsExactly("its own");
     }
 
-    /** Nothing is kept for a session that its client has left for more others than a cluster has. */
+    /**
+     * A member keeps no state for a session once its client has used more newer ones than the cluster's session limit.
+     */
     @Test
-    void aClientWithEverNewSessionsIsToldNothingOfTheFirst() {
+    void clientBeyondTheSessionLimitIsStillNotifiedForItsLatestSession() {
         long number = 77;
-        Packet opened = ask(leader, new Packet.OpenSession(1, number, null, 60_000, false));
+        Packet opened = exchange(leader, new Packet.OpenSession(1, number, null, 60_000, false));
         long index = ((Packet.SessionOpened) opened).index();
         List<Packet> requests = new ArrayList<>();
         requests.add(new Packet.Append(number, index, 1, false, 0, List.of("first".getBytes(UTF_8))));
@@ -135,31 +137,31 @@ final class SessionOwnershipTest {
         for (long other = 1001; other <= last; other++) {
             requests.add(new Packet.Append(other, 1, 1, false, 0, List.of(new byte[1])));
         }
-        Asker asker = Asker.asks(cluster.machine(), leader, requests.toArray(Packet[]::new));
-        cluster.runUntil(() -> sessionsTold(asker).contains(last), 10_000, "an answer to the last");
-        int answers = asker.answers().size();
+        Requester requester = Requester.sendFrom(cluster.machine(), leader, requests.toArray(Packet[]::new));
+        cluster.runUntil(() -> sessionsInResponses(requester).contains(last), 10_000, "a response to the last request");
+        int responseCount = requester.responses().size();
 
         cluster.await(
-                SimulatedCluster.member(leader).transferLeadershipAsync()); // all whose sessions it knows hear of that
+                SimulatedCluster.member(leader).transferLeadershipAsync()); // notifies every tracked session
         cluster.runFor(1_000);
 
         assertThat(texts()).containsExactly("first");
-        assertThat(sessionsTold(asker).subList(answers, asker.answers().size())).contains(last);
-        assertThat(sessionsTold(asker)).doesNotContain(0L);
+        assertThat(sessionsInResponses(requester).subList(responseCount, requester.responses().size())).contains(last);
+        assertThat(sessionsInResponses(requester)).doesNotContain(0L);
     }
 
-    private static List<Long> sessionsTold(Asker asker) {
-        return asker.answers().stream()
-                .map(answer -> answer instanceof Packet.Appended run
+    private static List<Long> sessionsInResponses(Requester requester) {
+        return requester.responses().stream()
+                .map(response -> response instanceof Packet.Appended run
                         ? run.session()
-                        : ((Packet.AppendRefused) answer).session())
+                        : ((Packet.AppendRefused) response).session())
                 .toList();
     }
 
-    /** Whoever has a member's certificate may do much, but this is noticed. */
+    /** A member's certificate grants many rights, but not the use of another member's session. */
     @Test
-    void norDoesAMemberAppendInAnothersSession() {
-        appends(owner, "first");
+    void memberCannotAppendInAnotherMembersSession() {
+        assertAppends(owner, "first");
         Entry opening = latestOpening();
         RaftOptions options = Raft.options();
         Hello hello = new Hello(
@@ -176,12 +178,12 @@ final class SessionOwnershipTest {
         for (boolean forwarded : new boolean[] {true, false}) {
             Packet.Append append = new Packet.Append(
                     opening.session(), opening.index(), 2, forwarded, 0, List.of("forged".getBytes(UTF_8)));
-            Asker asker = Asker.asks(cluster.machine(), hello, leader, append);
-            cluster.runUntil(() -> !asker.answers().isEmpty(), 10_000, "an answer");
-            assertThat(((Packet.AppendRefused) asker.answers().get(0)).refusal().code())
+            Requester requester = Requester.sendFrom(cluster.machine(), hello, leader, append);
+            cluster.runUntil(() -> !requester.responses().isEmpty(), 10_000, "a response");
+            assertThat(((Packet.AppendRefused) requester.responses().get(0)).refusal().code())
                     .isEqualTo(Packet.Refusal.Code.INVALID);
         }
-        appends(owner, "second");
+        assertAppends(owner, "second");
         assertThat(texts()).containsExactly("first", "second");
     }
 }

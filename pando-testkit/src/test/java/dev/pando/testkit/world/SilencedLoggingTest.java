@@ -12,7 +12,7 @@ final class SilencedLoggingTest {
     @Test
     void membersLogNothingWhileAnApplicationsStateMachineIsSimulated() throws ReflectiveOperationException {
         SimulationOptions options = SimulationOptions.DEFAULT.members(3, 3).faultTime(Duration.ofSeconds(1));
-        try (MemberLines lines = new MemberLines()) {
+        try (MemberLogCapture lines = new MemberLogCapture()) {
             MachineSimulation.of(SumMachine.TYPE, SumMachine::new, random -> random.nextLong(1, 10))
                     .options(options)
                     .seed(1)

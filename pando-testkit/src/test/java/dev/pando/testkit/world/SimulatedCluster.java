@@ -42,24 +42,24 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** A world whose machines do nothing but run members, for tests that say themselves what happens. */
+/** A simulated cluster without a generated workload or faults, for tests that script their own. */
 final class SimulatedCluster implements Machine.Owner {
     private final World world;
     private final SeededRandom random;
 
-    /** What is to be done when the rules of a machine's member give something out, before it is carried out. */
+    /** The hook that sees each {@code Ready} of a host's member before it is processed. */
     private final Map<Machine, Consumer<Ready>> hooks = new HashMap<>();
 
-    /** The rules of each machine's member, or of its last. */
+    /** The Raft core of each host's latest member. */
     private final Map<Machine, RaftCore> cores = new HashMap<>();
 
-    /** From whom each machine's members have fetched snapshots, one after the other. */
+    /** The hosts from which each host has fetched snapshots, in order. */
     private final Map<Machine, List<Machine>> sources = new HashMap<>();
 
-    /** How often a leader has answered a read by its lease alone. */
+    /** The number of reads that leaders have served by lease. */
     private int readsByLease;
 
-    /** Who did so while somebody else led in a later term. */
+    /** The lease reads that were served while another member led in a later term. */
     private final List<String> readsByLeaseTooLate = new ArrayList<>();
 
     SimulatedCluster(long seed) {
@@ -133,12 +133,12 @@ final class SimulatedCluster implements Machine.Owner {
         };
     }
 
-    /** From whom members on this machine have fetched snapshots, one after the other. */
+    /** Returns the hosts from which this host has fetched snapshots, in order. */
     List<Machine> sources(Machine machine) {
         return sources.getOrDefault(machine, List.of());
     }
 
-    /** Once, when the machine's member appends a configuration, and before anybody else hears of it. */
+    /** Runs an action once, when the member appends a configuration and before it sends that entry. */
     void whenConfigurationIsAppended(Machine machine, Runnable then) {
         whenPersisting(
                 machine,
@@ -146,7 +146,7 @@ final class SimulatedCluster implements Machine.Owner {
                 then);
     }
 
-    /** Once, when a snapshot is to take the place of the log of the machine's member, and before anything of it is done. */
+    /** Runs an action once, just before a snapshot replaces the member's log. */
     void whenSnapshotIsInstalled(Machine machine, Runnable then) {
         whenPersisting(machine, persist -> persist.restart() != null, then);
     }
@@ -161,12 +161,12 @@ final class SimulatedCluster implements Machine.Owner {
         });
     }
 
-    /** What the member on the machine goes by. */
+    /** Returns the member's latest configuration, committed or not. */
     Configuration configuration(Machine machine) {
         return core(machine).configuration().configuration();
     }
 
-    /** Puts changes to the rules of the member on the machine, past whatever asks for changes. */
+    /** Passes changes directly to the member's Raft core, bypassing request handling. */
     void reconfigure(Machine machine, Change... changes) {
         core(machine).step(new Event.Reconfigure(0, Reconfiguration.of(changes)));
     }
@@ -210,7 +210,7 @@ final class SimulatedCluster implements Machine.Owner {
         return failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
     }
 
-    /** Replicated time as the rules of the member on the machine have it, in milliseconds. */
+    /** Returns the replicated time of the member's Raft core. */
     long replicatedTimeMs(Machine machine) {
         return core(machine).replicatedTimeMs();
     }
@@ -227,29 +227,28 @@ final class SimulatedCluster implements Machine.Owner {
         return Objects.requireNonNull(cores.get(machine), machine + " never ran.");
     }
 
-    /** The machine whose member leads, as that itself says. */
+    /** Returns the first host whose member considers itself the leader. */
     Machine leader() {
         return machines().stream()
                 .filter(SimulatedCluster::leads)
                 .findFirst()
-                .orElseThrow(() -> new AssertionError("Nobody leads; " + describe()));
+                .orElseThrow(() -> new AssertionError("There is no leader; " + describe()));
     }
 
-    /** Whether the machine's member leads, as that itself says. */
+    /** Whether the host's member considers itself the leader. */
     static boolean leads(Machine machine) {
         LocalMember member = machine.member();
         return member != null
                 && member.status().leader().equals(Optional.of(member.self().id()));
     }
 
-    /** All machines but some. */
     List<Machine> othersThan(Machine... some) {
         List<Machine> others = new ArrayList<>(machines());
         others.removeAll(List.of(some));
         return others;
     }
 
-    /** Returns the other machines in the order in which their members would campaign if this one's were lost. */
+    /** Returns the other hosts in the order in which their members would campaign if this leader were lost. */
     List<Machine> successorsOf(Machine leader) {
         List<Machine> order = new ArrayList<>(machines());
         order.sort(Comparator.comparing(machine -> core(machine).self()));
@@ -257,12 +256,12 @@ final class SimulatedCluster implements Machine.Owner {
         return order.subList(1, order.size());
     }
 
-    /** No packet passes between one machine and others any more. */
+    /** Partitions one host from others, in both directions. */
     void cutOff(Machine machine, List<Machine> others) {
         others.forEach(other -> network().cutBoth(machine.host(), other.host()));
     }
 
-    /** Makes a firewall reset and refuse all connections between one machine and others. */
+    /** Makes a firewall reset and refuse all connections between one host and others. */
     void resetConnections(Machine machine, List<Machine> others) {
         others.forEach(other -> network().resetConnections(machine.host(), other.host(), true));
     }
@@ -274,7 +273,7 @@ final class SimulatedCluster implements Machine.Owner {
         return (world.nowNanos() - startNanos) / 1_000_000;
     }
 
-    /** Limits each link between one machine and the others, in both directions. */
+    /** Limits each link between one host and the others, in both directions. */
     void limitBandwidth(Machine machine, long bytesPerSecond) {
         for (Machine other : othersThan(machine)) {
             network().bandwidth(machine.host(), other.host(), bytesPerSecond);
@@ -282,17 +281,17 @@ final class SimulatedCluster implements Machine.Owner {
         }
     }
 
-    /** A machine on which nothing runs yet. */
+    /** Adds an idle host. */
     Machine machine() {
         return world.machine(this);
     }
 
-    /** A machine on which nothing runs yet, of which somebody else hears. */
+    /** Adds an idle host that reports its events to another owner. */
     Machine machine(Machine.Owner owner) {
         return world.machine(owner);
     }
 
-    /** Grown from one member: all of them voters. */
+    /** Returns a cluster of voters, grown from one member. */
     static SimulatedCluster of(int members, long seed) {
         SimulatedCluster cluster = new SimulatedCluster(seed);
         cluster.grow(members);
@@ -327,7 +326,7 @@ final class SimulatedCluster implements Machine.Owner {
         return cluster;
     }
 
-    /** As {@link #of}, and its members keep so much in memory that is not committed, and send a fourth of it ahead. */
+    /** As {@link #of}, with a limit on uncommitted bytes, of which a quarter may be in flight. */
     static SimulatedCluster withUncommitted(int members, long seed, RaftOptions options, int bytes) {
         CoreOptions usual = CoreOptions.DEFAULT;
         CoreOptions bounds = new CoreOptions(
@@ -345,7 +344,7 @@ final class SimulatedCluster implements Machine.Owner {
         return cluster;
     }
 
-    /** As {@link #of}, and its members campaign without asking first. */
+    /** As {@link #of}, with pre-vote disabled. */
     static SimulatedCluster withoutPreVote(int members, long seed) {
         CoreOptions usual = CoreOptions.DEFAULT;
         CoreOptions bounds = new CoreOptions(
@@ -372,7 +371,7 @@ final class SimulatedCluster implements Machine.Owner {
         }
     }
 
-    /** Returns when the member is what it was started for. */
+    /** Starts a member and waits until it is ready. */
     void up(Machine machine, MemberBootstrap.Intent intent, Machine... via) {
         Exception failure = machine.start(
                 intent, List.of(via).stream().map(Machine::address).toList());
@@ -390,7 +389,7 @@ final class SimulatedCluster implements Machine.Owner {
         return member(machine).log().appendAsync(payload.getBytes(UTF_8));
     }
 
-    /** All that the member hands to a listener now, from the first entry on. */
+    /** Reads all entries that the member has applied, through a listener. */
     List<Entry> readAll(Machine machine) {
         List<Entry> entries = new ArrayList<>();
         long committed = member(machine).status().appliedIndex();
@@ -400,7 +399,7 @@ final class SimulatedCluster implements Machine.Owner {
                 if (next.isPresent()) {
                     entries.add(next.get());
                 } else if (!world.time().runNext()) {
-                    throw new IllegalStateException("Nothing is left to happen, and the log was not handed over.");
+                    throw new IllegalStateException("No task is left, but the listener still lacks entries.");
                 }
             }
         }
@@ -417,7 +416,7 @@ final class SimulatedCluster implements Machine.Owner {
         return future.join();
     }
 
-    /** Lets time pass until something is so; it must be within a bound of virtual time. */
+    /** Lets virtual time pass until the condition holds, and fails at the timeout. */
     void runUntil(BooleanSupplier condition, long withinMillis, String what) {
         long end = world.nowNanos() + withinMillis * 1_000_000;
         while (!condition.getAsBoolean()) {

@@ -13,11 +13,14 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who gives a snapshot to a member that needs one (§5.1): a follower if it can, otherwise the leader. */
+/**
+ * A follower serves a snapshot to a lagging member if it can; otherwise the leader does (
+ * 5.1).
+ */
 final class SnapshotSourceTest {
     private static final int BYTES_PER_SECOND = 256 << 10;
 
-    /** More than two seconds of that, and several pieces. */
+    /** Spans several chunks, and takes over two seconds to transfer. */
     private static final byte[] SNAPSHOT = new byte[700_000];
 
     private SimulatedCluster cluster;
@@ -26,7 +29,7 @@ final class SnapshotSourceTest {
     private Machine away;
 
     @BeforeEach
-    void oneIsAwayAndTheOthersHaveEntriesThatItLacks() {
+    void appendWhileOneMemberIsDown() {
         new Random(1).nextBytes(SNAPSHOT);
         cluster = SimulatedCluster.of(
                 3, 1, Raft.options().segmentBytes(16 << 10).snapshotBytesPerSecond(BYTES_PER_SECOND));
@@ -34,13 +37,13 @@ final class SnapshotSourceTest {
         away = cluster.othersThan(leader).get(0);
         follower = cluster.othersThan(leader).get(1);
         away.crash();
-        cluster.runFor(2_000); // the leader keeps nothing for whom it has not heard of so long
+        cluster.runFor(2_000); // the leader retains no entries for a member that is unresponsive this long
         List<CompletableFuture<?>> appends = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             appends.add(SimulatedCluster.append(leader, "x".repeat(2_000)));
         }
         appends.forEach(cluster::await);
-        cluster.runUntil(() -> applied(follower) == applied(leader), 10_000, "the follower has all of it");
+        cluster.runUntil(() -> applied(follower) == applied(leader), 10_000, "the follower has all entries");
     }
 
     private void compact(Machine machine) {
@@ -51,12 +54,12 @@ final class SnapshotSourceTest {
         return SimulatedCluster.member(machine).status().appliedIndex();
     }
 
-    private void catchesUp() {
-        cluster.runUntil(() -> applied(away) == applied(leader), 20_000, "it has caught up");
+    private void assertCatchesUp() {
+        cluster.runUntil(() -> applied(away) == applied(leader), 20_000, "the receiver has caught up");
         assertThat(SimulatedCluster.member(away).log().snapshot()).isPresent();
     }
 
-    /** Of a snapshot that is not all here yet. */
+    /** Returns the size of the partly received snapshot. */
     private long received() {
         return away.disk().files().entrySet().stream()
                 .filter(file -> file.getKey().endsWith("incoming.part"))
@@ -64,103 +67,101 @@ final class SnapshotSourceTest {
                 .sum();
     }
 
-    private void hasHalf() {
-        cluster.runUntil(() -> received() > SNAPSHOT.length / 2, 10_000, "half of it has come");
+    private void awaitHalfOfSnapshot() {
+        cluster.runUntil(() -> received() > SNAPSHOT.length / 2, 10_000, "half of the snapshot has arrived");
     }
 
     @Test
-    void aFollowerGivesItSoThatTheLeaderIsSpared() {
+    void followerServesTheSnapshotInsteadOfTheLeader() {
         compact(leader);
         compact(follower);
         cluster.up(away, MemberBootstrap.Intent.RESUME);
-        catchesUp();
+        assertCatchesUp();
         assertThat(cluster.sources(away)).containsExactly(follower);
     }
 
     @Test
-    void aNewMemberThatKnowsNobodysAddressGetsItFromAFollowerToo() {
+    void joinerThatKnowsOnlyTheLeaderFetchesFromAFollower() {
         compact(leader);
         compact(follower);
         Machine joiner = cluster.machine();
         joiner.start(MemberBootstrap.Intent.JOIN, List.of(leader.address()));
-        cluster.runUntil(() -> SimulatedCluster.member(leader).roster().voters().size() == 4, 20_000, "it is a voter");
+        cluster.runUntil(() -> SimulatedCluster.member(leader).roster().voters().size() == 4, 20_000, "the joiner is a voter");
         assertThat(cluster.sources(joiner)).containsExactly(follower);
     }
 
     @Test
-    void theLeaderGivesItWhereTheFollowerHasNone() {
+    void leaderServesIfTheFollowerHasNoSnapshot() {
         compact(leader);
         cluster.up(away, MemberBootstrap.Intent.RESUME);
-        catchesUp();
+        assertCatchesUp();
         assertThat(cluster.sources(away)).containsExactly(leader);
     }
 
     @Test
-    void theLeaderGivesItWhereTheFollowersDoesNotReachFarEnough() {
+    void leaderServesIfTheFollowersSnapshotIsTooOld() {
         cluster.await(SimulatedCluster.member(follower).log().compactAsync(10, List.of(SNAPSHOT)));
         compact(leader);
         cluster.up(away, MemberBootstrap.Intent.RESUME);
-        catchesUp();
+        assertCatchesUp();
         assertThat(cluster.sources(away)).containsExactly(leader);
     }
 
     @Test
-    void theLeaderGivesItWhereTheFollowerCanNotBeReached() {
+    void leaderServesIfTheFollowerIsUnreachable() {
         compact(leader);
         compact(follower);
         cluster.network().cutBoth(away.host(), follower.host());
         cluster.up(away, MemberBootstrap.Intent.RESUME);
-        catchesUp();
+        assertCatchesUp();
         assertThat(cluster.sources(away)).containsExactly(leader);
     }
 
     @Test
-    void theLeaderGivesItWhereTheFollowerIsCutOffHalfWay() {
+    void leaderServesIfTheFollowerIsPartitionedDuringTheTransfer() {
         compact(leader);
         compact(follower);
         cluster.up(away, MemberBootstrap.Intent.RESUME);
-        hasHalf();
+        awaitHalfOfSnapshot();
         cluster.network().cutBoth(away.host(), follower.host());
-        catchesUp();
+        assertCatchesUp();
         assertThat(cluster.sources(away)).containsExactly(leader);
     }
 
-    /** What another one gives is another snapshot: what has come so far would be of no use. */
+    /** Another source would serve a different snapshot, which would waste the chunks received so far. */
     @Test
-    void theFollowerGoesOnWhereItCanBeReachedAgainSoon() {
+    void transferResumesFromTheFollowerAfterABrokenConnection() {
         compact(leader);
         compact(follower);
         cluster.up(away, MemberBootstrap.Intent.RESUME);
-        hasHalf();
+        awaitHalfOfSnapshot();
         cluster.network().breakConnections(away.host(), follower.host());
-        goesOn();
+        assertTransferResumes();
         assertThat(cluster.sources(away)).containsExactly(follower);
     }
 
-    /** What was begun is given to the end. */
     @Test
-    void theFollowerGoesOnWithTheSameSnapshotAlthoughItHasAnotherByNow() {
+    void transferKeepsItsSnapshotAlthoughTheFollowerHasANewerOne() {
         compact(leader);
         compact(follower);
         cluster.up(away, MemberBootstrap.Intent.RESUME);
-        hasHalf();
+        awaitHalfOfSnapshot();
         cluster.await(SimulatedCluster.append(leader, "one more"));
-        cluster.runUntil(() -> applied(follower) == applied(leader), 10_000, "the follower has it");
+        cluster.runUntil(() -> applied(follower) == applied(leader), 10_000, "the follower has the entry");
         compact(follower);
         cluster.network().cutBoth(away.host(), follower.host());
-        cluster.runFor(3_000); // it asks again
+        cluster.runFor(3_000); // the receiver retries
         cluster.network().healAll();
-        goesOn();
+        assertTransferResumes();
         assertThat(cluster.sources(away)).containsExactly(follower);
     }
 
-    /** It has nothing to lose. */
     @Test
-    void whoBeginsAtTheStartOnceMoreGetsTheCurrentOne() throws Exception {
+    void transferThatRestartsFromZeroGetsTheLatestSnapshot() throws Exception {
         compact(leader);
         compact(follower);
         cluster.up(away, MemberBootstrap.Intent.RESUME);
-        hasHalf();
+        awaitHalfOfSnapshot();
         away.crash();
         for (Path path : away.disk().files().keySet()) {
             if (path.endsWith("incoming.part")) {
@@ -168,58 +169,58 @@ final class SnapshotSourceTest {
             }
         }
         cluster.await(SimulatedCluster.append(leader, "one more"));
-        cluster.runUntil(() -> applied(follower) == applied(leader), 10_000, "the follower has it");
+        cluster.runUntil(() -> applied(follower) == applied(leader), 10_000, "the follower has the entry");
         compact(follower);
         long current = applied(follower);
         cluster.up(away, MemberBootstrap.Intent.RESUME);
-        catchesUp();
+        assertCatchesUp();
         assertThat(cluster.sources(away)).containsExactly(follower);
         try (Snapshot snapshot = SimulatedCluster.member(away).log().snapshot().orElseThrow()) {
             assertThat(snapshot.index()).isEqualTo(current);
         }
     }
 
-    /** Whoever is cut off itself can't tell that another one is silent. */
+    /** A receiver that is itself partitioned cannot conclude that its source is unresponsive. */
     @Test
-    void theFollowerGoesOnAfterTheOneThatFetchesWasCutOff() {
+    void transferResumesFromTheFollowerAfterTheReceiverWasPartitioned() {
         compact(leader);
         compact(follower);
         cluster.up(away, MemberBootstrap.Intent.RESUME);
-        hasHalf();
+        awaitHalfOfSnapshot();
         cluster.cutOff(away, List.of(leader, follower));
         cluster.runFor(15_000);
         cluster.network().healAll();
-        goesOn();
+        assertTransferResumes();
         assertThat(cluster.sources(away)).containsExactly(follower);
     }
 
     @Test
-    void theLeaderGoesOnAfterThatAlthoughTheFollowerHasOneByNow() {
+    void transferResumesFromTheLeaderAlthoughAFollowerNowHasASnapshot() {
         compact(leader);
         cluster.up(away, MemberBootstrap.Intent.RESUME);
-        hasHalf();
+        awaitHalfOfSnapshot();
         compact(follower);
         cluster.cutOff(away, List.of(leader, follower));
         cluster.runFor(15_000);
         cluster.network().healAll();
-        goesOn();
+        assertTransferResumes();
         assertThat(cluster.sources(away)).containsExactly(leader);
     }
 
     @Test
-    void theFollowerGoesOnAfterTheOneThatFetchesHadToWaitForItsDisk() {
+    void transferResumesFromTheFollowerAfterTheReceiversDiskStalled() {
         compact(leader);
         compact(follower);
         cluster.up(away, MemberBootstrap.Intent.RESUME);
-        hasHalf();
+        awaitHalfOfSnapshot();
         away.stallSnapshotsFor(15_000_000_000L);
         cluster.runFor(16_000);
-        goesOn();
+        assertTransferResumes();
         assertThat(cluster.sources(away)).containsExactly(follower);
     }
 
-    /** Nothing of it is fetched again; once all of it is there it has another name. */
-    private void goesOn() {
+    /** Asserts that the transfer completes without restarting. The complete file is renamed, so its size reads as 0. */
+    private void assertTransferResumes() {
         cluster.runUntil(
                 () -> {
                     assertThat(received())
@@ -228,19 +229,19 @@ final class SnapshotSourceTest {
                     return applied(away) == applied(leader);
                 },
                 20_000,
-                "it has caught up");
+                "the receiver has caught up");
     }
 
-    /** So that what was durable of it is of use. */
+    /** The chunks that were durable before the crash then remain usable. */
     @Test
-    void afterACrashItIsFetchedFromTheSameMember() {
+    void receiverFetchesFromTheSameMemberAfterACrash() {
         compact(leader);
         compact(follower);
         cluster.up(away, MemberBootstrap.Intent.RESUME);
-        hasHalf();
+        awaitHalfOfSnapshot();
         away.crash();
         cluster.up(away, MemberBootstrap.Intent.RESUME);
-        catchesUp();
+        assertCatchesUp();
         assertThat(cluster.sources(away)).containsExactly(follower);
     }
 }

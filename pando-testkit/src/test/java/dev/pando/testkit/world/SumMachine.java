@@ -10,13 +10,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** The sum of all commands; each one's result is the sum so far, and so is the answer to any query. */
+/** Sums its commands. Every command and query returns the current sum. */
 final class SumMachine implements StateMachine<Long, Long> {
     static final MachineType<Long, Long> TYPE = new MachineType<>("sum", Codec.longs(), Codec.longs());
 
     private long sum;
 
-    /** As the member on a machine has it. */
+    /** Returns the state machine's handle on the host's member. */
     static dev.pando.Machine<Long, Long> on(Machine machine) {
         return SimulatedCluster.member(machine).machine(TYPE);
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** A batch costs one write and one sync, on the leader as on a follower, however many entries it has. */
 final class SyncCountTest {
     @Test
-    void whateverWaitsGoesWithOneSyncOnEveryMember() throws IOException {
+    void batchCostsOneWriteAndOneSyncOnEveryMember() throws IOException {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
         cluster.await(SimulatedCluster.append(cluster.machines().get(0), "the session is open"));
         cluster.runFor(1000);
@@ -32,7 +32,7 @@ final class SyncCountTest {
     }
 
     @Test
-    void anEntryThatComesAloneCostsOneSyncOnEveryMember() throws IOException {
+    void loneEntryCostsOneSyncOnEveryMember() throws IOException {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
         cluster.await(SimulatedCluster.append(cluster.machines().get(1), "the session is open"));
         cluster.runFor(1000);

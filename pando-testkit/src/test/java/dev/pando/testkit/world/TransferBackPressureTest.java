@@ -17,9 +17,9 @@ final class TransferBackPressureTest {
     private final Machine target = cluster.othersThan(leader).get(0);
 
     private long openSession() {
-        Asker asker = Asker.asks(cluster.machine(), leader, new Packet.OpenSession(1, SESSION, null, 60_000, false));
-        cluster.runUntil(() -> !asker.answers().isEmpty(), 10_000, "the session is open");
-        return ((Packet.SessionOpened) asker.answers().get(0)).index();
+        Requester requester = Requester.sendFrom(cluster.machine(), leader, new Packet.OpenSession(1, SESSION, null, 60_000, false));
+        cluster.runUntil(() -> !requester.responses().isEmpty(), 10_000, "the session is open");
+        return ((Packet.SessionOpened) requester.responses().get(0)).index();
     }
 
     @Test
@@ -31,18 +31,18 @@ final class TransferBackPressureTest {
         cluster.runFor(5);
         List<byte[]> payload = List.of(new byte[1_000_000]);
 
-        List<Asker> senders = LongStream.rangeClosed(1, 17)
+        List<Requester> senders = LongStream.rangeClosed(1, 17)
                 .mapToObj(sequence -> {
                     Packet append = new Packet.Append(SESSION, opened, sequence, false, 0, payload);
-                    Asker sender = Asker.asks(cluster.machine(), leader, append);
+                    Requester sender = Requester.sendFrom(cluster.machine(), leader, append);
                     cluster.runFor(20);
                     return sender;
                 })
                 .toList();
 
         assertThat(transfer).isNotDone();
-        assertThat(senders.subList(0, 16)).flatMap(Asker::answers).isEmpty();
-        assertThat(senders.get(16).answers())
+        assertThat(senders.subList(0, 16)).flatMap(Requester::responses).isEmpty();
+        assertThat(senders.get(16).responses())
                 .singleElement()
                 .isInstanceOfSatisfying(
                         Packet.AppendRefused.class,

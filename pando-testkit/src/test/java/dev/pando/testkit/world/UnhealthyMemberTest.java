@@ -176,7 +176,7 @@ final class UnhealthyMemberTest extends BuildsScenario {
     @Test
     void divergedMemberServesNeitherItsSnapshotNorABackup() {
         deploy(third, Build.DIVERGES);
-        Asker backup = Asker.asks(cluster.machine(), third, new Packet.ExportOpen(1, true));
+        Requester backup = Requester.sendFrom(cluster.machine(), third, new Packet.ExportOpen(1, true));
         second.kill();
         cluster.runFor(2_000);
         Machine joiner = cluster.machine();
@@ -184,7 +184,7 @@ final class UnhealthyMemberTest extends BuildsScenario {
         cluster.up(joiner, MemberBootstrap.Intent.JOIN, first);
 
         assertThat(cluster.sources(joiner)).containsExactly(first);
-        assertThat(backup.answers()).first().isInstanceOf(Packet.Refused.class);
+        assertThat(backup.responses()).first().isInstanceOf(Packet.Refused.class);
     }
 
     @Test

@@ -34,7 +34,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A cluster goes from one version to the next, member by member: the older knows protocol level 1, the newer 2 as well. */
+/** Rolling upgrades from a version that supports protocol level 1 to one that also supports level 2. */
 final class UpgradeTest {
     private static final int OLDER = 1;
     private static final int NEWER = 2;
@@ -80,9 +80,9 @@ final class UpgradeTest {
         awaitLevel(2, machines);
     }
 
-    private RaftException refusal(Machine machine) {
-        RaftException refusal = machine.start(MemberBootstrap.Intent.RESUME, List.of());
-        return Objects.requireNonNull(refusal, machine + " has started.");
+    private RaftException rejection(Machine machine) {
+        RaftException rejection = machine.start(MemberBootstrap.Intent.RESUME, List.of());
+        return Objects.requireNonNull(rejection, machine + " has started.");
     }
 
     private List<String> lines(Machine of) {
@@ -93,7 +93,7 @@ final class UpgradeTest {
     }
 
     @Test
-    void theLevelRisesWhenTheLastMemberKnowsTheNextOne() {
+    void levelRisesWhenTheLastMemberIsUpgraded() {
         restart(first, NEWER);
         cluster.await(SimulatedCluster.append(first, "one is new"));
         restart(second, NEWER);
@@ -107,7 +107,7 @@ final class UpgradeTest {
     }
 
     @Test
-    void beforeThatEachMayGoBack() {
+    void memberCanRollBackBeforeTheLevelRises() {
         restart(first, NEWER);
         restart(second, NEWER);
         restart(first, OLDER);
@@ -134,9 +134,9 @@ final class UpgradeTest {
         assertThat(lines(upgraded)).containsExactly("rolled back");
     }
 
-    /** Configurations have a format that members of level 1 can't read: newer leaders write it only when nobody is left who would get it. */
+    /** Members at level 1 cannot read the new configuration format, so leaders write it only once none is left. */
     @Test
-    void whatOlderVersionsCantReadIsWrittenOnlyFromTheNewLevelOn() {
+    void newConfigurationFormatIsWrittenOnlyAtTheNewLevel() {
         restart(first, NEWER);
         restart(second, NEWER);
         cluster.runFor(5_000);
@@ -166,7 +166,7 @@ final class UpgradeTest {
     }
 
     @Test
-    void theStatusSaysWhoKeepsItFromRising() {
+    void statusNamesTheMemberThatHoldsTheLevelBack() {
         restart(first, NEWER);
         restart(second, NEWER);
         cluster.runFor(5_000);
@@ -180,14 +180,14 @@ final class UpgradeTest {
     }
 
     @Test
-    void afterThatAnOlderVersionRefusesItsOwnLogAndLosesNothing() {
+    void olderVersionRejectsAnUpgradedLogWithoutChangingIt() {
         cluster.await(SimulatedCluster.append(first, "kept"));
         upgradeAll();
         third.crash();
-        third.move(); // what else a start would write down
+        third.move(); // a successful start would record the new address
         Map<Path, byte[]> before = third.disk().files();
         third.setHighestLevel(OLDER);
-        assertThat(refusal(third))
+        assertThat(rejection(third))
                 .hasMessageContaining("has reached protocol level 2, but this member supports only up to level 1.")
                 .hasMessageContaining("Run a version of Pando that supports level 2");
         Map<Path, byte[]> after = third.disk().files();
@@ -201,9 +201,9 @@ final class UpgradeTest {
         assertThat(lines(third)).containsExactly("kept", "goes on");
     }
 
-    /** It was back at the older version in the very moment, and its own log does not tell it. */
+    /** The member is rolled back just as the level rises, so its own log lacks the level change. */
     @Test
-    void whoHasNotHeardOfTheNewLevelIsRefusedAtTheDoor() {
+    void olderMemberThatMissedTheLevelChangeIsExcludedUntilUpgraded() {
         restart(first, NEWER);
         restart(second, NEWER);
         third.kill();
@@ -229,21 +229,21 @@ final class UpgradeTest {
         assertThat(lines(third)).containsExactly("without it", "with it");
     }
 
-    /** Nobody but its leader has heard of the new level, and the others have gone back since: it follows them. */
+    /** Only the leader has the level change, and the other members have since been rolled back. */
     @Test
-    void aRaiseThatWasNeverCommittedIsCutByOlderMembers() {
-        Machine lonely = upgradeLeaderAndOneFollower();
-        List<Machine> others = cluster.othersThan(lonely);
-        cluster.whenConfigurationIsAppended(lonely, () -> cluster.cutOff(lonely, others));
+    void uncommittedLevelChangeIsTruncatedByOlderMembers() {
+        Machine isolated = upgradeLeaderAndOneFollower();
+        List<Machine> others = cluster.othersThan(isolated);
+        cluster.whenConfigurationIsAppended(isolated, () -> cluster.cutOff(isolated, others));
         restart(third, NEWER);
-        cluster.runUntil(() -> level(lonely) == 2, 10_000, "the level is raised, as its leader sees it");
+        cluster.runUntil(() -> level(isolated) == 2, 10_000, "the level is raised, as its leader sees it");
         others.forEach(machine -> restart(machine, OLDER));
         cluster.await(SimulatedCluster.append(others.get(0), "without it"));
-        assertThat(level(lonely)).isEqualTo(2);
+        assertThat(level(isolated)).isEqualTo(2);
 
         cluster.network().healAll();
-        cluster.await(SimulatedCluster.append(lonely, "with it"));
-        assertThat(level(lonely)).isEqualTo(1);
+        cluster.await(SimulatedCluster.append(isolated, "with it"));
+        assertThat(level(isolated)).isEqualTo(1);
         others.get(0).kill(); // the other two are a majority
         cluster.await(SimulatedCluster.append(others.get(1), "with it alone"));
         assertThat(lines(others.get(1))).containsExactly("without it", "with it", "with it alone");
@@ -252,9 +252,9 @@ final class UpgradeTest {
         awaitLevel(2, machines);
     }
 
-    /** Its leader comes back, and is elected by a newer member: the older one, which has connected to it, gets nothing of the raise. */
+    /** A newer member re-elects the leader that appended the level change, while an older member is connected to it. */
     @Test
-    void anOlderMemberIsSentNoRaiseThatIsNotCommitted() {
+    void olderMemberIsNotSentAnUncommittedLevelChange() {
         Machine raiser = upgradeLeaderAndOneFollower();
         List<Machine> others = cluster.othersThan(raiser);
         cluster.whenConfigurationIsAppended(raiser, () -> cluster.cutOff(raiser, others));
@@ -267,7 +267,7 @@ final class UpgradeTest {
         cluster.network().healAll();
         cluster.cutOff(newer, List.of(older));
         cluster.network()
-                .delays(newer.host(), raiser.host(), 50_000_000, 50_000_000); // so that it is not committed at once
+                .delays(newer.host(), raiser.host(), 50_000_000, 50_000_000); // delays the commit
         others.forEach(machine -> assertThat(machine.start(MemberBootstrap.Intent.RESUME, List.of()))
                 .isNull());
         cluster.await(SimulatedCluster.append(raiser, "without it"));
@@ -282,23 +282,23 @@ final class UpgradeTest {
     }
 
     @Test
-    void aNewMemberThatDoesNotKnowTheLevelIsRefusedByName() {
+    void olderJoinerIsRejectedWithAnErrorNamingBothLevels() {
         upgradeAll();
-        List<Throwable> refusals = new ArrayList<>();
+        List<Throwable> rejections = new ArrayList<>();
         Machine joiner = cluster.machine(new Machine.Owner() {
             @Override
             public void notReady(Machine machine, @Nullable Throwable cause) {
-                refusals.add(Objects.requireNonNull(cause));
+                rejections.add(Objects.requireNonNull(cause));
             }
         });
         joiner.setHighestLevel(OLDER);
         assertThat(joiner.start(MemberBootstrap.Intent.JOIN, List.of(first.address())))
                 .isNull();
         cluster.runFor(10_000);
-        assertThat(refusals)
+        assertThat(rejections)
                 .singleElement()
                 .satisfies(
-                        refusal -> assertThat(refusal)
+                        rejection -> assertThat(rejection)
                                 .isInstanceOf(JoinException.class)
                                 .hasMessage(
                                         "The cluster refused the join request. " + first.address()
@@ -313,7 +313,7 @@ final class UpgradeTest {
     }
 
     @Test
-    void oneMemberThatIsHeldBackHoldsAll() {
+    void maxProtocolLevelOnOneMemberHoldsTheClusterBack() {
         second.tune(options -> options.maxProtocolLevel(1));
         machines.forEach(machine -> restart(machine, NEWER));
         cluster.runFor(20_000);
@@ -335,11 +335,11 @@ final class UpgradeTest {
 
         second.tune(options -> options.maxProtocolLevel(1)); // too late
         second.kill();
-        assertThat(refusal(second)).hasMessageContaining("do not set maxProtocolLevel below that level");
+        assertThat(rejection(second)).hasMessageContaining("do not set maxProtocolLevel below that level");
     }
 
     @Test
-    void whoIsDownIsWaitedForUntilItIsRemoved() {
+    void downMemberHoldsTheLevelBackUntilItIsRemoved() {
         restart(first, NEWER);
         restart(second, NEWER);
         third.kill();
@@ -353,7 +353,7 @@ final class UpgradeTest {
         cluster.reconfigure(cluster.leader(), new Change.Remove(lost.id()));
         awaitLevel(2, List.of(first, second));
 
-        third.setHighestLevel(OLDER); // it can't be sent the log that says so
+        third.setHighestLevel(OLDER); // this version cannot receive the log that has its removal
         assertThat(third.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
         cluster.runFor(5_000);
         assertThat(SimulatedCluster.member(third).status().obstacle())
@@ -362,7 +362,9 @@ final class UpgradeTest {
                         + " is not among the cluster's members: if it was removed, join as a new member instead.");
     }
 
-    /** An older member that is left behind, and is asked first, can't help, and ends nothing. */
+    /**
+     * The joiner first contacts an older member that was left behind. That member's rejection must not end the join.
+     */
     @Test
     void aStragglerDoesNotKeepOthersFromJoining() {
         restart(first, NEWER);
@@ -379,7 +381,7 @@ final class UpgradeTest {
         Machine joiner = cluster.machine();
         joiner.setHighestLevel(NEWER);
         Machine leader = cluster.leader();
-        cluster.whenConfigurationIsAppended( // it is a learner, and then to become a voter
+        cluster.whenConfigurationIsAppended( // first the admission, then the promotion
                 leader, () -> cluster.whenConfigurationIsAppended(leader, joiner::kill));
         assertThat(joiner.start(MemberBootstrap.Intent.JOIN, List.of(third.address(), first.address())))
                 .isNull();
@@ -392,16 +394,16 @@ final class UpgradeTest {
     }
 
     @Test
-    void aNewClusterRaisesItAtOnce() {
-        SimulatedCluster founded = new SimulatedCluster(3);
-        Machine alone = founded.machine();
+    void newClusterRaisesItsLevelImmediately() {
+        SimulatedCluster bootstrapped = new SimulatedCluster(3);
+        Machine alone = bootstrapped.machine();
         alone.setHighestLevel(NEWER);
-        founded.up(alone, MemberBootstrap.Intent.START);
-        founded.runUntil(() -> founded.configuration(alone).level() == 2, 1_000, "its level is 2");
+        bootstrapped.up(alone, MemberBootstrap.Intent.START);
+        bootstrapped.runUntil(() -> bootstrapped.configuration(alone).level() == 2, 1_000, "the level is 2");
     }
 
     @Test
-    void aClusterThatIsMadeOfABackupKeepsTheLevel() throws IOException {
+    void clusterRestoredFromABackupKeepsItsLevel() throws IOException {
         cluster.await(SimulatedCluster.append(first, "kept"));
         upgradeAll();
         BackupReader.Source backup = backup();
@@ -446,9 +448,9 @@ final class UpgradeTest {
         };
     }
 
-    /** What is in the log may need it. */
+    /** The entries in the log may need that level. */
     @Test
-    void aClusterThatIsMadeOfWhatOneMemberHasKeepsTheLevel() {
+    void clusterRecoveredFromOneMemberKeepsItsLevel() {
         upgradeAll();
         machines.forEach(Machine::crash);
         Path data = Path.of("/" + first.host());
@@ -456,7 +458,7 @@ final class UpgradeTest {
             recovery.run();
         }
         first.setHighestLevel(OLDER);
-        assertThat(refusal(first)).hasMessageContaining("has reached protocol level 2");
+        assertThat(rejection(first)).hasMessageContaining("has reached protocol level 2");
         first.setHighestLevel(NEWER);
         cluster.up(first, MemberBootstrap.Intent.RESUME);
         assertThat(cluster.configuration(first).servers()).hasSize(1);

@@ -10,23 +10,23 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Members that are away for long are removed where the user asked for that, and never those whom a quorum needs. */
-final class SilentMembersTest {
+/** Unresponsive members are removed automatically if so configured, unless the quorum needs them. */
+final class UnresponsiveMembersTest {
     private static final boolean QUICK = Boolean.getBoolean("pando.quick");
 
     private final SimulatedCluster cluster = SimulatedCluster.of(5, 1);
 
-    private void removeSilentAfter(Duration silence) {
+    private void removeSilentAfter(Duration timeout) {
         for (Machine machine : cluster.machines()) {
-            machine.tune(options -> options.removeSilentAfter(silence));
+            machine.tune(options -> options.removeSilentAfter(timeout));
             machine.crash();
             cluster.up(machine, MemberBootstrap.Intent.RESUME);
         }
         cluster.runUntil(
-                () -> SimulatedCluster.member(anybody()).term().leader().isPresent(), 20_000, "somebody leads");
+                () -> SimulatedCluster.member(anyRunningHost()).term().leader().isPresent(), 20_000, "a leader is known");
     }
 
-    private Machine anybody() {
+    private Machine anyRunningHost() {
         return cluster.machines().stream()
                 .filter(machine -> machine.member() != null)
                 .findFirst()
@@ -34,81 +34,81 @@ final class SilentMembersTest {
     }
 
     private List<MemberId> voters() {
-        return SimulatedCluster.member(anybody()).roster().voters().stream()
+        return SimulatedCluster.member(anyRunningHost()).roster().voters().stream()
                 .map(Peer::id)
                 .toList();
     }
 
     @Test
-    void whoIsAwayForLongIsRemovedAndHearsOfItWhenItComesBack() {
+    void unresponsiveMemberIsRemovedAfterTheTimeoutAndStopsOnReturn() {
         removeSilentAfter(Duration.ofSeconds(30));
         Machine away = cluster.othersThan(cluster.leader()).get(0);
         MemberId id = SimulatedCluster.member(away).self().id();
         away.crash();
         cluster.runFor(25_000);
         assertThat(voters()).hasSize(5).contains(id);
-        cluster.runUntil(() -> voters().size() == 4, 20_000, "it is removed");
+        cluster.runUntil(() -> voters().size() == 4, 20_000, "the member is removed");
         assertThat(voters()).doesNotContain(id);
 
         away.start(MemberBootstrap.Intent.RESUME, List.of());
-        cluster.runUntil(() -> away.member() == null, 20_000, "it hears of it");
+        cluster.runUntil(() -> away.member() == null, 20_000, "the removed member stops");
     }
 
     @Test
-    void aQuorumOfThoseThatAnswerStays() {
+    void votersAreRemovedOnlyWhileAQuorumResponds() {
         removeSilentAfter(Duration.ofSeconds(30));
         List<Machine> others = cluster.othersThan(cluster.leader());
         others.get(0).crash();
         others.get(1).crash();
-        cluster.runUntil(() -> voters().size() == 3, 60_000, "two are removed, one after the other");
+        cluster.runUntil(() -> voters().size() == 3, 60_000, "two voters are removed");
         others.get(2).crash();
-        cluster.runUntil(() -> voters().size() == 2, 60_000, "a third one is");
+        cluster.runUntil(() -> voters().size() == 2, 60_000, "a third voter is removed");
         others.get(3).crash();
         cluster.runFor(120_000);
-        assertThat(voters()).hasSize(2); // nothing can be decided without it
+        assertThat(voters()).hasSize(2); // one of two voters cannot commit a removal
     }
 
     @Test
-    void aJoinerThatIsGoneIsRemovedToo() {
+    void unresponsiveJoinerIsRemoved() {
         removeSilentAfter(Duration.ofSeconds(30));
         Machine joiner = cluster.machine();
         Machine leader = cluster.leader();
         cluster.whenConfigurationIsAppended(leader, joiner::crash);
         joiner.start(MemberBootstrap.Intent.JOIN, new Admission(List.of(leader.address()), false, null));
         cluster.runUntil(
-                () -> !SimulatedCluster.member(leader).roster().learners().isEmpty(), 10_000, "it is a learner");
+                () -> !SimulatedCluster.member(leader).roster().learners().isEmpty(), 10_000, "the joiner is a learner");
         cluster.runUntil(
-                () -> SimulatedCluster.member(leader).roster().learners().isEmpty(), 60_000, "it is removed");
+                () -> SimulatedCluster.member(leader).roster().learners().isEmpty(), 60_000, "the member is removed");
         assertThat(voters()).hasSize(5);
     }
 
     @Test
-    void aJoinerThatComesToNothingIsRemovedUnasked() {
+    void joinerWithoutProgressIsRemovedByDefault() {
         for (Machine machine : cluster.machines()) {
             machine.tune(options -> options.joinTimeout(Duration.ofSeconds(3)));
             machine.crash();
             cluster.up(machine, MemberBootstrap.Intent.RESUME);
         }
         cluster.runUntil(
-                () -> SimulatedCluster.member(anybody()).term().leader().isPresent(), 20_000, "somebody leads");
+                () -> SimulatedCluster.member(anyRunningHost()).term().leader().isPresent(), 20_000, "a leader is known");
         Machine joiner = cluster.machine();
         Machine leader = cluster.leader();
         cluster.whenConfigurationIsAppended(leader, joiner::crash);
         joiner.start(MemberBootstrap.Intent.JOIN, new Admission(List.of(leader.address()), false, null));
         cluster.runUntil(
-                () -> !SimulatedCluster.member(leader).roster().learners().isEmpty(), 10_000, "it is a learner");
+                () -> !SimulatedCluster.member(leader).roster().learners().isEmpty(), 10_000, "the joiner is a learner");
         cluster.runFor(25_000);
         assertThat(SimulatedCluster.member(leader).roster().learners()).hasSize(1);
         cluster.runUntil(
-                () -> SimulatedCluster.member(leader).roster().learners().isEmpty(), 10_000, "it is removed");
+                () -> SimulatedCluster.member(leader).roster().learners().isEmpty(), 10_000, "the member is removed");
         assertThat(voters()).hasSize(5);
 
         joiner.start(MemberBootstrap.Intent.RESUME, List.of());
-        cluster.runUntil(() -> joiner.member() == null, 20_000, "it hears of it");
+        cluster.runUntil(() -> joiner.member() == null, 20_000, "the removed member stops");
     }
 
     @Test
-    void nobodyIsRemovedUnlessThatIsAskedFor() {
+    void unresponsiveVoterIsNotRemovedByDefault() {
         cluster.othersThan(cluster.leader()).get(0).crash();
         cluster.runFor(QUICK ? 60_000 : 600_000);
         assertThat(voters()).hasSize(5);

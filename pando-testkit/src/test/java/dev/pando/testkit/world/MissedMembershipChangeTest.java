@@ -16,14 +16,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Clients and members that were not there when the membership changed find out all the same. Seeds found that they did not. */
-final class AwayWhileTheOthersMoveTest {
+/** Clients and members learn of membership changes that they missed. */
+final class MissedMembershipChangeTest {
     @Test
-    void aMemberThatWasCutOffWhileItWasRemovedHearsOfItWhenItIsBack() {
+    void memberRemovedDuringAPartitionStopsOnceItHeals() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
         Machine leaver = cluster.machines().get(2);
         LocalMember member = SimulatedCluster.member(leaver);
-        member.leaveAsync(); // its wish gets through, and then it hears no more
+        member.leaveAsync(); // the request arrives, and the member is then partitioned
         while (SimulatedCluster.member(cluster.machines().get(0))
                         .roster()
                         .voters()
@@ -41,7 +41,7 @@ final class AwayWhileTheOthersMoveTest {
     }
 
     @Test
-    void aRemovedMemberHearsOfItFromOthersThanTheLeaderAndInAnyTerm() {
+    void removedMemberWithAHigherTermLearnsOfItsRemovalFromFollowers() {
         SimulatedCluster cluster = SimulatedCluster.withoutPreVote(3, 1);
         Machine first = cluster.machines().get(0);
         Machine second = cluster.machines().get(1);
@@ -49,12 +49,12 @@ final class AwayWhileTheOthersMoveTest {
         LocalMember member = SimulatedCluster.member(removed);
         cluster.network().cutBoth(removed.host(), first.host());
         cluster.network().cutBoth(removed.host(), second.host());
-        Machine late = cluster.machine(); // unknown to the one that is cut off
+        Machine late = cluster.machine(); // unknown to the partitioned member
         cluster.await(SimulatedCluster.member(first).removeAsync(member.self().id()));
         cluster.up(late, MemberBootstrap.Intent.JOIN, first);
         MemberId leader = SimulatedCluster.member(late).self().id();
         cluster.await(SimulatedCluster.member(first).transferLeadershipAsync(leader));
-        cluster.runUntil(() -> member.term().number() > 20, 100_000, "the one that is cut off campaigns in vain");
+        cluster.runUntil(() -> member.term().number() > 20, 100_000, "the partitioned member campaigns repeatedly");
         assertThat(member.term().number())
                 .isGreaterThan(SimulatedCluster.member(late).term().number());
 
@@ -66,7 +66,7 @@ final class AwayWhileTheOthersMoveTest {
     }
 
     @Test
-    void aReadReplicaThatWasCutOffWhileItWasRemovedHearsOfItWhenItIsBack() {
+    void readReplicaRemovedDuringAPartitionStopsOnceItHeals() {
         SimulatedCluster cluster = SimulatedCluster.of(2, 1);
         Machine first = cluster.machines().get(0);
         Machine away = cluster.machine();
@@ -84,7 +84,7 @@ final class AwayWhileTheOthersMoveTest {
     }
 
     @Test
-    void aClientGoesOnAlthoughAllMembersThatItBeganWithHaveLeft() {
+    void clientContinuesAfterAllItsInitialMembersHaveLeft() {
         SimulatedCluster cluster = SimulatedCluster.of(1, 1);
         Machine first = cluster.machines().get(0);
         List<ThreadlessClient> clients = new ArrayList<>();

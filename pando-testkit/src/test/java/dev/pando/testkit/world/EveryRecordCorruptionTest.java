@@ -16,26 +16,29 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whole members, of which 0 leads, and each record of a small log, of whatever kind. Nobody tells them anything, not even an address. */
-final class EveryRecordRotsTest {
+/**
+ * Corrupts each record of a small log that has every kind of entry. The members repair their logs without address
+ * hints. Member 0 is the leader.
+ */
+final class EveryRecordCorruptionTest {
     private static final int RECORDS = new Trial().log.size();
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void onOneMember(int member) throws IOException {
+    void anyCorruptRecordOnOneMemberIsRepaired(int member) throws IOException {
         for (int record = 0; record < RECORDS; record++) {
-            new Trial().rot(member, record).recovers();
+            new Trial().corrupt(member, record).assertRecovers();
         }
     }
 
-    /** Nobody can lead before one of the two is whole again. */
+    /** No leader can be elected until one of the two members is repaired. */
     @ParameterizedTest
     @CsvSource({"0, 1", "0, 2", "1, 2"})
     @Tag("slow")
-    void onTwoMembersAtOnce(int one, int other) throws IOException {
+    void anyPairOfCorruptRecordsOnTwoMembersIsRepaired(int one, int other) throws IOException {
         for (int ofOne = 0; ofOne < RECORDS; ofOne++) {
             for (int ofOther = 0; ofOther < RECORDS; ofOther++) {
-                new Trial().rot(one, ofOne).rot(other, ofOther).recovers();
+                new Trial().corrupt(one, ofOne).corrupt(other, ofOther).assertRecovers();
             }
         }
     }
@@ -43,14 +46,14 @@ final class EveryRecordRotsTest {
     private static final class Trial {
         private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
         private final List<Entry> log;
-        private final List<Machine> damaged = new ArrayList<>();
-        private final List<String> what = new ArrayList<>();
+        private final List<Machine> corrupted = new ArrayList<>();
+        private final List<String> descriptions = new ArrayList<>();
 
         Trial() {
             List.of("one", "two", "three").forEach(this::append);
             log = cluster.readAll(cluster.leader());
             assertThat(log).map(Entry::kind).contains(Entry.Kind.values());
-            append("its sync mark tells rot before it from a torn write");
+            append("its sync mark rules out torn writes in earlier data");
         }
 
         private void append(String payload) {
@@ -58,11 +61,11 @@ final class EveryRecordRotsTest {
             cluster.runFor(500);
         }
 
-        Trial rot(int member, int record) throws IOException {
+        Trial corrupt(int member, int record) throws IOException {
             Machine machine = cluster.machines().get(member);
             machine.kill();
-            damaged.add(machine);
-            what.add(log.get(record) + " on " + machine);
+            corrupted.add(machine);
+            descriptions.add(log.get(record) + " on " + machine);
             // Both segment formats store a record's checksum in the frame's directory, and its payload after that.
             String crc = ISO_8859_1.decode(log.get(record).record().slice(4, 4)).toString();
             String payload = new String(log.get(record).payload(), ISO_8859_1);
@@ -77,23 +80,23 @@ final class EveryRecordRotsTest {
             return this;
         }
 
-        /** As a start does it: refused, mended, started. */
-        void recovers() {
-            List<@Nullable Throwable> ends = new ArrayList<>();
-            for (Machine machine : damaged) {
+        /** Follows the steps of a real start: the first attempt fails, the log is repaired, and the member resumes. */
+        void assertRecovers() {
+            List<@Nullable Throwable> outcomes = new ArrayList<>();
+            for (Machine machine : corrupted) {
                 assertThat(machine.start(MemberBootstrap.Intent.RESUME, List.of()))
-                        .as("%s", what)
+                        .as("%s", descriptions)
                         .isNotNull()
                         .matches(MemberBootstrap::isRepairable);
-                machine.repair(List.of(), ends::add);
+                machine.repair(List.of(), outcomes::add);
             }
-            cluster.runUntil(() -> ends.size() == damaged.size(), 60_000, what + " are mended");
-            assertThat(ends).as("%s", what).containsOnlyNulls();
-            damaged.forEach(machine -> cluster.up(machine, MemberBootstrap.Intent.RESUME));
+            cluster.runUntil(() -> outcomes.size() == corrupted.size(), 60_000, descriptions + " are repaired");
+            assertThat(outcomes).as("%s", descriptions).containsOnlyNulls();
+            corrupted.forEach(machine -> cluster.up(machine, MemberBootstrap.Intent.RESUME));
             for (Machine machine : cluster.machines()) {
                 cluster.await(SimulatedCluster.append(machine, "afterwards"));
                 assertThat(cluster.readAll(machine).subList(0, log.size()))
-                        .as("%s", what)
+                        .as("%s", descriptions)
                         .isEqualTo(log);
             }
         }

@@ -28,12 +28,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What members have stored rots while they run: they go on, and it is as it was again. */
+/** Members repair logs and snapshots that become corrupt while the members run. */
 @Tag("slow")
-final class DamageInUseTest {
+final class CorruptionInUseTest {
     private static final RaftOptions SMALL = Raft.options().segmentBytes(8 << 10);
 
-    /** All that is stored is read once a second or so. */
+    /** Scrubs all stored data about once a second. */
     private static final RaftOptions SCRUBBED = SMALL.scrubBytesPerSecond(64 << 20);
 
     private static final RaftOptions NEVER_SCRUBBED = SMALL.scrubBytesPerSecond(0);
@@ -45,44 +45,44 @@ final class DamageInUseTest {
         return cluster;
     }
 
-    private static void append(SimulatedCluster cluster, String what, int count) {
+    private static void append(SimulatedCluster cluster, String prefix, int count) {
         List<CompletableFuture<?>> appends = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            appends.add(SimulatedCluster.append(cluster.leader(), what + " " + i + " " + "x".repeat(500)));
+            appends.add(SimulatedCluster.append(cluster.leader(), prefix + " " + i + " " + "x".repeat(500)));
         }
         appends.forEach(cluster::await);
         cluster.runFor(100);
     }
 
-    /** Something that is done to a file of a machine that runs. */
-    private interface Rot {
-        void befall(Path file, byte[] bytes) throws IOException;
+    /** A corruption of one file. */
+    private interface Corruption {
+        void applyTo(Path file, byte[] bytes) throws IOException;
     }
 
-    /** Befalls the oldest file of a kind in which something stands. */
-    private static void rot(Machine machine, String kind, String content, Rot rot) {
+    /** Corrupts the oldest file whose name ends with {@code kind} and that contains {@code content}. */
+    private static void corrupt(Machine machine, String kind, String content, Corruption corruption) {
         for (Map.Entry<Path, byte[]> file : machine.disk().files().entrySet()) {
             if (file.getKey().toString().endsWith(kind) && new String(file.getValue(), ISO_8859_1).contains(content)) {
                 try {
-                    rot.befall(file.getKey(), file.getValue());
+                    corruption.applyTo(file.getKey(), file.getValue());
                     return;
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
             }
         }
-        throw new AssertionError(content + " is nowhere");
+        throw new AssertionError(content + " is in no file");
     }
 
-    /** The block that this begins in can't be read any more. */
+    /** Makes the block in which the line begins unreadable. */
     private static void lose(Machine machine, String line) {
-        rot(machine, ".log", line, (file, bytes) -> machine.disk()
+        corrupt(machine, ".log", line, (file, bytes) -> machine.disk()
                 .loseBlock(file, new String(bytes, ISO_8859_1).indexOf(line)));
     }
 
-    /** The last bit of its content, before the end mark. */
+    /** Flips a bit in the last byte of the snapshot's content, before the end mark. */
     private static void flipInSnapshot(Machine machine) {
-        rot(machine, ".snapshot", "", (file, bytes) -> machine.disk().flip(file, bytes.length - 33, 1));
+        corrupt(machine, ".snapshot", "", (file, bytes) -> machine.disk().flip(file, bytes.length - 33, 1));
     }
 
     private static boolean has(Machine machine, String line) {
@@ -97,8 +97,8 @@ final class DamageInUseTest {
                 .count();
     }
 
-    private static void isMended(SimulatedCluster cluster, Machine machine) {
-        cluster.runUntil(() -> count(machine, MemberEvent.Kind.MENDED) == 1, 30_000, machine + " has mended its log");
+    private static void awaitRepair(SimulatedCluster cluster, Machine machine) {
+        cluster.runUntil(() -> count(machine, MemberEvent.Kind.MENDED) == 1, 30_000, machine + " has repaired the corruption");
         assertThat(count(machine, MemberEvent.Kind.DAMAGED)).isEqualTo(1);
         assertThat(SimulatedCluster.member(machine).status().vitals().storage().repairs())
                 .isEqualTo(1);
@@ -116,7 +116,7 @@ final class DamageInUseTest {
     }
 
     @Test
-    void allOfThreeMembersMendWhatRotsOnTheirDisks() {
+    void allMembersRepairDifferentCorruptEntriesWithoutARestart() {
         SimulatedCluster cluster = cluster(3, SCRUBBED);
         List<LocalMember> before =
                 cluster.machines().stream().map(SimulatedCluster::member).toList();
@@ -125,7 +125,7 @@ final class DamageInUseTest {
         }
         append(cluster, "later", 1);
         for (Machine machine : cluster.machines()) {
-            isMended(cluster, machine);
+            awaitRepair(cluster, machine);
         }
         for (Machine machine : cluster.machines()) {
             assertThat(texts(cluster, machine)).startsWith("line 0").hasSize(COUNT + 1);
@@ -143,27 +143,26 @@ final class DamageInUseTest {
 
         lose(follower, "large ");
 
-        isMended(cluster, follower);
+        awaitRepair(cluster, follower);
     }
 
     @Test
-    void whoReadsWhatIsDamagedWaitsAndGetsIt() {
+    void readerOfACorruptEntryGetsItAfterTheRepair() {
         SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
         Machine machine = cluster.othersThan(cluster.leader()).get(0);
         lose(machine, "line 20 ");
         assertThat(texts(cluster, machine)).isEqualTo(lines(COUNT));
-        isMended(cluster, machine);
+        awaitRepair(cluster, machine);
     }
 
-    /** A leader has lost what a follower needs that was away: that gets it all the same, in order. */
     @Test
-    void aFollowerWaitsForWhatItsLeaderHasLost() {
+    void followerCatchesUpOnceTheLeaderHasRepairedItsLog() {
         SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
         Machine away = cluster.othersThan(cluster.leader()).get(0);
         away.kill();
         append(cluster, "missed", COUNT);
         List<Machine> others = cluster.othersThan(away);
-        others.forEach(Machine::kill); // so that nobody has it in memory
+        others.forEach(Machine::kill); // empties their entry caches
         others.forEach(machine -> cluster.up(machine, MemberBootstrap.Intent.RESUME));
         cluster.await(SimulatedCluster.append(others.get(0), "afterwards"));
         Machine leader = cluster.leader();
@@ -172,14 +171,13 @@ final class DamageInUseTest {
         cluster.up(away, MemberBootstrap.Intent.RESUME);
         cluster.await(SimulatedCluster.append(away, "all is here"));
 
-        isMended(cluster, leader);
+        awaitRepair(cluster, leader);
         assertThat(cluster.leader()).isEqualTo(leader);
         assertThat(texts(cluster, away)).isEqualTo(texts(cluster, leader)).hasSize(2 * COUNT + 2);
     }
 
-    /** As long as somebody is away who may have it, nobody gives up. */
     @Test
-    void whoMayHaveItIsWaitedFor() {
+    void repairWaitsForADownMemberThatMayHaveTheEntry() {
         SimulatedCluster cluster = cluster(2, SCRUBBED);
         Machine leader = cluster.leader();
         Machine other = cluster.othersThan(leader).get(0);
@@ -188,12 +186,12 @@ final class DamageInUseTest {
         cluster.runFor(60_000);
         assertThat(count(leader, MemberEvent.Kind.DAMAGED)).isEqualTo(1);
         cluster.up(other, MemberBootstrap.Intent.RESUME);
-        isMended(cluster, leader);
+        awaitRepair(cluster, leader);
     }
 
-    /** Others have dropped what is damaged here; as long as one of them was away, nobody knew. */
+    /** The other members have compacted the corrupt entry, but that is unknown while one of them is down. */
     @Test
-    void whoWaitsForWhatNobodyHasHearsOfItSoonAfterAllAreThereAgain() {
+    void memberStopsOnceAllPeersConfirmThatANeededEntryIsGone() {
         SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
         Machine machine = cluster.othersThan(cluster.leader()).get(0);
         List<Machine> others = cluster.othersThan(machine);
@@ -211,14 +209,14 @@ final class DamageInUseTest {
             cluster.runFor(300_000);
             assertThat(closed).isNotDone();
             cluster.up(away, MemberBootstrap.Intent.RESUME);
-            cluster.runUntil(closed::isDone, 20_000, "it has stopped");
+            cluster.runUntil(closed::isDone, 20_000, "the member has stopped");
         }
         assertThat(closed).isCompletedExceptionally();
     }
 
-    /** One member of five is gone for good, and nobody has removed it yet. */
+    /** One member of five is permanently lost, and has not been removed. */
     @Test
-    void whoIsGoneIsNotWaitedForWhereEnoughOthersAnswer() {
+    void repairFailsWithoutWaitingForALostMemberIfEnoughOthersRespond() {
         SimulatedCluster cluster = cluster(5, NEVER_SCRUBBED);
         Machine machine = cluster.othersThan(cluster.leader()).get(0);
         List<Machine> others = cluster.othersThan(machine);
@@ -229,14 +227,14 @@ final class DamageInUseTest {
         CompletableFuture<Void> closed = SimulatedCluster.member(machine).closed();
         try (Listener listener = SimulatedCluster.member(machine).log().listen(1, 1 << 16)) {
             assertThat(listener).isNotNull();
-            cluster.runUntil(closed::isDone, 20_000, "it has stopped");
+            cluster.runUntil(closed::isDone, 20_000, "the member has stopped");
         }
         assertThat(closed).isCompletedExceptionally();
     }
 
-    /** Who has closed its listener, or does not ask again for another reason, waits for nothing. */
+    /** A reader that has closed its listener, or stopped retrying for another reason, no longer needs the entry. */
     @Test
-    void whoHasStoppedWaitingStopsNoMember() {
+    void unrepairableEntryDoesNotStopTheMemberAfterItsReaderCloses() {
         SimulatedCluster cluster = cluster(1, NEVER_SCRUBBED);
         Machine only = cluster.leader();
         lose(only, "line 20 ");
@@ -250,13 +248,13 @@ final class DamageInUseTest {
     }
 
     private static void flip(Machine machine, String line) {
-        rot(machine, ".log", line, (file, bytes) -> machine.disk()
+        corrupt(machine, ".log", line, (file, bytes) -> machine.disk()
                 .flip(file, new String(bytes, ISO_8859_1).indexOf(line), 1));
     }
 
-    /** Each gives the other what that has lost, though something beside it is damaged here. */
+    /** Each member serves the entries that the other has lost, although neighbouring entries are corrupt. */
     @Test
-    void twoMembersMendTheSameSegment() {
+    void twoMembersRepairTheSameSegmentFromEachOther() {
         SimulatedCluster cluster = cluster(2, SCRUBBED.segmentBytes(16 << 10));
         for (String line : List.of("line 5 ", "line 9 ")) {
             flip(cluster.machines().get(0), line);
@@ -265,24 +263,26 @@ final class DamageInUseTest {
             flip(cluster.machines().get(1), line);
         }
         for (Machine machine : cluster.machines()) {
-            isMended(cluster, machine);
+            awaitRepair(cluster, machine);
         }
         for (Machine machine : cluster.machines()) {
             assertThat(texts(cluster, machine)).isEqualTo(lines(COUNT));
         }
     }
 
-    /** The head of a frame follows from what is in it. It is told all the same: the disk is getting old. */
+    /**
+     * A frame's header can be rebuilt from its content. The repair is still reported, because the disk may be failing.
+     */
     @Test
-    void whatNeedsNobodyIsToldAsWell() {
+    void locallyRepairedFrameHeaderIsReported() {
         SimulatedCluster cluster = cluster(1, SCRUBBED);
         Machine only = cluster.leader();
-        rot(only, ".log", "line 0 ", (file, bytes) -> only.disk().flip(file, 4096, 1));
-        isMended(cluster, only);
+        corrupt(only, ".log", "line 0 ", (file, bytes) -> only.disk().flip(file, 4096, 1));
+        awaitRepair(cluster, only);
     }
 
     @Test
-    void whatNobodyHasStopsTheMemberByNameOnceSomebodyNeedsIt() {
+    void unrepairableEntryStopsTheMemberOnlyWhenReadAndNamesTheFile() {
         SimulatedCluster cluster = cluster(1, SCRUBBED);
         Machine only = cluster.leader();
         CompletableFuture<Void> closed = SimulatedCluster.member(only).closed();
@@ -293,36 +293,36 @@ final class DamageInUseTest {
 
         try (Listener listener = SimulatedCluster.member(only).log().listen(1, 1 << 16)) {
             assertThat(listener).isNotNull();
-            cluster.runUntil(closed::isDone, 60_000, "it has stopped");
+            cluster.runUntil(closed::isDone, 60_000, "the member has stopped");
         }
         assertThat(closed).isCompletedExceptionally();
         assertThat(closed.handle((done, cause) -> cause).join()).hasMessageContaining(".log is corrupt at offset");
     }
 
-    /** Its next start may have to do something about it; the member itself has no use for it. */
+    /** The header is not needed until the member's next start. */
     @Test
-    void aDamagedHeaderOfAnOldSegmentStopsNobody() {
+    void corruptHeaderOfAnOldSegmentDoesNotStopTheMember() {
         SimulatedCluster cluster = cluster(1, SCRUBBED);
         Machine only = cluster.leader();
-        rot(only, ".log", "line 0 ", (file, bytes) -> only.disk().flip(file, 50, 1));
+        corrupt(only, ".log", "line 0 ", (file, bytes) -> only.disk().flip(file, 50, 1));
         cluster.runFor(60_000);
         assertThat(count(only, MemberEvent.Kind.DAMAGED)).isEqualTo(1);
         assertThat(texts(cluster, only)).isEqualTo(lines(COUNT));
     }
 
-    /** All have dropped the beginning, each up to another entry; what is damaged there nobody needs. */
+    /** All members have compacted beyond the corrupt entry, to different indexes. */
     @Test
-    void whatTheSnapshotStandsForIsNotMissed() {
-        isNotMissed(false);
+    void corruptEntryCoveredByTheSnapshotIsDiscarded() {
+        assertCoveredEntryIsDiscarded(false);
     }
 
-    /** Who is away may be so for ever, and others may need what comes after it. */
+    /** The member that is down may never return, and other members may need the later entries. */
     @Test
-    void whatTheSnapshotStandsForIsNotWaitedFor() {
-        isNotMissed(true);
+    void corruptEntryCoveredByTheSnapshotIsDiscardedWhileAPeerIsDown() {
+        assertCoveredEntryIsDiscarded(true);
     }
 
-    private static void isNotMissed(boolean isSomebodyAway) {
+    private static void assertCoveredEntryIsDiscarded(boolean isPeerDown) {
         SimulatedCluster cluster = cluster(3, SCRUBBED.segmentBytes(16 << 10));
         Machine machine = cluster.othersThan(cluster.leader()).get(0);
         for (Machine other : cluster.othersThan(machine)) {
@@ -330,7 +330,7 @@ final class DamageInUseTest {
             cluster.await(SimulatedCluster.member(other).log().compactAsync(last, List.of(new byte[] {1})));
         }
         cluster.await(SimulatedCluster.member(machine).log().compactAsync(30, List.of(new byte[] {1})));
-        if (isSomebodyAway) {
+        if (isPeerDown) {
             cluster.othersThan(machine).stream()
                     .filter(other -> !other.equals(cluster.leader()))
                     .forEach(Machine::kill);
@@ -340,16 +340,16 @@ final class DamageInUseTest {
                 .findFirst()
                 .orElseThrow();
         flip(machine, first + " ");
-        isMended(cluster, machine);
+        awaitRepair(cluster, machine);
         append(cluster, "later", 5);
         assertThat(SimulatedCluster.member(machine).status().vitals().storage().firstIndex())
                 .isEqualTo(31);
-        cluster.runFor(10_000); // it is not found again and again
-        isMended(cluster, machine);
+        cluster.runFor(10_000); // the scrubber must not report the corruption again
+        awaitRepair(cluster, machine);
 
-        machine.kill(); // the next process finds it on the disk still, and does without it as well
+        machine.kill(); // the next process finds the same corruption, and does not need the entry either
         cluster.up(machine, MemberBootstrap.Intent.RESUME);
-        isMended(cluster, machine);
+        awaitRepair(cluster, machine);
         cluster.await(SimulatedCluster.append(machine, "it goes on"));
     }
 
@@ -373,103 +373,104 @@ final class DamageInUseTest {
         cluster.runFor(1_000);
     }
 
-    private static void comesBackWithItsSum(SimulatedCluster cluster, Machine machine) {
+    private static void assertSumSurvivesRestart(SimulatedCluster cluster, Machine machine) {
         machine.kill();
         cluster.up(machine, MemberBootstrap.Intent.RESUME);
-        hasSum(cluster, machine, 200);
+        assertSum(cluster, machine, 200);
     }
 
-    private static void hasSum(SimulatedCluster cluster, Machine machine, long sum) {
+    private static void assertSum(SimulatedCluster cluster, Machine machine, long sum) {
         assertThat(cluster.await(SumMachine.on(machine).readAsync(0L, Consistency.LINEARIZABLE)))
                 .isEqualTo(sum);
     }
 
     @Test
-    void machinesTakeAnotherSnapshotInThePlaceOfADamagedOne() {
+    void stateMachinesReplaceACorruptSnapshotWithANewOne() {
         SimulatedCluster cluster = withMachines(1);
         Machine only = cluster.leader();
         flipInSnapshot(only);
-        isMended(cluster, only);
-        comesBackWithItsSum(cluster, only);
+        awaitRepair(cluster, only);
+        assertSumSurvivesRestart(cluster, only);
     }
 
-    /** Nobody has the entry, but the machines have what it came to. */
+    /** No member has the entry, but the state machines have applied it. */
     @Test
-    void aSnapshotStandsForWhatNobodyHasAnyMore() {
+    void newSnapshotCoversAnUnrepairableEntry() {
         SimulatedCluster cluster = withMachines(1);
         Machine only = cluster.leader();
-        rot(only, ".log", "", (file, bytes) -> only.disk().loseBlock(file, bytes.length - 1));
-        isMended(cluster, only);
+        corrupt(only, ".log", "", (file, bytes) -> only.disk().loseBlock(file, bytes.length - 1));
+        awaitRepair(cluster, only);
     }
 
-    /** It was found only when the member started with it. */
     @Test
-    void aMemberStartsWithTheSnapshotOfAnotherWhereItsOwnIsDamaged() {
+    void memberThatStartsWithACorruptSnapshotCopiesAPeers() {
         SimulatedCluster cluster = withMachines(3);
         Machine machine = cluster.othersThan(cluster.leader()).get(0);
         machine.kill();
         flipInSnapshot(machine);
         cluster.up(machine, MemberBootstrap.Intent.RESUME);
-        isMended(cluster, machine);
-        comesBackWithItsSum(cluster, machine);
+        awaitRepair(cluster, machine);
+        assertSumSurvivesRestart(cluster, machine);
     }
 
-    /** Its log ends before what the others' snapshots go up to: it is given one of these in the place of its log. */
+    /** The member's log ends before the other members' snapshots, so one of those replaces the log. */
     @Test
-    void aMemberThatHasMissedMuchStartsThoughItsSnapshotIsDamaged() {
+    void laggingMemberWithACorruptSnapshotCatchesUp() {
         SimulatedCluster cluster = withMachines(3);
         Machine machine = cluster.othersThan(cluster.leader()).get(0);
         machine.kill();
         add200(cluster);
         flipInSnapshot(machine);
         cluster.up(machine, MemberBootstrap.Intent.RESUME);
-        isMended(cluster, machine);
-        hasSum(cluster, machine, 400);
+        awaitRepair(cluster, machine);
+        assertSum(cluster, machine, 400);
     }
 
-    /** Nobody on that member reads it; who gets it finds it damaged, and begins anew. */
+    /**
+     * The serving member does not scrub the snapshot. The receiver detects the corruption and restarts the transfer.
+     */
     @Test
-    void whoGivesADamagedSnapshotFindsOutAsWell() {
+    void memberThatServesACorruptSnapshotRepairsIt() {
         SimulatedCluster cluster = withMachines(3, NEVER_SCRUBBED);
         Machine away = cluster.othersThan(cluster.leader()).get(0);
         away.kill();
         add200(cluster);
         List<Machine> others = cluster.othersThan(away);
-        others.forEach(DamageInUseTest::flipInSnapshot);
+        others.forEach(CorruptionInUseTest::flipInSnapshot);
         cluster.up(away, MemberBootstrap.Intent.RESUME);
-        hasSum(cluster, away, 400);
+        assertSum(cluster, away, 400);
         assertThat(others).anyMatch(machine -> count(machine, MemberEvent.Kind.MENDED) == 1);
     }
 
     @Test
-    void aLogOfUsersGetsTheSnapshotOfAnotherMember() {
+    void corruptSnapshotOfARawLogIsCopiedFromAPeer() {
         SimulatedCluster cluster = cluster(3, SCRUBBED);
         for (Machine machine : cluster.machines()) {
             cluster.await(SimulatedCluster.member(machine).log().compactAsync(50, List.of("events".getBytes(UTF_8))));
         }
         Machine machine = cluster.leader();
         flipInSnapshot(machine);
-        isMended(cluster, machine);
+        awaitRepair(cluster, machine);
         assertThat(SimulatedCluster.member(machine).log().snapshot().orElseThrow())
                 .containsExactly("events".getBytes(UTF_8));
     }
 
-    /** It came from there, so it is the very same. */
+    /** The source's snapshot is identical to the corrupt one. */
     @Test
-    void whoGotItsSnapshotFromAnotherMemberGetsItOnceMore() {
+    void corruptInstalledSnapshotIsFetchedAgain() {
         SimulatedCluster cluster = cluster(1, SCRUBBED);
         compact(cluster.leader(), 50);
         cluster.runFor(1_000);
         Machine joined = cluster.machine();
         cluster.up(joined, MemberBootstrap.Intent.JOIN, cluster.leader());
         flipInSnapshot(joined);
-        isMended(cluster, joined);
+        awaitRepair(cluster, joined);
         assertThat(events(joined)).containsExactly("events");
     }
 
-    /** Nobody else has read it, and its next turn may be a day away. */
+    /** The application is the first to read the snapshot, and the next scrub may be a day away. */
     @Test
-    void aProgramThatComesUponADamagedSnapshotHearsWhenThereIsAnother() {
+    void readingACorruptSnapshotFailsAndTriggersItsRepair() {
         SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
         for (Machine machine : cluster.machines()) {
             cluster.await(SimulatedCluster.member(machine).log().compactAsync(50, List.of("events".getBytes(UTF_8))));
@@ -477,7 +478,7 @@ final class DamageInUseTest {
         Machine machine = cluster.leader();
         flipInSnapshot(machine);
         assertThatThrownBy(() -> events(machine)).isInstanceOf(StorageFailedException.class);
-        isMended(cluster, machine);
+        awaitRepair(cluster, machine);
         assertThat(events(machine)).containsExactly("events");
     }
 
@@ -490,19 +491,22 @@ final class DamageInUseTest {
         }
     }
 
-    /** Those of the others end before this log begins: it needs what came after them, too, and only a log that does not run can begin earlier. */
+    /**
+     * The other members' snapshots end before this log begins. The member also needs the entries in between, and a log
+     * can be extended backwards only while it is closed.
+     */
     @Test
-    void aMemberWhoseSnapshotNoOtherCanReplaceIsMendedWhenItStartsAgain() {
-        isMendedByAnotherStart(false);
+    void irreplaceableSnapshotFoundAtStartIsRepairedAtTheNextStart() {
+        assertRepairedAtNextStart(false);
     }
 
-    /** The program has got an exception, and waits to hear of it. */
+    /** The application has received an exception, and is waiting for the outcome of the repair. */
     @Test
-    void aProgramHearsThatNoOtherCanReplaceTheSnapshotThatItNeeds() {
-        isMendedByAnotherStart(true);
+    void irreplaceableSnapshotFoundByAReadIsRepairedAtTheNextStart() {
+        assertRepairedAtNextStart(true);
     }
 
-    private static void isMendedByAnotherStart(boolean isFoundByProgram) {
+    private static void assertRepairedAtNextStart(boolean isFoundByApplication) {
         SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
         Machine machine = cluster.othersThan(cluster.leader()).get(0);
         int upTo = 20;
@@ -510,7 +514,7 @@ final class DamageInUseTest {
             int last = each.equals(machine) ? 50 : upTo++;
             cluster.await(SimulatedCluster.member(each).log().compactAsync(last, List.of("events".getBytes(UTF_8))));
         }
-        if (isFoundByProgram) {
+        if (isFoundByApplication) {
             flipInSnapshot(machine);
             assertThatThrownBy(() -> events(machine)).isInstanceOf(StorageFailedException.class);
         } else {
@@ -519,7 +523,7 @@ final class DamageInUseTest {
             cluster.up(machine, MemberBootstrap.Intent.RESUME);
         }
         CompletableFuture<Void> closed = SimulatedCluster.member(machine).closed();
-        cluster.runUntil(closed::isDone, 60_000, "it has stopped");
+        cluster.runUntil(closed::isDone, 60_000, "the member has stopped");
         assertThat(closed.handle((done, cause) -> cause).join()).hasMessageContaining(".snapshot is corrupt at offset");
         machine.kill();
 
@@ -528,10 +532,10 @@ final class DamageInUseTest {
         assertThat(machine.start(MemberBootstrap.Intent.RESUME, others))
                 .isNotNull()
                 .matches(MemberBootstrap::isRepairable);
-        List<Boolean> ends = new ArrayList<>();
-        machine.repair(others, failure -> ends.add(failure == null));
-        cluster.runUntil(() -> !ends.isEmpty(), 60_000, "the repair is over");
-        assertThat(ends).containsExactly(true);
+        List<Boolean> outcomes = new ArrayList<>();
+        machine.repair(others, failure -> outcomes.add(failure == null));
+        cluster.runUntil(() -> !outcomes.isEmpty(), 60_000, "the repair is over");
+        assertThat(outcomes).containsExactly(true);
         cluster.up(machine, MemberBootstrap.Intent.RESUME);
         append(cluster, "later", 1);
         assertThat(SimulatedCluster.member(machine).log().snapshot().orElseThrow())
@@ -540,9 +544,8 @@ final class DamageInUseTest {
                 .isIn(21L, 22L);
     }
 
-    /** It was not the disk, or not for long. */
     @Test
-    void aSnapshotThatCanBeReadAfterAllIsUsed() {
+    void snapshotIsUsedAfterTransientCorruption() {
         SimulatedCluster cluster = cluster(1, NEVER_SCRUBBED);
         Machine only = cluster.leader();
         cluster.await(SimulatedCluster.member(only).log().compactAsync(50, List.of("events".getBytes(UTF_8))));
@@ -556,15 +559,14 @@ final class DamageInUseTest {
                 .containsExactly("events".getBytes(UTF_8));
     }
 
-    /** The same, where nobody on that member needs it. */
     @Test
-    void aSnapshotThatCanBeReadAfterAllIsGivenToOthers() {
+    void snapshotIsServedToAJoinerAfterTransientCorruption() {
         SimulatedCluster cluster = cluster(1, SCRUBBED);
         Machine only = cluster.leader();
         compact(only, 50);
         cluster.runFor(1_000);
         flipInSnapshot(only);
-        cluster.runUntil(() -> count(only, MemberEvent.Kind.DAMAGED) == 1, 30_000, "it is found");
+        cluster.runUntil(() -> count(only, MemberEvent.Kind.DAMAGED) == 1, 30_000, "the corruption is detected");
         flipInSnapshot(only);
         Machine joined = cluster.machine();
         cluster.up(joined, MemberBootstrap.Intent.JOIN, only);
@@ -575,16 +577,19 @@ final class DamageInUseTest {
         SimulatedCluster.member(machine).log().compactAsync(upTo, List.of("events".getBytes(UTF_8)));
     }
 
-    /** A leader can't give what it has dropped, nor the snapshot that stands for it. Another one, which has all of it, takes over. */
+    /**
+     * The leader can serve neither its compacted entries nor the snapshot that covers them. A third member has them
+     * all.
+     */
     @Test
-    void whoNeedsASnapshotThatNobodyCanReplaceIsNotLeftWaiting() {
+    void leaderTransfersLeadershipIfAFollowerNeedsItsIrreplaceableSnapshot() {
         SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
         Machine leader = cluster.leader();
         Machine away = cluster.othersThan(leader).get(0);
         Machine third = cluster.othersThan(leader).get(1);
         away.kill();
         append(cluster, "missed", COUNT);
-        cluster.runFor(2_000); // the leader keeps nothing for whom it has not heard of so long
+        cluster.runFor(2_000); // the leader retains no entries for a member that is unresponsive this long
         compact(leader, 100);
         cluster.runFor(1_000);
         compact(leader, 110);
@@ -592,12 +597,12 @@ final class DamageInUseTest {
         flipInSnapshot(leader);
         cluster.up(away, MemberBootstrap.Intent.RESUME);
         cluster.runUntil(
-                () -> SimulatedCluster.member(away).status().lastIndex() >= 2 * COUNT, 60_000, "it has what it missed");
+                () -> SimulatedCluster.member(away).status().lastIndex() >= 2 * COUNT, 60_000, "the follower has caught up");
         assertThat(cluster.leader()).isEqualTo(third);
         cluster.await(SimulatedCluster.append(leader, "it goes on"));
     }
 
-    /** It can't apply the entry that removes it, and is sent no more of the log up to the others' snapshots. */
+    /** The member cannot apply its own removal, and receives no further entries up to the other members' snapshots. */
     @Test
     void aMemberThatIsRemovedWhileItWaitsForASnapshotStops() {
         SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
@@ -616,20 +621,20 @@ final class DamageInUseTest {
         append(cluster, "later", COUNT);
         compact(leader, 2 * COUNT);
 
-        cluster.runUntil(member.closed()::isDone, 20_000, "it has stopped");
+        cluster.runUntil(member.closed()::isDone, 20_000, "the member has stopped");
         assertThatThrownBy(member.closed()::join).hasCauseInstanceOf(RemovedException.class);
     }
 
-    /** It waits for entries that nobody has, and meanwhile gets a later snapshot for its damaged one. */
+    /** While the member waits for entries that no member has, a later snapshot replaces its corrupt one. */
     @Test
-    void whoGivesUpEntriesThatItHasNotAppliedGoesOnFromTheSnapshot() {
+    void memberWithCorruptUnappliedEntriesContinuesFromACopiedSnapshot() {
         SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
         Machine machine = cluster.othersThan(cluster.leader()).get(0);
         compact(machine, 10);
         cluster.othersThan(machine).forEach(other -> compact(other, COUNT));
         cluster.runFor(1_000);
         restartWithoutAnEntry(cluster, machine);
-        findSnapshotDamaged(machine);
+        corruptAndReadSnapshot(machine);
 
         append(cluster, "later", 1);
         cluster.runFor(30_000);
@@ -639,9 +644,9 @@ final class DamageInUseTest {
         assertThat(events(machine)).containsExactly("events");
     }
 
-    /** The entry that began its term is among those that it gives up. */
+    /** The snapshot covers the first entry of the leader's term. */
     @Test
-    void aLeaderThatGoesOnFromASnapshotTakesAppends() {
+    void leaderThatContinuesFromACopiedSnapshotAcceptsAppends() {
         SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
         Machine former = cluster.leader();
         Machine machine = cluster.othersThan(former).get(0);
@@ -655,7 +660,7 @@ final class DamageInUseTest {
         cluster.runFor(300);
         cluster.othersThan(machine).forEach(other -> compact(other, lastIndex(other)));
         cluster.runFor(300);
-        findSnapshotDamaged(machine);
+        corruptAndReadSnapshot(machine);
         cluster.runFor(30_000);
 
         cluster.await(SimulatedCluster.append(former, "it goes on"));
@@ -663,21 +668,21 @@ final class DamageInUseTest {
         assertThat(cluster.leader()).isEqualTo(machine);
     }
 
-    /** It has forgotten how far its log is committed, and there is no leader to tell it. */
+    /** The restarted member has an outdated commit index, and there is no leader to update it. */
     @Test
     void aSnapshotIsNotCopiedBeforeItIsKnownToBeCommitted() {
         SimulatedCluster cluster = cluster(5, NEVER_SCRUBBED);
         Machine machine = cluster.othersThan(cluster.leader()).get(0);
-        Machine giver = cluster.othersThan(cluster.leader()).get(1);
+        Machine source = cluster.othersThan(cluster.leader()).get(1);
         append(cluster, "later", 1);
         compact(machine, 10);
-        compact(giver, lastIndex(giver));
+        compact(source, lastIndex(source));
         cluster.runFor(100);
-        List<Machine> away = cluster.othersThan(machine, giver);
+        List<Machine> away = cluster.othersThan(machine, source);
         away.forEach(Machine::kill);
         restartWithoutAnEntry(cluster, machine);
-        assertThat(SimulatedCluster.member(machine).status().commitIndex()).isLessThan(lastIndex(giver));
-        findSnapshotDamaged(machine);
+        assertThat(SimulatedCluster.member(machine).status().commitIndex()).isLessThan(lastIndex(source));
+        corruptAndReadSnapshot(machine);
         cluster.runFor(30_000);
 
         away.forEach(other -> cluster.up(other, MemberBootstrap.Intent.RESUME));
@@ -687,9 +692,9 @@ final class DamageInUseTest {
         assertThat(events(machine)).containsExactly("events");
     }
 
-    /** An earlier one may be on its way to take its place, from which the log has to go on. */
+    /** An earlier snapshot may replace the corrupt one, and the log must then continue from that snapshot. */
     @Test
-    void nothingIsDroppedForASnapshotThatIsDamaged() {
+    void logIsNotCompactedUpToACorruptSnapshot() {
         SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
         Machine machine = cluster.othersThan(cluster.leader()).get(0);
         cluster.othersThan(machine).forEach(other -> compact(other, 10));
@@ -698,16 +703,16 @@ final class DamageInUseTest {
         cluster.runFor(500);
         machine.stallSnapshotsFor(3_000_000_000L);
 
-        findSnapshotDamaged(machine);
-        isMended(cluster, machine);
+        corruptAndReadSnapshot(machine);
+        awaitRepair(cluster, machine);
 
         assertThat(SimulatedCluster.member(machine).status().vitals().storage().firstIndex())
                 .isEqualTo(1);
     }
 
-    /** It rots as soon as it has come. What the machines could take is of no use: they are not that far. */
+    /** The snapshot is corrupted just after its installation. The state machines are too far behind to take another. */
     @Test
-    void aSnapshotThatTheMachinesHaveNotReachedIsCopied() {
+    void corruptSnapshotAheadOfTheStateMachinesIsCopiedFromAPeer() {
         SimulatedCluster cluster = withMachines(3, NEVER_SCRUBBED);
         Machine machine = cluster.othersThan(cluster.leader()).get(0);
         long before = lastIndex(machine);
@@ -716,23 +721,23 @@ final class DamageInUseTest {
         add200(cluster);
         cluster.whenSnapshotIsInstalled(machine, () -> machine.stallSnapshotsFor(2_000_000_000L));
         cluster.up(machine, MemberBootstrap.Intent.RESUME);
-        cluster.runUntil(() -> lastIndex(machine) > before, 10_000, "the snapshot has come");
+        cluster.runUntil(() -> lastIndex(machine) > before, 10_000, "the snapshot is installed");
         cluster.runFor(500);
 
-        rot(machine, ".snapshot", "", (file, bytes) -> machine.disk().flip(file, 20, 1));
+        corrupt(machine, ".snapshot", "", (file, bytes) -> machine.disk().flip(file, 20, 1));
 
-        isMended(cluster, machine);
-        hasSum(cluster, machine, 400);
+        awaitRepair(cluster, machine);
+        assertSum(cluster, machine, 400);
     }
 
     private static void restartWithoutAnEntry(SimulatedCluster cluster, Machine machine) {
         machine.kill();
         flip(machine, "line 20 ");
         cluster.up(machine, MemberBootstrap.Intent.RESUME);
-        cluster.runUntil(() -> count(machine, MemberEvent.Kind.DAMAGED) == 1, 5_000, "it waits for the entry");
+        cluster.runUntil(() -> count(machine, MemberEvent.Kind.DAMAGED) == 1, 5_000, "the member waits for the entry");
     }
 
-    private static void findSnapshotDamaged(Machine machine) {
+    private static void corruptAndReadSnapshot(Machine machine) {
         flipInSnapshot(machine);
         assertThatThrownBy(() -> events(machine)).isInstanceOf(StorageFailedException.class);
     }

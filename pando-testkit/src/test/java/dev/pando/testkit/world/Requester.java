@@ -8,27 +8,27 @@ import dev.pando.transport.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Asks something of a member, over one connection, and keeps what is answered. */
-final class Asker implements ConnectionHandler {
+/** Sends raw requests to a member over one connection, and collects the responses. */
+final class Requester implements ConnectionHandler {
     private final List<Packet> requests;
-    private final List<Packet> answers = new ArrayList<>();
+    private final List<Packet> responses = new ArrayList<>();
     private final List<Connection> connections = new ArrayList<>();
     private boolean closed;
 
-    private Asker(List<Packet> requests) {
+    private Requester(List<Packet> requests) {
         this.requests = requests;
     }
 
-    /** As a client on a machine of its own. */
-    static Asker asks(Machine own, Machine member, Packet... requests) {
-        return asks(own, Hello.client(SimulatedCluster.member(member).status().cluster()), member, requests);
+    /** Connects as a client from the host {@code own}. */
+    static Requester sendFrom(Machine own, Machine member, Packet... requests) {
+        return sendFrom(own, Hello.client(SimulatedCluster.member(member).status().cluster()), member, requests);
     }
 
-    /** As whoever the hello says. */
-    static Asker asks(Machine own, Hello hello, Machine member, Packet... requests) {
-        Asker asker = new Asker(List.of(requests));
-        own.startClient((loop, transport) -> transport.connect(member.address(), hello, asker));
-        return asker;
+    /** Connects with the identity in {@code hello}. */
+    static Requester sendFrom(Machine own, Hello hello, Machine member, Packet... requests) {
+        Requester requester = new Requester(List.of(requests));
+        own.startClient((loop, transport) -> transport.connect(member.address(), hello, requester));
+        return requester;
     }
 
     /** Sends a further request, once the connection is open. */
@@ -36,11 +36,11 @@ final class Asker implements ConnectionHandler {
         connections.get(0).send(0, request);
     }
 
-    List<Packet> answers() {
-        return answers;
+    List<Packet> responses() {
+        return responses;
     }
 
-    /** Whether the member wants no more of it. */
+    /** Whether the connection has been closed. */
     boolean isClosed() {
         return closed;
     }
@@ -54,7 +54,7 @@ final class Asker implements ConnectionHandler {
     @Override
     public void received(Connection connection, long group, Packet packet) {
         if (!(packet instanceof Packet.StatusReply)) {
-            answers.add(packet);
+            responses.add(packet);
         }
     }
 

@@ -10,26 +10,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LocationAwareLogger;
 
-/** What members say to those who run them, which other tests have switched off. */
-final class MemberLines implements AutoCloseable {
+/** Enables and captures the members' log output, which is off in other tests. */
+final class MemberLogCapture implements AutoCloseable {
     private final Logger logger = LoggerFactory.getLogger("dev.pando.Member");
     private final PrintStream before = System.err;
-    private final ByteArrayOutputStream said = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private final Field level;
     private final int levelBefore;
 
-    MemberLines() throws ReflectiveOperationException {
+    MemberLogCapture() throws ReflectiveOperationException {
         level = logger.getClass().getDeclaredField("currentLogLevel"); // slf4j-simple reads its configuration only once
         level.setAccessible(true);
         levelBefore = level.getInt(logger);
         level.setInt(logger, LocationAwareLogger.INFO_INT);
-        System.setErr(new PrintStream(said, true, UTF_8));
+        System.setErr(new PrintStream(output, true, UTF_8));
     }
 
-    /** Since it was asked last. */
+    /** Returns the lines logged since the previous call. */
     List<String> take() {
-        List<String> lines = said.toString(UTF_8).lines().toList();
-        said.reset();
+        List<String> lines = output.toString(UTF_8).lines().toList();
+        output.reset();
         return lines;
     }
 

@@ -10,14 +10,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Operators read what members say: it must be worth it. */
-final class MemberLinesTest {
+/** Members identify themselves in each log line, and log only what an operator needs. */
+final class MemberLoggingTest {
     private static final int MINUTE_MS = 60_000;
 
-    private final MemberLines lines = new MemberLines();
+    private final MemberLogCapture lines = new MemberLogCapture();
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
 
-    MemberLinesTest() throws ReflectiveOperationException {}
+    MemberLoggingTest() throws ReflectiveOperationException {}
 
     @AfterEach
     void reset() throws ReflectiveOperationException {
@@ -25,7 +25,7 @@ final class MemberLinesTest {
     }
 
     @Test
-    void eachLineSaysWhoSaysItAndInWhichTerm() {
+    void eachLineNamesTheMemberGroupAndTerm() {
         cluster.leader().crash();
         cluster.runFor(MINUTE_MS);
         assertThat(lines.take())
@@ -34,7 +34,7 @@ final class MemberLinesTest {
     }
 
     @Test
-    void aClusterThatWorksSaysNothing() {
+    void healthyClusterLogsNothing() {
         lines.take();
         for (int i = 0; i < 600; i++) {
             cluster.await(SimulatedCluster.append(cluster.machines().get(i % 3), "payload " + i));
@@ -43,24 +43,27 @@ final class MemberLinesTest {
         assertThat(lines.take()).isEmpty();
     }
 
-    /** The leader says that it is silent, once; it and the other one that they can't connect, after 0, 1, 3, 7, 15, 31 and 63 minutes. */
+    /**
+     * The leader logs the unresponsive member once. Both remaining members log the missing connection after 0, 1, 3, 7,
+     * 15, 31 and 63 minutes.
+     */
     @Test
     @Tag("slow")
-    void aMemberThatIsGoneForTwoHoursIsMentionedEverMoreSeldom() {
+    void unreachableMemberIsLoggedAtDoublingIntervals() {
         Machine gone = cluster.othersThan(cluster.leader()).get(0);
         lines.take();
         gone.crash();
         cluster.runFor(120 * MINUTE_MS);
-        List<String> said = lines.take();
-        assertThat(said).filteredOn(line -> line.contains("is not responding")).hasSize(1);
-        assertThat(said)
+        List<String> logged = lines.take();
+        assertThat(logged).filteredOn(line -> line.contains("is not responding")).hasSize(1);
+        assertThat(logged)
                 .filteredOn(line -> line.contains("No connection to member"))
                 .hasSize(2 * 7);
-        assertThat(said).hasSize(1 + 2 * 7);
+        assertThat(logged).hasSize(1 + 2 * 7);
     }
 
     @Test
-    void whatStorageSaysAtAStartSaysWhoseItIs() throws IOException {
+    void storageMessageAtStartNamesTheMember() throws IOException {
         Machine machine = cluster.leader();
         String id = SimulatedCluster.member(machine).self().id().brief();
         machine.crash();
