@@ -49,8 +49,8 @@ final class MemoryConnection implements Connection {
 
     // The connecting side.
 
-    void connect(Hello said, ConnectionHandler connecting, String localAddress) {
-        hello = said;
+    void connect(Hello offer, ConnectionHandler connecting, String localAddress) {
+        hello = offer;
         handler = connecting;
         if (transport.isClosed()) {
             end(CloseReason.Kind.CLOSED_HERE, "The transport is closed.");
@@ -73,13 +73,13 @@ final class MemoryConnection implements Connection {
         });
         network.scheduler().schedule(there.delayNanos(), () -> {
             if (state == State.CONNECTING && !there.isCut() && !back.isCut()) {
-                deliverHello(said, target, address.port(), localAddress, there, back);
+                deliverHello(offer, target, address.port(), localAddress, there, back);
             }
         });
     }
 
     /** Delivers the hello to the other host. */
-    private void deliverHello(Hello said, String target, int port, String localAddress, Link there, Link back) {
+    private void deliverHello(Hello offer, String target, int port, String localAddress, Link there, Link back) {
         MemoryTransport other = network.find(target);
         MemoryListener listener = other == null || there.isRefusing() ? null : other.listener(port);
         if (listener == null) {
@@ -96,19 +96,19 @@ final class MemoryConnection implements Connection {
         accepting.out = new Pipe(network, back, this);
         otherHost = target;
         out = new Pipe(network, there, accepting);
-        accepting.answer(Handshake.encode(said), listener);
+        accepting.onHello(Handshake.encode(offer), listener);
     }
 
     // The accepting side.
 
-    private void answer(byte[] greeting, MemoryListener listener) {
-        Hello greeted;
+    private void onHello(byte[] handshake, MemoryListener listener) {
+        Hello peerHello;
         try {
-            greeted = Handshake.decodeHello(greetingFrame(greeting));
+            peerHello = Handshake.decodeHello(handshakeFrame(handshake));
         } catch (WireFormatException e) {
             throw new AssertionError("An encoded hello could not be decoded.", e);
         }
-        Verdict verdict = Handshake.respond(greeted, listener.acceptor());
+        Verdict verdict = Handshake.respond(peerHello, listener.acceptor());
         out().put(Handshake.encode(verdict), Pipe.UNSEEN);
         if (verdict instanceof Verdict.Refusal) {
             state = State.ENDED;
@@ -117,7 +117,7 @@ final class MemoryConnection implements Connection {
         }
         state = State.OPEN;
         listener.add(this);
-        handler = listener.acceptor().accepted(this, greeted);
+        handler = listener.acceptor().accepted(this, peerHello);
     }
 
     // Both sides.
@@ -125,7 +125,7 @@ final class MemoryConnection implements Connection {
     /** Handles bytes delivered by the pipe. */
     void arrived(byte[] bytes) {
         if (state == State.CONNECTING) {
-            greeted(bytes);
+            onVerdict(bytes);
         } else if (state == State.OPEN) {
             try {
                 FrameCodec.Frame frame =
@@ -152,10 +152,10 @@ final class MemoryConnection implements Connection {
         transferProgress++;
     }
 
-    private void greeted(byte[] bytes) {
+    private void onVerdict(byte[] bytes) {
         Verdict verdict;
         try {
-            verdict = Handshake.decodeVerdict(hello(), greetingFrame(bytes));
+            verdict = Handshake.decodeVerdict(hello(), handshakeFrame(bytes));
         } catch (WireFormatException e) {
             abandon(CloseReason.Kind.PROTOCOL, String.valueOf(e.getMessage()));
             return;
@@ -169,8 +169,8 @@ final class MemoryConnection implements Connection {
         }
     }
 
-    private static byte[] greetingFrame(byte[] greeting) {
-        return Arrays.copyOfRange(greeting, Handshake.magic().length + FrameCodec.LENGTH_BYTES, greeting.length);
+    private static byte[] handshakeFrame(byte[] handshake) {
+        return Arrays.copyOfRange(handshake, Handshake.magic().length + FrameCodec.LENGTH_BYTES, handshake.length);
     }
 
     void otherEndClosed() {

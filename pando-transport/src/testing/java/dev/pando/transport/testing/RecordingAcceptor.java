@@ -8,7 +8,7 @@ import dev.pando.transport.Verdict;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** Gives everybody the same verdict, and remembers who was accepted. */
+/** Returns the same verdict for every hello, and records the accepted connections. */
 public final class RecordingAcceptor implements Transport.Acceptor {
     private final Verdict verdict;
     private final BlockingQueue<Hello> hellos = new LinkedBlockingQueue<>();
@@ -21,7 +21,7 @@ public final class RecordingAcceptor implements Transport.Acceptor {
         this.verdict = verdict;
     }
 
-    /** Whoever greeted, whatever came of it. */
+    /** Returns the received hellos, whether accepted or rejected. */
     public BlockingQueue<Hello> hellos() {
         return hellos;
     }

@@ -7,11 +7,11 @@ import dev.pando.transport.Verdict;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** Remembers all that it hears, in order. */
+/** Records all connection events in order. */
 public final class RecordingHandler implements ConnectionHandler {
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
 
-    /** What a handler hears. */
+    /** A call to the handler. */
     public sealed interface Event {
         /** See {@link ConnectionHandler#opened}. */
         record Opened(Connection connection, Verdict.Welcome welcome) implements Event {}
@@ -23,7 +23,7 @@ public final class RecordingHandler implements ConnectionHandler {
         record Closed(Connection connection, CloseReason reason) implements Event {}
     }
 
-    /** What it has heard and nobody has taken yet. */
+    /** Returns the events that the test has not taken yet. */
     public BlockingQueue<Event> events() {
         return events;
     }
