@@ -15,12 +15,12 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Random;
 
-/** What the rules must not touch: anything that could make one run differ from its repetition. */
+/** Keeps the Raft core deterministic: it uses no I/O, thread, clock, external randomness or hash order. */
 @AnalyzeClasses(packages = "dev.pando.core", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 
     @ArchTest
-    static final ArchRule usesNothingButItsOwnAndTheJdksPureParts = classes()
+    static final ArchRule dependsOnlyOnPureJdkPackages = classes()
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(
                     "dev.pando.core..",
@@ -63,10 +63,10 @@ class ArchitectureTest {
             .belongToAnyOf(Thread.class);
 
     @ArchTest
-    static final ArchRule drawsNoRandomNumbersButItsOwn =
+    static final ArchRule usesOnlyItsOwnRandomSource =
             noClasses().should().dependOnClassesThat().belongToAnyOf(Random.class);
 
-    /** Not even where nobody iterates over it: that nobody does can't be seen. */
+    /** Applies even to collections that are never iterated, because this check cannot detect iteration. */
     @ArchTest
     static final ArchRule keepsNothingInHashOrder = noClasses()
             .should()
@@ -82,7 +82,7 @@ class ArchitectureTest {
             slices().matching("dev.pando.core.(*)..").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule subPackagesDoNotKnowTheRules = noClasses()
+    static final ArchRule subPackagesDoNotDependOnTheCore = noClasses()
             .that()
             .resideInAnyPackage("dev.pando.core.entry", "dev.pando.core.membership", "dev.pando.core.message")
             .should()

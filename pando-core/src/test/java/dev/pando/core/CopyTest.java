@@ -22,7 +22,7 @@ import dev.pando.core.membership.Reconfiguration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The state is copied, compared and hashed by value. The net compares copies at random states too. */
+/** The core's state is copied, compared and hashed by value. {@code NetTest} also compares copies of random states. */
 class CopyTest {
     private static final List<Event> EVENTS = List.of(
             new Event.Tick(),
@@ -46,7 +46,7 @@ class CopyTest {
             new Event.Loaded(C, 1, List.of()));
 
     @Test
-    void aCopyDoesTheSameAndTheOriginalIsUntouched() {
+    void copyBehavesIdenticallyAndLeavesTheOriginalUnchanged() {
         for (Member member : states()) {
             for (Event event : EVENTS) {
                 RaftCore original = member.core.copy();
@@ -71,9 +71,9 @@ class CopyTest {
             ticked.step(new Event.Tick());
             boolean isLeader = member.core.role() == Role.LEADER;
             assertThat(ticked).as("a tick, leading: %s", isLeader).isNotEqualTo(member.core);
-            RaftCore asked = member.core.copy();
-            asked.step(new Event.Read(9));
-            assertThat(asked).isNotEqualTo(member.core);
+            RaftCore reading = member.core.copy();
+            reading.step(new Event.Read(9));
+            assertThat(reading).isNotEqualTo(member.core);
         }
         RaftCore seeded = new RaftCore(Fixture.OPTIONS, 7, A, HardState.INITIAL, StoredLog.EMPTY, 1);
         assertThat(new RaftCore(Fixture.OPTIONS, 7, A, HardState.INITIAL, StoredLog.EMPTY, 1))
@@ -89,7 +89,7 @@ class CopyTest {
         try {
             core.step(event);
         } catch (InvariantViolation e) {
-            // some of the events can't be in some of the states; they break both in the same way
+            // some events are illegal in some states; both copies then fail in the same way
         }
     }
 
@@ -104,14 +104,14 @@ class CopyTest {
         busy.core.step(new Event.Read(7));
         busy.drain();
         busy.reconfigure(new Change.Remove(C));
-        Member founder = Member.of(A, HardState.INITIAL, 0);
-        founder.found(voters(A));
+        Member bootstrapper = Member.of(A, HardState.INITIAL, 0);
+        bootstrapper.bootstrap(voters(A));
         Member restarted = Member.following(A, B, C);
         restarted.receive(install(B, A, 2, 5));
         restarted.fetched(point(6, 2, voters(A, B, C)));
         Member compacted = Member.leading(A, B, C);
         compacted.core.step(new Event.Unreachable(C));
         compacted.compacted(2);
-        return List.of(follower, candidate, preCandidate, leader, busy, founder, restarted, compacted);
+        return List.of(follower, candidate, preCandidate, leader, busy, bootstrapper, restarted, compacted);
     }
 }

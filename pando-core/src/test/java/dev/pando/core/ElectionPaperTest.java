@@ -30,7 +30,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Every demand that the dissertation makes of elections. */
+/** The dissertation's requirements for terms and elections. */
 class ElectionPaperTest {
 
     @Nested
@@ -41,21 +41,21 @@ class ElectionPaperTest {
             assertThat(member.core.role()).isEqualTo(Role.FOLLOWER);
             assertThat(member.core.term()).isEqualTo(2);
             assertThat(member.core.leader()).isNull();
-            member.doesNothing();
+            member.assertNoReady();
         }
 
         @Test
         void followerAdoptsALaterTerm() {
             Member member = Member.withLog(A, voters(A, B, C), 1);
             member.receive(append(B, A, 5, 1, 1, 0));
-            member.does(ready(0).persist(persist(new HardState(5, null), 0)).sendAfterPersist(appended(A, B, 5, 1)));
+            member.assertReady(ready(0).persist(persist(new HardState(5, null), 0)).sendAfterPersist(appended(A, B, 5, 1)));
         }
 
         @Test
         void candidateAdoptsALaterTermAndBecomesFollower() {
             Member member = campaigning(A, B, C);
             member.receive(voted(B, A, 7, false));
-            member.does(ready(0).persist(persist(new HardState(7, null), 0)));
+            member.assertReady(ready(0).persist(persist(new HardState(7, null), 0)));
             assertThat(member.core.role()).isEqualTo(Role.FOLLOWER);
         }
 
@@ -63,16 +63,16 @@ class ElectionPaperTest {
         void leaderAdoptsALaterTermAndBecomesFollower() {
             Member member = Member.leading(A, B, C);
             member.receive(rejected(B, A, 7, 2, 0, 0));
-            member.does(ready(2).persist(persist(new HardState(7, null), 2)));
+            member.assertReady(ready(2).persist(persist(new HardState(7, null), 2)));
             assertThat(member.core.role()).isEqualTo(Role.FOLLOWER);
             assertThat(member.core.leader()).isNull();
         }
 
         @Test
-        void requestOfAnEarlierTermIsRejectedAndToldTheTerm() {
+        void requestOfAnEarlierTermIsRejectedWithTheCurrentTerm() {
             Member member = Member.withLog(A, voters(A, B, C), 4);
             member.receive(append(B, A, 3, 1, 4, 0), vote(C, A, 2, 9, 2), preVote(C, A, 4, 9, 4));
-            member.does(ready(0).send(rejected(A, B, 4, 1, 1, 4), voted(A, C, 4, false), preVoted(A, C, 4, false)));
+            member.assertReady(ready(0).send(rejected(A, B, 4, 1, 1, 4), voted(A, C, 4, false), preVoted(A, C, 4, false)));
         }
 
         @Test
@@ -81,25 +81,25 @@ class ElectionPaperTest {
             member.propose("x");
             member.drain();
             member.receive(appended(B, A, 1, 3), appended(C, A, 1, 3), voted(B, A, 1, true));
-            member.doesNothing();
+            member.assertNoReady();
         }
     }
 
     @Nested
     class Section3_4_leaderElection {
         @Test
-        void followerStaysFollowerForAsLongAsItHearsFromALeader() {
+        void followerDoesNotCampaignWhileItReceivesHeartbeats() {
             Member member = Member.following(A, B, C);
             for (int i = 0; i < 100; i++) {
                 member.tick(OPTIONS.electionTicks() - 1);
                 member.receive(append(B, A, 2, 1, 1, 0));
-                member.does(ready(0).send(appended(A, B, 2, 1)));
+                member.assertReady(ready(0).send(appended(A, B, 2, 1)));
             }
             assertThat(member.core.role()).isEqualTo(Role.FOLLOWER);
         }
 
         @Test
-        void timeoutsAreSpreadOverHalfAnElectionTimeoutAndDrawnAnew() {
+        void timeoutsAreRandomizedPerElectionOverHalfAnElectionTimeout() {
             Set<Integer> timeouts = new TreeSet<>();
             for (int seed = 0; seed < 300; seed++) {
                 StoredLog log = Fixture.stored(0, List.of(Fixture.config(1, 1, voters(A, B, C))));
@@ -113,22 +113,22 @@ class ElectionPaperTest {
             }
             assertThat(timeouts).containsExactly(11, 12, 13, 14, 15);
             Member again = Member.withLog(A, voters(A, B, C), 1);
-            Set<Integer> drawn = new TreeSet<>();
+            Set<Integer> successive = new TreeSet<>();
             for (int i = 0; i < 50; i++) {
-                drawn.add(again.tickUntilTimeout());
+                successive.add(again.tickUntilTimeout());
                 again.drain();
                 again.receive(preVoted(B, A, again.core.term(), false), preVoted(C, A, again.core.term(), false));
             }
-            assertThat(drawn).hasSizeGreaterThan(2);
+            assertThat(successive).hasSizeGreaterThan(2);
         }
 
         @Test
-        void candidateTakesTheNextTermVotesForItselfAndAsksAllOthersOnceThatIsDurable() {
+        void candidateRequestsVotesOnceItsNewTermAndOwnVoteAreDurable() {
             Member member = Member.withLog(A, voters(A, B, C), 1, 3);
             member.tickUntilTimeout();
-            member.does(ready(0).send(preVote(A, B, 4, 2, 3), preVote(A, C, 4, 2, 3)));
+            member.assertReady(ready(0).send(preVote(A, B, 4, 2, 3), preVote(A, C, 4, 2, 3)));
             member.receive(preVoted(B, A, 4, true));
-            member.does(ready(0).persist(persist(new HardState(4, A), 0))
+            member.assertReady(ready(0).persist(persist(new HardState(4, A), 0))
                     .sendAfterPersist(vote(A, B, 4, 2, 3), vote(A, C, 4, 2, 3)));
             assertThat(member.core.role()).isEqualTo(Role.CANDIDATE);
         }
@@ -143,17 +143,17 @@ class ElectionPaperTest {
         }
 
         @Test
-        void oneVotersRepeatedVoteCountsOnce() {
+        void duplicateVoteCountsOnce() {
             Member member = campaigning(A, B, C, D, E);
             member.receive(voted(B, A, 2, true), voted(B, A, 2, true), voted(B, A, 2, true));
             assertThat(member.core.role()).isEqualTo(Role.CANDIDATE);
         }
 
         @Test
-        void newLeaderTellsEverybodyAtOnce() {
+        void newLeaderSendsANoopToAllFollowersImmediately() {
             Member member = campaigning(A, B, C);
             member.receive(voted(C, A, 2, true));
-            member.does(ready(0).persist(persist(null, 0, noop(2, 2)))
+            member.assertReady(ready(0).persist(persist(null, 0, noop(2, 2)))
                     .send(append(A, B, 2, 1, 1, 0, noop(2, 2)), append(A, C, 2, 1, 1, 0, noop(2, 2))));
         }
 
@@ -161,26 +161,26 @@ class ElectionPaperTest {
         void candidateFollowsALeaderOfItsTerm() {
             Member member = campaigning(A, B, C);
             member.receive(append(B, A, 2, 1, 1, 0));
-            member.does(ready(0).send(appended(A, B, 2, 1)));
+            member.assertReady(ready(0).send(appended(A, B, 2, 1)));
             assertThat(member.core.role()).isEqualTo(Role.FOLLOWER);
             assertThat(member.core.leader()).isEqualTo(B);
         }
 
         @Test
-        void candidateRejectsALeaderOfAnEarlierTermAndGoesOn() {
+        void candidateRejectsALeaderOfAnEarlierTermAndRemainsCandidate() {
             Member member = campaigning(A, B, C);
             member.receive(append(B, A, 1, 1, 1, 0));
-            member.does(ready(0).send(rejected(A, B, 2, 1, 1, 1)));
+            member.assertReady(ready(0).send(rejected(A, B, 2, 1, 1, 1)));
             assertThat(member.core.role()).isEqualTo(Role.CANDIDATE);
         }
 
         @Test
-        void splitVoteTimesOutAndIsTriedAgain() {
+        void splitVoteTimesOutAndIsRetried() {
             Member member = campaigning(A, B, C, D, E);
             member.receive(voted(B, A, 2, true), voted(C, A, 2, false));
             int ticks = member.tickUntilTimeout();
             assertThat(ticks).isBetween(10, 19);
-            member.does(ready(0).send(
+            member.assertReady(ready(0).send(
                             preVote(A, B, 3, 1, 1),
                             preVote(A, C, 3, 1, 1),
                             preVote(A, D, 3, 1, 1),
@@ -192,26 +192,26 @@ class ElectionPaperTest {
             Member member = campaigning(A, B, C);
             member.receive(voted(B, A, 2, false), voted(C, A, 2, false));
             assertThat(member.core.role()).isEqualTo(Role.FOLLOWER);
-            member.doesNothing();
+            member.assertNoReady();
         }
 
         @Test
         void votesOncePerTermFirstComeFirstServed() {
             Member member = Member.withLog(A, voters(A, B, C), 1);
             member.receive(vote(B, A, 2, 1, 1), vote(C, A, 2, 1, 1));
-            member.does(ready(0).persist(persist(new HardState(2, B), 0))
+            member.assertReady(ready(0).persist(persist(new HardState(2, B), 0))
                     .sendAfterPersist(voted(A, B, 2, true), voted(A, C, 2, false)));
         }
 
         @Test
-        void givesTheSameVoteAgainWhenItIsAskedAgain() {
+        void retriedVoteRequestIsGrantedAgain() {
             Member member = Member.of(A, new HardState(2, B), 0, Fixture.config(1, 1, voters(A, B, C)));
             member.receive(vote(B, A, 2, 1, 1), vote(C, A, 2, 1, 1));
-            member.does(ready(0).send(voted(A, B, 2, true), voted(A, C, 2, false)));
+            member.assertReady(ready(0).send(voted(A, B, 2, true), voted(A, C, 2, false)));
         }
 
         @Test
-        void grantingAVoteStartsTheElectionTimerAgain() {
+        void grantingAVoteResetsTheElectionTimer() {
             Member member = Member.withLog(A, voters(A, B, C), 1);
             member.tick(9);
             member.receive(vote(B, A, 2, 1, 1));
@@ -223,7 +223,7 @@ class ElectionPaperTest {
         }
 
         @Test
-        void refusingAVoteDoesNotStartTheElectionTimerAgain() {
+        void rejectingAVoteRequestDoesNotResetTheElectionTimer() {
             Member member = Member.withLog(A, voters(A, B, C), 1, 1);
             int ticks = Member.withLog(A, voters(A, B, C), 1, 1).tickUntilTimeout();
             member.tick(ticks - 1);
@@ -235,12 +235,12 @@ class ElectionPaperTest {
         void theOnlyVoterElectsItselfAtOnceButNotBeforeItsVoteIsDurable() {
             Member member = Member.withLog(A, voters(A), 1);
             member.tick(1);
-            member.does(ready(0).persist(persist(new HardState(2, A), 0)));
+            member.assertReady(ready(0).persist(persist(new HardState(2, A), 0)));
             assertThat(member.core.role()).isEqualTo(Role.CANDIDATE);
             member.tick(100);
-            member.doesNothing(); // a slow disk does not make it campaign again
+            member.assertNoReady(); // a slow disk does not make it campaign again
             member.persisted();
-            member.does(ready(0).persist(persist(null, 0, noop(2, 2))));
+            member.assertReady(ready(0).persist(persist(null, 0, noop(2, 2))));
             assertThat(member.core.role()).isEqualTo(Role.LEADER);
         }
 
@@ -256,42 +256,42 @@ class ElectionPaperTest {
     @Nested
     class Section3_6_1_electionRestriction {
         @Test
-        void voteIsRefusedToALogWhoseLastTermIsEarlierEvenIfItIsLonger() {
+        void voteIsDeniedToALogWhoseLastTermIsEarlierEvenIfItIsLonger() {
             Member member = Member.withLog(A, voters(A, B, C), 1, 3);
             member.receive(vote(B, A, 4, 9, 2));
-            member.does(ready(0).persist(persist(new HardState(4, null), 0)).sendAfterPersist(voted(A, B, 4, false)));
+            member.assertReady(ready(0).persist(persist(new HardState(4, null), 0)).sendAfterPersist(voted(A, B, 4, false)));
         }
 
         @Test
-        void voteIsRefusedToAShorterLogOfTheSameLastTerm() {
+        void voteIsDeniedToAShorterLogOfTheSameLastTerm() {
             Member member = Member.withLog(A, voters(A, B, C), 1, 3, 3);
             member.receive(vote(B, A, 4, 2, 3));
-            member.does(ready(0).persist(persist(new HardState(4, null), 0)).sendAfterPersist(voted(A, B, 4, false)));
+            member.assertReady(ready(0).persist(persist(new HardState(4, null), 0)).sendAfterPersist(voted(A, B, 4, false)));
         }
 
         @Test
         void voteIsGrantedToALaterLastTermEvenIfTheLogIsShorter() {
             Member member = Member.withLog(A, voters(A, B, C), 1, 2, 2);
             member.receive(vote(B, A, 4, 2, 3));
-            member.does(ready(0).persist(persist(new HardState(4, B), 0)).sendAfterPersist(voted(A, B, 4, true)));
+            member.assertReady(ready(0).persist(persist(new HardState(4, B), 0)).sendAfterPersist(voted(A, B, 4, true)));
         }
 
         @Test
         void voteIsGrantedToAnEqualLog() {
             Member member = Member.withLog(A, voters(A, B, C), 1, 2, 2);
             member.receive(vote(B, A, 4, 3, 2));
-            member.does(ready(0).persist(persist(new HardState(4, B), 0)).sendAfterPersist(voted(A, B, 4, true)));
+            member.assertReady(ready(0).persist(persist(new HardState(4, B), 0)).sendAfterPersist(voted(A, B, 4, true)));
         }
     }
 
     @Nested
     class Section4_2_3_disruptiveServers {
         @Test
-        void followerThatHearsFromALeaderRefusesAndKeepsItsTerm() {
+        void followerWithALiveLeaderRejectsVoteRequestsAndKeepsItsTerm() {
             Member member = Member.following(A, B, C);
             member.tick(OPTIONS.electionTicks() - 1);
             member.receive(vote(C, A, 9, 9, 9), preVote(C, A, 9, 9, 9));
-            member.does(ready(0).send(voted(A, C, 2, false), preVoted(A, C, 2, false)));
+            member.assertReady(ready(0).send(voted(A, C, 2, false), preVoted(A, C, 2, false)));
             assertThat(member.core.leader()).isEqualTo(B);
         }
 
@@ -304,25 +304,25 @@ class ElectionPaperTest {
         }
 
         @Test
-        void leaderCountsAsHavingHeardFromALeader() {
+        void leaderRejectsVoteRequestsOfLaterTerms() {
             Member member = Member.leading(A, B, C);
             member.receive(vote(C, A, 9, 9, 9), preVote(C, A, 9, 9, 9));
-            member.does(ready(2).send(voted(A, C, 2, false), preVoted(A, C, 2, false)));
+            member.assertReady(ready(2).send(voted(A, C, 2, false), preVoted(A, C, 2, false)));
             assertThat(member.core.role()).isEqualTo(Role.LEADER);
         }
 
         @Test
-        void anElectionThatTheLeaderOrderedIsNotRefused() {
+        void transferVoteIsGrantedDespiteALiveLeader() {
             Member member = Member.following(A, B, C);
             member.receive(transferVote(C, A, 3, 1, 1));
-            member.does(ready(0).persist(persist(new HardState(3, C), 0)).sendAfterPersist(voted(A, C, 3, true)));
+            member.assertReady(ready(0).persist(persist(new HardState(3, C), 0)).sendAfterPersist(voted(A, C, 3, true)));
         }
     }
 
     @Nested
     class Section6_2_checkQuorum {
         @Test
-        void leaderWithoutAnAnswerFromAQuorumStepsDownWithinAnElectionTimeout() {
+        void leaderWithoutAResponsiveQuorumStepsDownWithinAnElectionTimeout() {
             Member member = Member.leading(A, B, C, D, E);
             member.tick(5);
             member.receive(appended(B, A, 2, 2));
@@ -336,7 +336,7 @@ class ElectionPaperTest {
         }
 
         @Test
-        void leaderThatAQuorumAnswersGoesOn() {
+        void leaderWithAResponsiveQuorumRemainsLeader() {
             Member member = Member.leading(A, B, C, D, E);
             for (int i = 0; i < 20; i++) {
                 member.tick(OPTIONS.electionTicks() - 1);
@@ -346,7 +346,7 @@ class ElectionPaperTest {
         }
 
         @Test
-        void learnersDoNotCount() {
+        void learnerResponsesDoNotKeepALeaderFromSteppingDown() {
             Member member = Member.leading(OPTIONS, A, Fixture.withLearner(voters(A, B, C), D));
             for (int i = 0; i < 10; i++) {
                 member.tick(1);
@@ -357,7 +357,7 @@ class ElectionPaperTest {
         }
 
         @Test
-        void theOnlyVoterNeedsNobody() {
+        void singleVoterRemainsLeaderWithoutResponses() {
             Member member = Member.leading(A);
             member.tick(100);
             assertThat(member.core.role()).isEqualTo(Role.LEADER);
@@ -370,7 +370,7 @@ class ElectionPaperTest {
         void preCampaignChangesNeitherTermNorVote() {
             Member member = Member.of(A, new HardState(3, B), 0, Fixture.config(1, 1, voters(A, B, C)));
             member.tickUntilTimeout();
-            member.does(ready(0).send(preVote(A, B, 4, 1, 1), preVote(A, C, 4, 1, 1)));
+            member.assertReady(ready(0).send(preVote(A, B, 4, 1, 1), preVote(A, C, 4, 1, 1)));
             assertThat(member.core.role()).isEqualTo(Role.PRE_CANDIDATE);
             assertThat(member.core.term()).isEqualTo(3);
         }
@@ -379,16 +379,16 @@ class ElectionPaperTest {
         void preVoteIsGrantedWithoutChangingAnything() {
             Member member = Member.of(A, new HardState(3, B), 0, Fixture.config(1, 1, voters(A, B, C)));
             member.receive(preVote(C, A, 4, 1, 1));
-            member.does(ready(0).send(preVoted(A, C, 4, true)));
-            member.receive(vote(B, A, 3, 1, 1)); // the vote is still where it was
-            member.does(ready(0).send(voted(A, B, 3, true)));
+            member.assertReady(ready(0).send(preVoted(A, C, 4, true)));
+            member.receive(vote(B, A, 3, 1, 1)); // the vote for B is unchanged
+            member.assertReady(ready(0).send(voted(A, B, 3, true)));
         }
 
         @Test
-        void preVoteIsRefusedToALogThatIsBehindOrATermThatIsNotLater() {
+        void preVoteIsDeniedToALogThatIsBehindOrATermThatIsNotLater() {
             Member member = Member.withLog(A, voters(A, B, C), 3, 3);
             member.receive(preVote(C, A, 4, 1, 3), preVote(C, A, 3, 2, 3));
-            member.does(ready(0).send(preVoted(A, C, 3, false), preVoted(A, C, 3, false)));
+            member.assertReady(ready(0).send(preVoted(A, C, 3, false), preVoted(A, C, 3, false)));
         }
 
         @Test
@@ -404,28 +404,28 @@ class ElectionPaperTest {
         }
 
         @Test
-        void preVotesAreNoVotes() {
+        void preVotesDoNotCountAsVotes() {
             Member member = campaigning(A, B, C);
             member.receive(preVoted(B, A, 2, true), preVoted(C, A, 2, true), preVoted(B, A, 3, true));
             assertThat(member.core.role()).isEqualTo(Role.CANDIDATE);
         }
 
         @Test
-        void preCandidateFollowsALeaderThatItHearsFrom() {
+        void preCandidateBecomesFollowerOnAHeartbeat() {
             Member member = Member.withLog(A, voters(A, B, C), 1);
             member.tickUntilTimeout();
             member.drain();
             member.receive(append(B, A, 1, 1, 1, 0));
-            member.does(ready(0).send(appended(A, B, 1, 1)));
+            member.assertReady(ready(0).send(appended(A, B, 1, 1)));
             assertThat(member.core.leader()).isEqualTo(B);
         }
 
         @Test
-        void switchedOffItCampaignsAtOnce() {
+        void memberCampaignsDirectlyWhenPreVoteIsDisabled() {
             CoreOptions options = new CoreOptions(10, 10, 2, 1 << 20, 4, 1 << 20, 1 << 20, 1 << 20, false);
             Member member = Member.of(options, A, new HardState(1, null), 0, Member.log(voters(A, B, C), 1));
             member.tickUntilTimeout();
-            member.does(ready(0).persist(persist(new HardState(2, A), 0))
+            member.assertReady(ready(0).persist(persist(new HardState(2, A), 0))
                     .sendAfterPersist(vote(A, B, 2, 1, 1), vote(A, C, 2, 1, 1)));
         }
     }

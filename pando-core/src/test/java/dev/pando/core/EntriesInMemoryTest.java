@@ -20,17 +20,17 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Which entries a leader has at hand for its followers, and which it has to read from disk. */
+/** Checks which entries a leader sends from its cache, and which it must load from disk. */
 class EntriesInMemoryTest {
     private static final int ENTRY_BYTES = 100;
     private static final String TEXT = "x".repeat(ENTRY_BYTES - LogEntry.HEADER_BYTES);
 
-    /** What everybody has may take the 32nd part of the cache. */
+    /** Entries that every responsive follower has may occupy 1/32 of the cache. */
     private static final int UNNEEDED_SHARE = 32;
 
     /**
-     * A leads B and C, with a cache for so many entries. Those from 3 to {@code last} are durable here and at B, and so
-     * committed; C was sent all of them, and has acknowledged none.
+     * Returns A as the leader of B and C. Entries 3 to {@code last} are durable on A and B, and therefore committed. C
+     * was sent all of them and has acknowledged none.
      */
     private static Member leading(int cachedEntries, int last) {
         CoreOptions options =
@@ -41,11 +41,11 @@ class EntriesInMemoryTest {
         leader.persisted();
         leader.receive(appended(B, A, 2, last));
         assertThat(leader.drain().commitIndex()).isEqualTo(last);
-        leader.drain(); // what was given out is forgotten with the next one
+        leader.drain(); // the entries of a Ready are evicted with the next Ready
         return leader;
     }
 
-    /** The indexes of the entries that a follower is sent, none of which has to be loaded. */
+    /** Returns the indexes of the entries sent to a follower, and asserts that none is loaded from disk. */
     private static List<Long> sentFromMemory(Member leader, MemberId follower) {
         Ready ready = leader.drain();
         assertThat(ready.loads()).isEmpty();
@@ -61,14 +61,14 @@ class EntriesInMemoryTest {
     }
 
     @Test
-    void whoAnswersAndLagsWithinTheCacheIsServedFromMemory() {
+    void responsiveFollowerLaggingWithinTheCacheIsServedFromMemory() {
         Member leader = leading(20, 20);
         leader.receive(rejected(C, A, 2, 20, 2, 2)); // the request was lost
         assertThat(sentFromMemory(leader, C)).isEqualTo(indexes(3, 20));
     }
 
     @Test
-    void whatWasLostWithAConnectionIsSentAgainFromMemory() {
+    void entriesLostWithAConnectionAreResentFromMemory() {
         Member leader = leading(20, 20);
         leader.core.step(new Event.Unreachable(C));
         leader.drain();
@@ -77,7 +77,7 @@ class EntriesInMemoryTest {
     }
 
     @Test
-    void whoLagsBeyondTheCacheHoldsNoEntriesInMemoryUntilItIsWithin() {
+    void followerLaggingBeyondTheCachePinsNoEntriesUntilItCatchesUp() {
         Member leader = leading(UNNEEDED_SHARE, 60);
 
         leader.receive(rejected(C, A, 2, 60, 2, 2));
@@ -92,13 +92,13 @@ class EntriesInMemoryTest {
         leader.receive(appended(B, A, 2, 63));
         leader.drain();
         leader.drain();
-        leader.receive(appended(C, A, 2, 60)); // it had these after all
+        leader.receive(appended(C, A, 2, 60)); // C had these entries after all
 
         assertThat(sentFromMemory(leader, C)).isEqualTo(indexes(61, 63));
     }
 
     @Test
-    void aHostEvictsOnlyWhatIsOnDiskAndCommitted() {
+    void hostEvictsOnlyDurableCommittedEntries() {
         Member leader = leading(20, 20);
         leader.propose(TEXT, TEXT);
         leader.drain();
@@ -121,27 +121,27 @@ class EntriesInMemoryTest {
     }
 
     @Test
-    void aSilentFollowerHoldsNoEntriesInMemory() {
+    void unresponsiveFollowerPinsNoEntries() {
         Member leader = leading(20, 20);
         for (int i = 0; i < 10; i++) {
             leader.tick(1);
             leader.receive(appended(B, A, 2, 20));
             leader.drain();
         }
-        leader.receive(rejected(C, A, 2, 20, 2, 2)); // it is back
+        leader.receive(rejected(C, A, 2, 20, 2, 2)); // C responds again
         assertThat(leader.drain().loads()).containsExactly(new Ready.Load(C, 3, 1 << 20));
     }
 
     @Test
-    void ofWhatAllWhoAnswerHaveNoMoreIsKeptThanASmallPartOfTheCacheHolds() {
+    void fullyReplicatedEntriesOccupyOnlyASmallPartOfTheCache() {
         Member leader = leading(5 * UNNEEDED_SHARE, 20);
         leader.receive(appended(C, A, 2, 20));
         leader.drain();
-        leader.reconfigure(new Change.AddLearner(server(D))); // entry 21, for somebody who needs older ones
+        leader.reconfigure(new Change.AddLearner(server(D))); // entry 21; D needs older entries
         leader.drain();
         leader.receive(rejected(D, A, 2, 20, 14, 2));
         assertThat(leader.drain().loads()).containsExactly(new Ready.Load(D, 15, 1 << 20));
-        leader.receive(appended(D, A, 2, 15)); // it had that one after all
+        leader.receive(appended(D, A, 2, 15)); // D had entry 15 after all
         assertThat(sentFromMemory(leader, D)).isEqualTo(indexes(16, 21));
     }
 }

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The vocabulary of the rules' tests: members A to E, entries, messages, and what a Ready is expected to hold. */
+/** Factories for the Raft core's tests: members A to E, entries, messages and expected Ready values. */
 final class Fixture {
     static final long GROUP = 7;
     static final MemberId A = new MemberId(0, 0xa);
@@ -54,7 +54,7 @@ final class Fixture {
         return with;
     }
 
-    /** C_old,new. */
+    /** Returns the joint configuration C_old,new. */
     static Configuration joint(Configuration before, Configuration after) {
         return new Configuration(after.voters(), before.voters(), after.learners(), after.replicas());
     }
@@ -105,7 +105,7 @@ final class Fixture {
         return new StoredLog(runs, entries.size(), lastTimeMs, configurations, commitIndex);
     }
 
-    /** A log of which only a snapshot is left. */
+    /** Returns a log that consists only of a snapshot. */
     static StoredLog stored(SnapshotPoint point) {
         return new StoredLog(
                 point,
@@ -194,17 +194,17 @@ final class Fixture {
         return new Ready.Persist(hardState, 0, List.of(entries), commitIndex);
     }
 
-    static Ready.Persist cut(@Nullable HardState hardState, long from, long commitIndex, LogEntry... entries) {
+    static Ready.Persist truncate(@Nullable HardState hardState, long from, long commitIndex, LogEntry... entries) {
         return new Ready.Persist(hardState, from, List.of(entries), commitIndex);
     }
 
-    /** A Ready that holds nothing but the commit index, to add to. */
+    /** Starts an expected Ready that holds only the commit index. */
     static Expected ready(long commitIndex) {
         return new Expected(
                 new Ready(null, List.of(), List.of(), commitIndex, List.of(), List.of(), List.of(), List.of()));
     }
 
-    /** A Ready as it should be. */
+    /** Builds an expected Ready. */
     record Expected(Ready ready) {
         Expected persist(Ready.Persist persist) {
             return new Expected(new Ready(
@@ -278,7 +278,7 @@ final class Fixture {
                     ready.outcomes()));
         }
 
-        Expected answer(Outcome... outcomes) {
+        Expected outcomes(Outcome... outcomes) {
             return new Expected(new Ready(
                     ready.persist(),
                     ready.messages(),

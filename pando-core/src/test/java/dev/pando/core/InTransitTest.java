@@ -59,7 +59,7 @@ class InTransitTest {
     }
 
     @Test
-    void aLeaderStaysButNeitherCommitsNorConfirmsAReadOnIt() {
+    void dataInTransitKeepsALeaderButConfirmsNoCommitOrRead() {
         Member leader = Member.leading(A, B, C);
         long committed = leader.core.commitIndex();
         leader.propose("x");

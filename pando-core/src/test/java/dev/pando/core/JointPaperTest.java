@@ -29,9 +29,9 @@ import dev.pando.core.message.Message.TimeoutNow;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Every demand that the dissertation makes of joint consensus (§4.3). */
+/** The dissertation's requirements for joint consensus (§4.3). */
 class JointPaperTest {
-    /** From three voters to three of which two are others: B and C go, D and E come. */
+    /** The configuration before the change, in which D and E replace the voters B and C. */
     private static final Configuration OLD = withReplicas(voters(A, B, C), D, E);
 
     private static final Configuration NEW = voters(A, D, E);
@@ -41,24 +41,24 @@ class JointPaperTest {
     };
 
     @Nested
-    class Section4_3_theWayIn {
+    class Section4_3_enteringJointConsensus {
         @Test
         void theLeaderAppendsCOldNewAndSendsItToAllServersOfBothConfigurations() {
             Member member = leading();
             member.reconfigure(CHANGES);
-            member.does(ready(2).persist(persist(null, 2, config(3, 2, JOINT)))
+            member.assertReady(ready(2).persist(persist(null, 2, config(3, 2, JOINT)))
                     .send(
                             append(A, B, 2, 2, 2, 2, config(3, 2, JOINT)),
                             append(A, C, 2, 2, 2, 2, config(3, 2, JOINT)),
                             append(A, D, 2, 2, 2, 2, config(3, 2, JOINT)),
                             append(A, E, 2, 2, 2, 2, config(3, 2, JOINT)))
-                    .answer(new Outcome.Reconfiguring(1, 3, 2, true)));
+                    .outcomes(new Outcome.Reconfiguring(1, 3, 2, true)));
             assertThat(member.core.configuration()).isEqualTo(new ConfigurationAt(3, JOINT));
             assertThat(member.core.committedConfiguration()).isEqualTo(new ConfigurationAt(1, OLD));
         }
 
         @Test
-        void aServerUsesItAsSoonAsItHasIt() {
+        void serverUsesCOldNewAsSoonAsItIsAppended() {
             Member member = Member.of(D, new HardState(1, null), 1, config(1, 1, OLD));
             member.receive(append(A, D, 2, 1, 1, 1, config(2, 2, JOINT)));
             assertThat(member.core.configuration()).isEqualTo(new ConfigurationAt(2, JOINT));
@@ -66,14 +66,14 @@ class JointPaperTest {
         }
 
         @Test
-        void aServerFallsBackOnCOldWhenCOldNewIsCutOff() {
+        void serverRevertsToCOldWhenCOldNewIsTruncated() {
             Member member = Member.of(A, new HardState(2, null), 1, config(1, 1, OLD), config(2, 2, JOINT));
             member.receive(append(B, A, 3, 1, 1, 1, noop(2, 3)));
             assertThat(member.core.configuration()).isEqualTo(new ConfigurationAt(1, OLD));
         }
 
         @Test
-        void itIsCommittedOnceBothMajoritiesHaveIt() {
+        void cOldNewIsCommittedOnceBothMajoritiesHaveIt() {
             Member member = changing();
             member.receive(appended(B, A, 2, 3), appended(C, A, 2, 3));
             assertThat(member.core.commitIndex()).isEqualTo(2);
@@ -82,17 +82,17 @@ class JointPaperTest {
         }
 
         @Test
-        void theMajorityOfCNewDecidesNothingAlone() {
+        void majorityOfCNewAloneCommitsNothing() {
             Member member = changing();
             member.receive(appended(D, A, 2, 3), appended(E, A, 2, 3));
             assertThat(member.core.commitIndex()).isEqualTo(2);
-            member.doesNothing();
+            member.assertNoReady();
             member.receive(appended(C, A, 2, 3));
             assertThat(member.core.commitIndex()).isEqualTo(3);
         }
 
         @Test
-        void clientsAreServedThroughout() {
+        void proposalsCommitDuringJointConsensus() {
             Member member = changing();
             member.propose("x");
             assertThat(member.drain().outcomes()).containsExactly(new Outcome.Proposed(1, 4, 2));
@@ -102,14 +102,14 @@ class JointPaperTest {
         }
 
         @Test
-        void furtherChangesAreRejectedUntilItIsOver() {
+        void furtherChangesAreRejectedUntilCNewIsCommitted() {
             Member member = changing();
-            refuses(
+            assertChangePending(
                     member,
                     "Another membership change is in progress: the configuration at index 3 is not committed yet.");
             member.receive(appended(B, A, 2, 3), appended(D, A, 2, 3));
             member.drain();
-            refuses(
+            assertChangePending(
                     member,
                     "Another membership change is in progress: the configuration at index 4 is not committed yet.");
             member.persisted();
@@ -119,10 +119,10 @@ class JointPaperTest {
             assertThat(member.drain().outcomes()).containsExactly(new Outcome.Reconfiguring(1, 5, 2, false));
         }
 
-        private void refuses(Member member, String detail) {
+        private void assertChangePending(Member member, String detail) {
             member.reconfigure(new Change.Demote(E));
-            member.does(
-                    ready(member.core.commitIndex()).answer(new Outcome.Refused(1, Reason.CHANGE_PENDING, A, detail)));
+            member.assertReady(
+                    ready(member.core.commitIndex()).outcomes(new Outcome.Refused(1, Reason.CHANGE_PENDING, A, detail)));
         }
     }
 
@@ -131,7 +131,7 @@ class JointPaperTest {
         private final Configuration joint = joint(voters(A, B, C), voters(A, D));
 
         @Test
-        void theyNeedBothMajorities() {
+        void electionNeedsBothMajorities() {
             Member member = Member.of(A, new HardState(1, null), 0, config(1, 1, joint));
             member.tickUntilTimeout();
             assertThat(member.drain().messages()).hasSize(3);
@@ -148,7 +148,7 @@ class JointPaperTest {
         }
 
         @Test
-        void theyAreLostWithEitherMajority() {
+        void electionIsLostIfEitherMajorityRejects() {
             Member member = Member.of(A, new HardState(1, null), 0, config(1, 1, joint));
             member.tickUntilTimeout();
             member.receive(preVoted(B, A, 1, false));
@@ -167,7 +167,7 @@ class JointPaperTest {
         }
 
         @Test
-        void aLeaderThatHearsFromOneMajorityAloneStepsDown() {
+        void leaderStepsDownIfOnlyOneMajorityResponds() {
             Member member = changing();
             for (int i = 0; i < Fixture.OPTIONS.electionTicks(); i++) {
                 member.tick(1);
@@ -178,12 +178,12 @@ class JointPaperTest {
     }
 
     @Nested
-    class Section4_3_theWayOut {
+    class Section4_3_leavingJointConsensus {
         @Test
         void onceCOldNewIsCommittedTheLeaderAppendsCNewByItself() {
             Member member = changing();
             member.receive(appended(B, A, 2, 3), appended(D, A, 2, 3));
-            member.does(ready(3).persist(persist(null, 3, config(4, 2, NEW)))
+            member.assertReady(ready(3).persist(persist(null, 3, config(4, 2, NEW)))
                     .send(
                             append(A, B, 2, 3, 2, 3, config(4, 2, NEW)),
                             append(A, C, 2, 3, 2, 3, config(4, 2, NEW)),
@@ -205,7 +205,7 @@ class JointPaperTest {
         }
 
         @Test
-        void serversOfCOldAloneAreToldFromCNewOn() {
+        void serversOnlyInCOldAreReplicatedToUntilTheyLearnOfTheirRemoval() {
             Member member = changing();
             assertThat(member.core.followers())
                     .extracting(FollowerStatus::state)
@@ -225,7 +225,7 @@ class JointPaperTest {
         }
 
         @Test
-        void aLeaderThatIsNotInCNewLeadsUntilCNewIsCommittedAndNamesASuccessorOfIt() {
+        void leaderOutsideCNewTransfersLeadershipOnceCNewIsCommitted() {
             Member member = Member.leading(A, B, C);
             member.reconfigure(new Change.Remove(A), new Change.Remove(B));
             member.drain();
@@ -235,10 +235,10 @@ class JointPaperTest {
             member.drain();
             member.persisted();
             member.receive(appended(B, A, 2, 4));
-            assertThat(member.core.commitIndex()).isEqualTo(3); // A and B count for nothing now
+            assertThat(member.core.commitIndex()).isEqualTo(3); // A and B no longer count towards the quorum
             assertThat(member.core.role()).isEqualTo(Role.LEADER);
             member.receive(appended(C, A, 2, 4));
-            member.does(ready(4).send(
+            member.assertReady(ready(4).send(
                             round(append(A, B, 2, 4, 2, 4), 1),
                             round(append(A, C, 2, 4, 2, 4), 1),
                             new TimeoutNow(A, C, 2))
@@ -247,7 +247,7 @@ class JointPaperTest {
         }
 
         @Test
-        void aLeaderThatBecomesAReplicaVotesThroughoutAndResignsInTheEnd() {
+        void demotedLeaderCountsInCOldNewAndStepsDownOnceCNewIsCommitted() {
             Member member = Member.leading(withReplicas(voters(A), B));
             member.receive(appended(B, A, 2, 2));
             member.reconfigure(new Change.Promote(B), new Change.Demote(A));
@@ -256,7 +256,7 @@ class JointPaperTest {
             assertThat(member.core.configuration()).isEqualTo(new ConfigurationAt(3, both));
             member.drain();
             member.receive(appended(B, A, 2, 3));
-            assertThat(member.core.commitIndex()).isEqualTo(2); // not without A
+            assertThat(member.core.commitIndex()).isEqualTo(2); // C_old still needs A
             member.persisted();
             assertThat(member.core.configuration()).isEqualTo(new ConfigurationAt(4, after));
             member.drain();
@@ -266,7 +266,7 @@ class JointPaperTest {
         }
 
         @Test
-        void itWaitsForATransferOfLeadershipWhichMayFail() {
+        void cNewIsDeferredUntilALeadershipTransferTimesOut() {
             Member member = changing();
             member.core.step(new Event.Transfer(2, D));
             member.receive(appended(B, A, 2, 3), appended(D, A, 2, 3));
@@ -295,7 +295,7 @@ class JointPaperTest {
         }
 
         @Test
-        void thatFindsItCommittedWaitsForAnEntryOfItsOwnTerm() {
+        void commitsAnEntryOfItsTermBeforeLeavingACommittedCOldNew() {
             Member member = Member.of(A, new HardState(2, null), 2, config(1, 1, OLD), config(2, 2, JOINT));
             member.elect();
             member.persisted();
@@ -308,7 +308,7 @@ class JointPaperTest {
         }
 
         @Test
-        void thatFindsCNewGoesOnWithIt() {
+        void commitsAnInheritedCNew() {
             Member member =
                     Member.of(A, new HardState(2, null), 2, config(1, 1, OLD), config(2, 2, JOINT), config(3, 2, NEW));
             member.elect();
@@ -322,16 +322,16 @@ class JointPaperTest {
         }
 
         @Test
-        void ofCOldReplacesCOldNewIfNotCommitted() {
+        void overwritesAnUncommittedCOldNewThatItLacks() {
             Member member = Member.of(A, new HardState(2, null), 1, config(1, 1, OLD), config(2, 2, JOINT));
             member.receive(append(B, A, 3, 1, 1, 1, noop(2, 3), data(3, 3)));
             assertThat(member.core.configuration()).isEqualTo(new ConfigurationAt(1, OLD));
             assertThat(member.drain().persist())
-                    .isEqualTo(Fixture.cut(new HardState(3, null), 2, 1, noop(2, 3), data(3, 3)));
+                    .isEqualTo(Fixture.truncate(new HardState(3, null), 2, 1, noop(2, 3), data(3, 3)));
         }
     }
 
-    /** Leads OLD in term 2, its first entry committed; everybody has answered. */
+    /** Returns the leader of OLD in term 2. Its first entry is committed, and every follower has responded. */
     private static Member leading() {
         Member member = Member.leading(OLD);
         member.receive(appended(D, A, 2, 2), appended(E, A, 2, 2));
@@ -339,7 +339,7 @@ class JointPaperTest {
         return member;
     }
 
-    /** It has appended C_old,new at index 3, and that is durable here. */
+    /** Returns a leader that has appended and persisted C_old,new at index 3. */
     private static Member changing() {
         Member member = leading();
         member.reconfigure(CHANGES);

@@ -84,7 +84,7 @@ final class JointQuorumTest {
 
     @ParameterizedTest
     @EnumSource
-    void commit(Half half) {
+    void commitNeedsBothMajorities(Half half) {
         Member leader = jointLeader();
 
         half.peers().forEach(peer -> leader.receive(appended(peer, A, 2, 3)));
@@ -97,7 +97,7 @@ final class JointQuorumTest {
     /** Covers leases too: only a confirmed read grants or extends one. */
     @ParameterizedTest
     @EnumSource
-    void readIndex(Half half) {
+    void readIndexNeedsBothMajorities(Half half) {
         Member leader = jointLeader();
         leader.core.step(new Event.Read(9));
         leader.drain();
@@ -111,7 +111,7 @@ final class JointQuorumTest {
 
     @ParameterizedTest
     @EnumSource
-    void checkQuorum(Half half) {
+    void checkQuorumNeedsBothMajorities(Half half) {
         Member leader = jointLeader();
 
         runElectionTimeout(leader, List.of(half.peers().get(0), half.voterOfOtherHalf()));
@@ -123,7 +123,7 @@ final class JointQuorumTest {
 
     @ParameterizedTest
     @EnumSource
-    void preVote(Half half) {
+    void preVoteNeedsBothMajorities(Half half) {
         Member member = preCandidate();
 
         half.peers().forEach(peer -> member.receive(preVoted(peer, A, 2, true)));
@@ -135,7 +135,7 @@ final class JointQuorumTest {
 
     @ParameterizedTest
     @EnumSource
-    void vote(Half half) {
+    void electionNeedsBothMajorities(Half half) {
         Member member = preCandidate();
         member.receive(preVoted(B, A, 2, true), preVoted(D, A, 2, true));
         member.drain();

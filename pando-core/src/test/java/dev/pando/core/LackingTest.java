@@ -12,15 +12,15 @@ import dev.pando.core.message.Message;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A follower that refuses what it has acknowledged has lost it, unless the refusal was late. */
+/** A follower that rejects an index it has acknowledged has lost data, unless the rejection was delayed. */
 class LackingTest {
     private final Member leader = Member.leading(voters(A, B, C));
 
-    private static Message refusal(long index, long round) {
+    private static Message rejection(long index, long round) {
         return new Message.AppendResponse(B, A, 2, false, index, 1, 1, round);
     }
 
-    private List<Message> toldLacking() {
+    private List<Message> sentLacking() {
         return leader.drain().messagesAfterPersist().stream()
                 .filter(Message.Lacking.class::isInstance)
                 .toList();
@@ -34,31 +34,31 @@ class LackingTest {
     }
 
     @Test
-    void aRefusalFromBeforeTheAcknowledgementSaysNothing() {
+    void rejectionOlderThanTheAcknowledgementIsIgnored() {
         acknowledge();
         for (int i = 0; i < 5; i++) {
-            leader.receive(refusal(2, 0));
-            assertThat(toldLacking()).isEmpty();
+            leader.receive(rejection(2, 0));
+            assertThat(sentLacking()).isEmpty();
         }
         assertThat(leader.core.commitIndex()).isEqualTo(2);
     }
 
     @Test
-    void aRefusalOfWhatWasSentAfterItIsToldAndItsAcknowledgementCountsNoMore() {
+    void followerThatLostAcknowledgedEntriesIsNotifiedAndNoLongerCounted() {
         acknowledge();
-        leader.receive(refusal(2, 0)); // a new round begins, and it is asked at once
-        List<Message> asked = leader.drain().messages();
-        long round = asked.stream()
+        leader.receive(rejection(2, 0)); // the leader starts a new round and probes B immediately
+        List<Message> probes = leader.drain().messages();
+        long round = probes.stream()
                 .filter(message -> message.to().equals(B))
                 .map(message -> ((Message.AppendRequest) message).round())
                 .reduce(0L, Math::max);
         assertThat(round).isPositive();
-        leader.receive(refusal(2, round));
+        leader.receive(rejection(2, round));
         assertThat(leader.drain().messages()).contains(new Message.Lacking(A, B, 2, 2));
 
         leader.propose("x");
         leader.drain();
-        leader.receive(appended(B, A, 2, 3)); // what it says does not count
+        leader.receive(appended(B, A, 2, 3)); // the leader ignores B's acknowledgement
         leader.persisted();
         leader.drain();
         assertThat(leader.core.commitIndex()).isEqualTo(2);
@@ -66,18 +66,18 @@ class LackingTest {
         assertThat(leader.core.commitIndex()).isEqualTo(3);
     }
 
-    /** It was refused when the follower had not got it yet, and after the doubtful round had begun. */
+    /** The follower sent the rejection during the probing round, before it received the entry. */
     @Test
-    void aLateRefusalOfWhatWasAcknowledgedSinceSaysNothing() {
+    void delayedRejectionOfAnEntryAcknowledgedSinceIsIgnored() {
         acknowledge();
         leader.propose("x", "y");
         leader.drain();
-        leader.receive(refusal(2, 0)); // a new round begins
+        leader.receive(rejection(2, 0)); // a new round begins
         leader.drain();
         leader.receive(appended(B, A, 2, 4));
         leader.persisted();
         leader.drain();
-        leader.receive(refusal(3, 1)); // from when it had not got that, but had heard of the round
+        leader.receive(rejection(3, 1)); // sent before B had entry 3, but after it saw the round
         assertThat(leader.drain().messages()).noneMatch(Message.Lacking.class::isInstance);
         leader.propose("z");
         leader.drain();
@@ -87,11 +87,11 @@ class LackingTest {
     }
 
     @Test
-    void whoIsToldItBelievesTheLeaderOfItsTermAboutWhatItDoesNotHave() {
+    void followerAcceptsLackingOnlyInItsTermAndForAnIndexItLacks() {
         Member follower = Member.of(B, new HardState(2, null), 1, config(1, 1, voters(A, B, C)));
-        follower.receive(new Message.Lacking(A, B, 1, 9)); // of an earlier term
-        follower.receive(new Message.Lacking(A, B, 3, 9)); // of one that it has not heard of
-        follower.receive(new Message.Lacking(A, B, 2, 1)); // it has that
+        follower.receive(new Message.Lacking(A, B, 1, 9)); // an earlier term
+        follower.receive(new Message.Lacking(A, B, 3, 9)); // a term that the follower has not seen
+        follower.receive(new Message.Lacking(A, B, 2, 1)); // the follower has entry 1
         assertThat(follower.core.lackingIndex()).isZero();
         follower.receive(new Message.Lacking(A, B, 2, 9));
         assertThat(follower.core.lackingIndex()).isEqualTo(9);

@@ -24,10 +24,10 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What has brought other implementations to a standstill: the rows L of the list of pitfalls that concern the rules. */
+/** Liveness bugs of other implementations: the L rows of the list of pitfalls that concern the Raft core. */
 class LivenessPitfallsTest {
     @Test
-    void l1_aLearnerThatNeverAnswersIsNeverPromotedAndCostsNothing() {
+    void l1_unresponsiveLearnerIsNeverPromotedAndBlocksNoCommit() {
         Member member = Member.leading(A);
         member.reconfigure(new Change.AddLearner(server(B)));
         member.drain();
@@ -45,19 +45,19 @@ class LivenessPitfallsTest {
     }
 
     @Test
-    void l1_aChangeThatWouldLeaveTooFewWhoAnswerIsRefused() {
+    void l1_changeThatLeavesNoResponsiveQuorumIsRejected() {
         Member member = Member.leading(A, B, C);
         for (int i = 0; i < 10; i++) {
             member.tick(1);
             member.receive(appended(B, A, 2, 2));
         }
         member.drain();
-        member.reconfigure(new Change.Remove(B)); // C alone would have to answer
+        member.reconfigure(new Change.Remove(B)); // the quorum would need C, which is unresponsive
         assertThat(reason(member)).isEqualTo(Reason.WOULD_LOSE_QUORUM);
     }
 
     @Test
-    void l2_aRemovedLeaderSpeaksNoMoreOnceItsRemovalIsCommittedAndNotEarlier() {
+    void l2_removedLeaderSendsHeartbeatsOnlyUntilItsRemovalIsCommitted() {
         Member member = Member.leading(A, B, C);
         member.reconfigure(new Change.Remove(A));
         member.drain();
@@ -67,68 +67,68 @@ class LivenessPitfallsTest {
         member.drain();
         member.tick(100);
         member.receive(appended(B, A, 2, 3));
-        member.doesNothing();
+        member.assertNoReady();
     }
 
     @Test
     void l3_membersInAChainKeepTheirLeaderWithoutElections() {
-        // A - B - C: A leads, C hears of nobody but B
-        Wiring wiring = trio();
-        wiring.connect((from, to) -> !Set.of(from, to).equals(Set.of(A, C)));
-        long term = wiring.highestTerm();
-        wiring.tick(500);
-        assertThat(wiring.highestTerm()).isEqualTo(term);
-        assertThat(wiring.leaders()).containsExactly(A);
-        wiring.member(A).propose("x");
-        wiring.exchange();
-        assertThat(wiring.member(A).core.commitIndex()).isEqualTo(3);
+        // A - B - C: A leads, and C is connected only to B
+        LockstepCluster cluster = trio();
+        cluster.connect((from, to) -> !Set.of(from, to).equals(Set.of(A, C)));
+        long term = cluster.highestTerm();
+        cluster.tick(500);
+        assertThat(cluster.highestTerm()).isEqualTo(term);
+        assertThat(cluster.leaders()).containsExactly(A);
+        cluster.member(A).propose("x");
+        cluster.exchange();
+        assertThat(cluster.member(A).core.commitIndex()).isEqualTo(3);
     }
 
     @Test
-    void l3_aLeaderThatIsHeardButDoesNotHearIsReplaced() {
-        Wiring wiring = trio();
-        wiring.connect((from, to) -> !to.equals(A));
-        wiring.tick(60);
-        assertThat(wiring.leaders()).hasSize(1).doesNotContain(A);
-        assertThat(wiring.member(B).core.canCommit()).isTrue();
+    void l3_leaderThatCanSendButNotReceiveIsReplaced() {
+        LockstepCluster cluster = trio();
+        cluster.connect((from, to) -> !to.equals(A));
+        cluster.tick(60);
+        assertThat(cluster.leaders()).hasSize(1).doesNotContain(A);
+        assertThat(cluster.member(B).core.canCommit()).isTrue();
     }
 
     @Test
-    void l3_aLeaderThatHearsButIsNotHeardIsReplaced() {
-        Wiring wiring = trio();
-        wiring.connect((from, to) -> !from.equals(A));
-        wiring.tick(60);
-        assertThat(wiring.leaders()).hasSize(1).doesNotContain(A);
+    void l3_leaderThatCanReceiveButNotSendIsReplaced() {
+        LockstepCluster cluster = trio();
+        cluster.connect((from, to) -> !from.equals(A));
+        cluster.tick(60);
+        assertThat(cluster.leaders()).hasSize(1).doesNotContain(A);
     }
 
     @Test
-    void l4_aMemberStuckInALaterTermComesBack() {
-        // C campaigned in term 9 and was cut off; A and B went on in term 2
+    void l4_memberWithALaterTermRejoinsAfterAPartition() {
+        // C campaigned in term 9 and was partitioned; A and B continued in term 2
         Member behind = Member.of(C, new HardState(9, C), 1, config(1, 1, voters(A, B, C)));
-        Wiring wiring = new Wiring(founded(A), founded(B), behind);
-        wiring.connect((from, to) -> !from.equals(C) && !to.equals(C));
-        elect(wiring, A);
-        assertThat(wiring.member(A).core.term()).isEqualTo(2);
-        wiring.connect((from, to) -> true);
-        wiring.tick(100);
-        assertThat(wiring.leaders()).hasSize(1);
+        LockstepCluster cluster = new LockstepCluster(bootstrapped(A), bootstrapped(B), behind);
+        cluster.connect((from, to) -> !from.equals(C) && !to.equals(C));
+        elect(cluster, A);
+        assertThat(cluster.member(A).core.term()).isEqualTo(2);
+        cluster.connect((from, to) -> true);
+        cluster.tick(100);
+        assertThat(cluster.leaders()).hasSize(1);
         assertThat(behind.core.canCommit()).isTrue();
         assertThat(behind.core.term()).isGreaterThanOrEqualTo(9);
-        assertThat(wiring.member(A).core.term()).isEqualTo(behind.core.term());
+        assertThat(cluster.member(A).core.term()).isEqualTo(behind.core.term());
     }
 
     @Test
     void l4_aPreCandidateWithTheBetterLogAndTheEarlierTermIsElected() {
         // A has the later term, B the longer log; C is gone
-        Wiring wiring = new Wiring(
+        LockstepCluster cluster = new LockstepCluster(
                 Member.of(A, new HardState(5, null), 1, config(1, 1, voters(A, B, C))),
                 Member.of(B, new HardState(2, null), 1, config(1, 1, voters(A, B, C)), data(2, 2)));
-        wiring.tick(100);
-        assertThat(wiring.leaders()).containsExactly(B);
+        cluster.tick(100);
+        assertThat(cluster.leaders()).containsExactly(B);
     }
 
     @Test
-    void l6_aStalledFollowerHoldsNobodyUp() {
+    void l6_stalledFollowerBlocksNoCommit() {
         Member member = Member.leading(A, B, C);
         for (long index = 3; index < 30; index++) {
             member.propose("x");
@@ -142,7 +142,7 @@ class LivenessPitfallsTest {
     }
 
     @Test
-    void l6_theWindowIsBoundedInMessagesAndBytesAndHeartbeatsGoOn() {
+    void l6_windowBoundsMessagesAndBytesButNotHeartbeats() {
         CoreOptions narrow = new CoreOptions(10, 10, 2, 60, 3, 1 << 20, 1 << 20, 1 << 20, true);
         Member member = Member.leading(narrow, A, voters(A, B));
         member.propose("1", "2", "3", "4", "5");
@@ -156,13 +156,13 @@ class LivenessPitfallsTest {
     }
 
     @Test
-    void l7_theWindowIsGivenBackByAnAnswerARejectionAndALostConnection() {
+    void l7_windowIsReleasedByAcknowledgementRejectionAndDisconnection() {
         CoreOptions narrow = new CoreOptions(10, 10, 2, 60, 2, 1 << 20, 1 << 20, 1 << 20, true);
         Member member = Member.leading(narrow, A, voters(A, B));
         member.propose("1", "2", "3", "4", "5", "6", "7", "8");
         assertThat(entryRequests(member.drain())).isEqualTo(2); // 3 and 4
         member.receive(appended(B, A, 2, 4));
-        assertThat(entryRequests(member.drain())).isEqualTo(2); // one answer for both: 5 and 6
+        assertThat(entryRequests(member.drain())).isEqualTo(2); // one response frees both slots: 5 and 6
         member.receive(rejected(B, A, 2, 5, 4, 2));
         assertThat(entryRequests(member.drain())).isEqualTo(1); // a probe: 5
         member.receive(appended(B, A, 2, 5));
@@ -176,10 +176,10 @@ class LivenessPitfallsTest {
     }
 
     @Test
-    void l7_uncommittedBytesAreGivenBackOnCommitAndOnSteppingDown() {
+    void l7_uncommittedBytesAreReleasedOnCommitAndOnSteppingDown() {
         CoreOptions small = new CoreOptions(10, 10, 2, 1 << 20, 4, 1 << 20, 100, 1 << 20, true);
         Member member = Member.leading(small, A, voters(A, B));
-        member.propose("x".repeat(500)); // always admitted where nothing is uncommitted
+        member.propose("x".repeat(500)); // a proposal is always admitted if nothing is uncommitted
         assertThat(member.drain().outcomes()).containsExactly(new Outcome.Proposed(1, 3, 2));
         member.propose("y");
         assertThat(reason(member)).isEqualTo(Reason.BUSY);
@@ -188,7 +188,7 @@ class LivenessPitfallsTest {
         member.drain();
         member.propose("y");
         assertThat(member.drain().outcomes()).containsExactly(new Outcome.Proposed(1, 4, 2));
-        member.receive(append(B, A, 3, 3, 2, 3, noop(4, 3))); // replaced: nothing is left of it
+        member.receive(append(B, A, 3, 3, 2, 3, noop(4, 3))); // overwrites the uncommitted entry
         member.receive(append(B, A, 3, 4, 3, 4));
         member.drain();
         member.persisted();
@@ -202,7 +202,7 @@ class LivenessPitfallsTest {
     }
 
     @Test
-    void l8_anIdleFollowerThatLostARequestIsFoundOutByTheHeartbeat() {
+    void l8_heartbeatDetectsALostRequestToAnIdleFollower() {
         Member leader = Member.leading(A, B);
         leader.propose("x");
         leader.drain(); // lost
@@ -215,14 +215,14 @@ class LivenessPitfallsTest {
         follower.persisted();
         follower.drain();
         follower.receive(heartbeat);
-        List<Message> answers = follower.drain().messages();
-        assertThat(answers).containsExactly(rejected(B, A, 2, 3, 2, 2));
-        leader.receive(answers.get(0));
+        List<Message> responses = follower.drain().messages();
+        assertThat(responses).containsExactly(rejected(B, A, 2, 3, 2, 2));
+        leader.receive(responses.get(0));
         assertThat(leader.drain().messages()).containsExactly(append(A, B, 2, 2, 2, 2, data(3, 2, 0, "x")));
     }
 
     @Test
-    void l8_aProbeThatWasLostIsSentAgain() {
+    void l8_lostProbeIsRetried() {
         Member leader = Member.withLog(A, voters(A, B), 1);
         leader.elect(); // its first request is lost
         leader.tick(2);
@@ -232,21 +232,21 @@ class LivenessPitfallsTest {
     }
 
     /** A leads B and C in term 2. */
-    private static Wiring trio() {
-        Wiring wiring = new Wiring(founded(A), founded(B), founded(C));
-        elect(wiring, A);
-        return wiring;
+    private static LockstepCluster trio() {
+        LockstepCluster cluster = new LockstepCluster(bootstrapped(A), bootstrapped(B), bootstrapped(C));
+        elect(cluster, A);
+        return cluster;
     }
 
-    private static Member founded(MemberId self) {
+    private static Member bootstrapped(MemberId self) {
         return Member.of(self, new HardState(1, null), 1, config(1, 1, voters(A, B, C)));
     }
 
-    private static void elect(Wiring wiring, MemberId candidate) {
-        wiring.member(candidate).tickUntilTimeout();
-        wiring.exchange();
-        wiring.tick(4);
-        assertThat(wiring.leaders()).containsExactly(candidate);
+    private static void elect(LockstepCluster cluster, MemberId candidate) {
+        cluster.member(candidate).tickUntilTimeout();
+        cluster.exchange();
+        cluster.tick(4);
+        assertThat(cluster.leaders()).containsExactly(candidate);
     }
 
     private static long entryRequests(Ready ready) {

@@ -14,7 +14,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@link TermRuns} and {@link EntryCache} against plain lists. */
+/** Compares {@link TermRuns} and {@link EntryCache} with plain lists. */
 class LogMetadataTest {
     private static final boolean QUICK = Boolean.getBoolean("pando.quick");
 
@@ -26,18 +26,18 @@ class LogMetadataTest {
             List<Long> terms = new ArrayList<>();
             int base = 0;
             for (int step = 0; step < 100; step++) {
-                int dice = random.nextInt(24);
-                if (dice == 0) {
+                int choice = random.nextInt(24);
+                if (choice == 0) {
                     base += random.nextInt(terms.size() - base + 1);
                     runs.compact(base);
-                } else if (dice == 1 && seed % 4 == 0) {
+                } else if (choice == 1 && seed % 4 == 0) {
                     long last = terms.isEmpty() ? 1 : terms.get(terms.size() - 1);
                     for (int gone = random.nextInt(5); gone >= 0; gone--) {
                         terms.add(last + 2);
                     }
                     base = terms.size();
                     runs.restart(base, last + 2);
-                } else if (dice < 5) {
+                } else if (choice < 5) {
                     int from = base + 1 + random.nextInt(terms.size() - base + 1);
                     runs.truncate(from);
                     terms.subList(from - 1, terms.size()).clear();
@@ -77,7 +77,7 @@ class LogMetadataTest {
         assertThatThrownBy(() -> runs.termAt(terms.size() + 1L)).isInstanceOf(InvariantViolation.class);
     }
 
-    /** Of what was dropped nothing is known: not even that it is smaller than the base by more than one. */
+    /** The terms of compacted entries are unknown, so the search stops one index below the base. */
     private static long oracle(List<Long> terms, int base, int index, long bound) {
         int found = index;
         while (found > 0 && found >= base && terms.get(found - 1) > bound) {
@@ -87,7 +87,7 @@ class LogMetadataTest {
     }
 
     @Test
-    void termRunsAreThoseThatWereStored() {
+    void termRunsRestoreValidStoredRunsAndRejectInvalidOnes() {
         TermRuns runs = new TermRuns(0, 0, List.of(new TermRun(1, 2), new TermRun(4, 5)), 6);
         assertThat(runs.termAt(3)).isEqualTo(2);
         assertThat(runs.termAt(6)).isEqualTo(5);
@@ -117,7 +117,7 @@ class LogMetadataTest {
     }
 
     @Test
-    void termsThatFallAreRefused() {
+    void decreasingTermIsRejected() {
         TermRuns runs = new TermRuns(0, 0, List.of(new TermRun(1, 3)), 1);
         assertThatThrownBy(() -> runs.append(2, 1)).isInstanceOf(InvariantViolation.class);
     }
@@ -130,27 +130,27 @@ class LogMetadataTest {
             List<LogEntry> entries = new ArrayList<>();
             long first = 11;
             for (int step = 0; step < 300; step++) {
-                int dice = random.nextInt(20);
+                int choice = random.nextInt(20);
                 long next = first + entries.size();
-                if (dice == 0) {
+                if (choice == 0) {
                     long from = Math.max(first - 2, next - random.nextInt(5));
                     cache.truncate(from);
                     while (!entries.isEmpty() && first + entries.size() > from) {
                         entries.remove(entries.size() - 1);
                     }
                     first = entries.isEmpty() ? from : first;
-                } else if (dice == 2) {
+                } else if (choice == 2) {
                     long upTo = first + random.nextInt(3) - 1;
                     cache.compact(upTo);
                     while (!entries.isEmpty() && first <= upTo) {
                         entries.remove(0);
                         first++;
                     }
-                } else if (dice == 3 && seed % 4 == 0) {
+                } else if (choice == 3 && seed % 4 == 0) {
                     first = next + random.nextInt(100);
                     cache.restart(first);
                     entries.clear();
-                } else if (dice == 1) {
+                } else if (choice == 1) {
                     long upTo = first + random.nextInt(entries.size() + 1) - 1;
                     long maxBytes = random.nextInt(2000);
                     cache.evict(upTo, maxBytes);
@@ -197,7 +197,7 @@ class LogMetadataTest {
     }
 
     @Test
-    void theCacheRefusesAGap() {
+    void theCacheRejectsAGap() {
         EntryCache cache = new EntryCache(1);
         assertThatThrownBy(() -> cache.append(Entries.runsOf(List.of(data(2, 1)))[0]))
                 .isInstanceOf(InvariantViolation.class);

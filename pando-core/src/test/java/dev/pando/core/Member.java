@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One member's rules under test, and a disk that writes only when it is told to. */
+/** One member's Raft core under test, with a disk whose writes complete only on {@link #persisted}. */
 final class Member {
     final RaftCore core;
 
@@ -42,13 +42,16 @@ final class Member {
                 hardState);
     }
 
-    /** With nothing but a snapshot. */
+    /** Returns a member whose log consists only of a snapshot. */
     static Member of(MemberId self, HardState hardState, SnapshotPoint point) {
         return new Member(
                 settled(OPTIONS, new RaftCore(OPTIONS, GROUP, self, hardState, stored(point), self.low())), hardState);
     }
 
-    /** It has started this very moment, and votes for nobody yet. Others here have been up for an election timeout. */
+    /**
+     * Returns a member that has just started and grants no votes yet. The other factories first let an election timeout
+     * pass.
+     */
     static Member started(MemberId self, HardState hardState, long commitIndex, LogEntry... log) {
         return new Member(
                 new RaftCore(OPTIONS, GROUP, self, hardState, stored(commitIndex, List.of(log)), self.low()),
@@ -64,7 +67,7 @@ final class Member {
         return core;
     }
 
-    /** Such a one campaigns at once. */
+    /** Returns whether the member is the only voter, which campaigns immediately. */
     private static boolean isAlone(RaftCore core) {
         Configuration configuration = core.configuration().configuration();
         return configuration.voters().size() == 1 && configuration.isVoter(core.self());
@@ -74,7 +77,10 @@ final class Member {
         return of(OPTIONS, self, hardState, commitIndex, List.of(log));
     }
 
-    /** With a log of these terms: the configuration at index 1, then data. In the last of the terms; nothing committed. */
+    /**
+     * Returns a member whose entries have these terms: the configuration at index 1, then data. The member is in the
+     * last of the terms, and nothing is committed.
+     */
     static Member withLog(MemberId self, Configuration configuration, long... terms) {
         return of(OPTIONS, self, new HardState(terms[terms.length - 1], null), 0, log(configuration, terms));
     }
@@ -128,7 +134,7 @@ final class Member {
         return member;
     }
 
-    /** Waits for the election timeout, and wins: everybody else grants what is asked. */
+    /** Ticks until the election timeout, and wins the election with all votes. */
     void elect() {
         tickUntilTimeout();
         MemberId self = core.self();
@@ -180,7 +186,7 @@ final class Member {
         core.step(new Event.SnapshotFetched(point));
     }
 
-    void found(Configuration initial) {
+    void bootstrap(Configuration initial) {
         core.step(new Event.Found(1, initial));
     }
 
@@ -188,12 +194,12 @@ final class Member {
         core.step(new Event.Reconfigure(1, Reconfiguration.of(changes)));
     }
 
-    /** Even if the members that answer would be no quorum. */
+    /** Changes the membership even if the responsive voters would be no quorum. */
     void reconfigureByForce(Change... changes) {
         core.step(new Event.Reconfigure(1, Reconfiguration.of(changes).forced()));
     }
 
-    /** Takes what has come together. */
+    /** Takes the pending Ready. */
     Ready drain() {
         Ready ready = core.ready();
         Ready.@Nullable Persist persist = ready.persist();
@@ -213,18 +219,18 @@ final class Member {
         return ready;
     }
 
-    /** All that was asked for so far is durable. */
+    /** Reports all requested writes as durable. */
     void persisted() {
         core.step(new Event.Persisted(hardState, lastIndex, lastTerm));
     }
 
-    /** What the member does about what has happened. */
-    void does(Fixture.Expected expected) {
+    /** Takes the pending Ready and compares it with the expected one. */
+    void assertReady(Fixture.Expected expected) {
         assertThat(drain()).isEqualTo(expected.ready());
     }
 
-    void doesNothing() {
+    void assertNoReady() {
         assertThat(core.hasReady()).isFalse();
-        does(Fixture.ready(core.commitIndex()));
+        assertReady(Fixture.ready(core.commitIndex()));
     }
 }

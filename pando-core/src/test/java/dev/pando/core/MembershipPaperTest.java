@@ -30,7 +30,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Every demand that the dissertation makes of cluster membership changes, as far as they are of one server. */
+/** The dissertation's requirements for single-server membership changes. */
 class MembershipPaperTest {
 
     @Nested
@@ -42,12 +42,12 @@ class MembershipPaperTest {
             Configuration changed = withLearner(voters(A, B, C), D);
             assertThat(member.core.configuration()).isEqualTo(new ConfigurationAt(3, changed));
             assertThat(member.core.committedConfiguration()).isEqualTo(new ConfigurationAt(1, voters(A, B, C)));
-            member.does(ready(2).persist(persist(null, 2, config(3, 2, changed)))
+            member.assertReady(ready(2).persist(persist(null, 2, config(3, 2, changed)))
                     .send(
                             append(A, B, 2, 2, 2, 2, config(3, 2, changed)),
                             append(A, C, 2, 2, 2, 2, config(3, 2, changed)),
                             append(A, D, 2, 2, 2, 2, config(3, 2, changed)))
-                    .answer(new Outcome.Reconfiguring(1, 3, 2, false)));
+                    .outcomes(new Outcome.Reconfiguring(1, 3, 2, false)));
         }
 
         @Test
@@ -59,7 +59,7 @@ class MembershipPaperTest {
         }
 
         @Test
-        void aFollowerFallsBackOnTheConfigurationBeforeWhenOneIsCutOff() {
+        void followerRevertsToThePreviousConfigurationOnTruncation() {
             Member member = Member.of(
                     A, new HardState(2, null), 1, config(1, 1, voters(A, B, C)), config(2, 2, voters(A, B, C, D)));
             member.receive(append(B, A, 3, 1, 1, 1, noop(2, 3)));
@@ -67,12 +67,12 @@ class MembershipPaperTest {
         }
 
         @Test
-        void oneChangeIsUnderWayAtATime() {
+        void onlyOneChangeIsInFlightAtATime() {
             Member member = Member.leading(A, B, C);
             member.reconfigure(new Change.AddLearner(server(D)));
             member.drain();
             member.reconfigure(new Change.Remove(B));
-            assertThat(refusal(member)).isEqualTo(Reason.CHANGE_PENDING);
+            assertThat(rejectionReason(member)).isEqualTo(Reason.CHANGE_PENDING);
             member.persisted();
             member.receive(appended(B, A, 2, 3));
             member.drain();
@@ -85,14 +85,14 @@ class MembershipPaperTest {
             Member member = Member.withLog(A, voters(A, B, C), 1);
             member.elect();
             member.reconfigure(new Change.AddLearner(server(D)));
-            assertThat(refusal(member)).isEqualTo(Reason.NOT_READY);
+            assertThat(rejectionReason(member)).isEqualTo(Reason.NOT_READY);
         }
 
         @Test
-        void aChangeMadeFromAnotherConfigurationIsRefused() {
+        void changeBasedOnAnotherConfigurationIsRejected() {
             Member member = Member.leading(A, B, C);
             member.core.step(new Event.Reconfigure(1, new Reconfiguration(7, List.of(new Change.Remove(B)), false)));
-            assertThat(refusal(member)).isEqualTo(Reason.STALE_CONFIGURATION);
+            assertThat(rejectionReason(member)).isEqualTo(Reason.STALE_CONFIGURATION);
             member.core.step(new Event.Reconfigure(1, new Reconfiguration(1, List.of(new Change.Remove(B)), false)));
             assertThat(member.drain().outcomes()).containsExactly(new Outcome.Reconfiguring(1, 3, 2, false));
         }
@@ -101,12 +101,12 @@ class MembershipPaperTest {
         void onlyTheLeaderChangesTheMembership() {
             Member member = Member.following(A, B, C);
             member.reconfigure(new Change.Remove(C));
-            member.does(
-                    ready(0).answer(new Outcome.Refused(1, Reason.NOT_LEADER, B, "This member is not the leader.")));
+            member.assertReady(
+                    ready(0).outcomes(new Outcome.Refused(1, Reason.NOT_LEADER, B, "This member is not the leader.")));
         }
 
         @Test
-        void commitmentGoesByTheNewConfigurationAtOnce() {
+        void commitmentUsesTheNewConfigurationImmediately() {
             Member member = Member.leading(A, B);
             member.reconfigure(new Change.Remove(B));
             member.drain();
@@ -125,38 +125,38 @@ class MembershipPaperTest {
     }
 
     @Nested
-    class Founding {
+    class Bootstrap {
         @Test
         void theFirstMemberMakesItselfLeaderOfAClusterOfOne() {
             Member member = Member.of(A, HardState.INITIAL, 0);
-            member.found(voters(A));
-            member.does(ready(0).persist(persist(new HardState(1, A), 0)));
+            member.bootstrap(voters(A));
+            member.assertReady(ready(0).persist(persist(new HardState(1, A), 0)));
             member.tick(100);
-            member.doesNothing();
+            member.assertNoReady();
             member.persisted();
-            member.does(ready(0).persist(persist(null, 0, config(1, 1, voters(A)), noop(2, 1)))
-                    .answer(new Outcome.Reconfiguring(1, 1, 1, false)));
+            member.assertReady(ready(0).persist(persist(null, 0, config(1, 1, voters(A)), noop(2, 1)))
+                    .outcomes(new Outcome.Reconfiguring(1, 1, 1, false)));
             member.persisted();
-            member.does(ready(2).committed(config(1, 1, voters(A)), noop(2, 1)));
+            member.assertReady(ready(2).committed(config(1, 1, voters(A)), noop(2, 1)));
             assertThat(member.core.role()).isEqualTo(Role.LEADER);
         }
 
         @Test
-        void aMemberOfAClusterFoundsNoOther() {
+        void bootstrapIsRejectedForAMemberOrJoinerOfACluster() {
             Member member = Member.withLog(A, voters(A, B, C), 1);
-            member.found(voters(A));
-            assertThat(refusal(member)).isEqualTo(Reason.IMPOSSIBLE);
+            member.bootstrap(voters(A));
+            assertThat(rejectionReason(member)).isEqualTo(Reason.IMPOSSIBLE);
             Member joiner = Member.of(A, HardState.INITIAL, 0);
             joiner.receive(append(B, A, 1, 5, 1, 0));
             joiner.drain();
-            joiner.found(voters(A));
-            assertThat(refusal(joiner)).isEqualTo(Reason.IMPOSSIBLE);
+            joiner.bootstrap(voters(A));
+            assertThat(rejectionReason(joiner)).isEqualTo(Reason.IMPOSSIBLE);
         }
 
         @Test
         void bootstrapWithOtherVotersLeadsAtOnceButCommitsOnlyWithAQuorum() {
             Member member = Member.of(A, HardState.INITIAL, 0);
-            member.found(voters(A, B, C));
+            member.bootstrap(voters(A, B, C));
             member.drain();
             member.persisted();
             member.drain();
@@ -170,26 +170,26 @@ class MembershipPaperTest {
         @Test
         void bootstrapIsRejectedWithOtherVotersAfterTheFirstTermOrWithoutThisMember() {
             Member member = Member.of(A, new HardState(1, A), 0);
-            member.found(voters(A, B));
-            assertThat(refusal(member)).isEqualTo(Reason.IMPOSSIBLE);
-            member.found(voters(B));
-            assertThat(refusal(member)).isEqualTo(Reason.IMPOSSIBLE);
+            member.bootstrap(voters(A, B));
+            assertThat(rejectionReason(member)).isEqualTo(Reason.IMPOSSIBLE);
+            member.bootstrap(voters(B));
+            assertThat(rejectionReason(member)).isEqualTo(Reason.IMPOSSIBLE);
         }
 
         @Test
-        void aFounderThatCrashedBeforeItsFirstEntryFoundsInALaterTerm() {
+        void bootstrapUsesALaterTermAfterACrashBeforeTheFirstEntry() {
             Member member = Member.of(A, new HardState(1, A), 0);
-            member.found(voters(A));
-            member.does(ready(0).persist(persist(new HardState(2, A), 0)));
+            member.bootstrap(voters(A));
+            member.assertReady(ready(0).persist(persist(new HardState(2, A), 0)));
         }
 
         @Test
-        void aFounderThatHearsOfALeaderGivesUp() {
+        void bootstrapIsAbortedByARequestFromALeader() {
             Member member = Member.of(A, HardState.INITIAL, 0);
-            member.found(voters(A));
+            member.bootstrap(voters(A));
             member.drain();
             member.receive(append(B, A, 3, 0, 0, 0, config(1, 3, voters(B))));
-            assertThat(refusal(member)).isEqualTo(Reason.NOT_LEADER);
+            assertThat(rejectionReason(member)).isEqualTo(Reason.NOT_LEADER);
             member.persisted();
             assertThat(member.core.configuration().configuration()).isEqualTo(voters(B));
         }
@@ -198,7 +198,7 @@ class MembershipPaperTest {
     @Nested
     class Section4_2_1_catchingUpNewServers {
         @Test
-        void aNewServerIsALearnerThatCountsForNothing() {
+        void newLearnerDoesNotCountTowardsCommitment() {
             Member member = Member.leading(A, B, C);
             member.reconfigure(new Change.AddLearner(server(D)));
             member.drain();
@@ -223,7 +223,7 @@ class MembershipPaperTest {
         }
 
         @Test
-        void aLearnerThatKeptUpIsNotPromotedBeforeItHasAConfigurationThatCameSince() {
+        void caughtUpLearnerIsNotPromotedUntilItHasTheLatestConfiguration() {
             Configuration initial = withLearner(withLearner(voters(A, B, C), D), Fixture.E);
             Member member = Member.of(A, new HardState(1, null), 1, config(1, 1, initial));
             member.elect();
@@ -251,7 +251,7 @@ class MembershipPaperTest {
                 member.tick(1);
                 member.receive(appended(B, A, 2, 3), appended(D, A, 2, 3));
             }
-            member.receive(appended(D, A, 2, 4)); // its end, too late; the second begins: up to index 5
+            member.receive(appended(D, A, 2, 4)); // the first round ends too late; the second begins: up to index 5
             assertThat(member.core.configuration().index()).isEqualTo(3);
             member.tick(9);
             member.receive(appended(B, A, 2, 3), appended(D, A, 2, 5));
@@ -259,7 +259,7 @@ class MembershipPaperTest {
         }
 
         @Test
-        void aLearnerThatHasGoneSilentIsNotPromoted() {
+        void unresponsiveLearnerIsNotPromoted() {
             Member member = Member.leading(A, B, C);
             member.reconfigure(new Change.AddLearner(server(D)));
             member.drain();
@@ -277,32 +277,32 @@ class MembershipPaperTest {
         }
 
         @Test
-        void aPromotionCanBeAskedForButNotBeforeTheLearnerHasAnswered() {
+        void explicitPromotionNeedsAKnownMemberThatHasResponded() {
             Member member = withLearnerD();
             member.reconfigure(new Change.Promote(D));
-            assertThat(refusal(member)).isEqualTo(Reason.NOT_READY);
+            assertThat(rejectionReason(member)).isEqualTo(Reason.NOT_READY);
             member.reconfigure(new Change.Promote(B));
             assertThat(member.drain().outcomes()).containsExactly(new Outcome.Reconfiguring(1, 3, 2, false));
             member.reconfigure(new Change.Promote(Fixture.E));
-            assertThat(refusal(member)).isEqualTo(Reason.IMPOSSIBLE);
+            assertThat(rejectionReason(member)).isEqualTo(Reason.IMPOSSIBLE);
         }
 
         @Test
         void addingTheSameServerAgainDoesNothing() {
             Member member = withLearnerD();
             member.reconfigure(new Change.AddLearner(server(D)));
-            member.does(ready(3).answer(new Outcome.Reconfiguring(1, 3, 2, false)));
+            member.assertReady(ready(3).outcomes(new Outcome.Reconfiguring(1, 3, 2, false)));
             member.reconfigure(new Change.AddLearner(server(B)));
-            member.does(ready(3).answer(new Outcome.Reconfiguring(1, 3, 2, false)));
+            member.assertReady(ready(3).outcomes(new Outcome.Reconfiguring(1, 3, 2, false)));
         }
 
         @Test
         void noTwoMembersHaveOneAddressAndNoMemberHasTwo() {
             Member member = Member.leading(A, B, C);
             member.reconfigure(new Change.AddLearner(new Server(D, server(B).address())));
-            assertThat(refusal(member)).isEqualTo(Reason.IMPOSSIBLE);
+            assertThat(rejectionReason(member)).isEqualTo(Reason.IMPOSSIBLE);
             member.reconfigure(new Change.AddLearner(new Server(B, "elsewhere:1")));
-            assertThat(refusal(member)).isEqualTo(Reason.IMPOSSIBLE);
+            assertThat(rejectionReason(member)).isEqualTo(Reason.IMPOSSIBLE);
         }
 
         @Test
@@ -327,7 +327,7 @@ class MembershipPaperTest {
     @Nested
     class Section4_2_2_removal {
         @Test
-        void aLeaderThatIsRemovedLeadsOnWithoutCountingItself() {
+        void leaderBeingRemovedKeepsLeadingWithoutCountingItself() {
             Member member = Member.leading(A, B, C);
             member.reconfigure(new Change.Remove(A));
             member.drain();
@@ -340,17 +340,17 @@ class MembershipPaperTest {
         }
 
         @Test
-        void itStepsDownOnceItsRemovalIsCommittedAndNamesASuccessor() {
+        void leaderTransfersLeadershipOnceItsRemovalIsCommitted() {
             Member member = Member.leading(A, B, C);
             member.reconfigure(new Change.Remove(A));
             member.drain();
             member.receive(appended(B, A, 2, 3), appended(C, A, 2, 3));
-            member.does(
+            member.assertReady(
                     ready(3).send(append(A, B, 2, 3, 2, 3), append(A, C, 2, 3, 2, 3), new Message.TimeoutNow(A, B, 2))
                             .committed(config(3, 2, voters(B, C))));
             assertThat(member.core.role()).isEqualTo(Role.FOLLOWER);
             member.tick(100);
-            member.doesNothing();
+            member.assertNoReady();
         }
 
         @Test
@@ -363,7 +363,7 @@ class MembershipPaperTest {
             member.receive(Fixture.preVoted(B, A, 3, true));
             member.drain();
             member.persisted();
-            assertThat(member.core.role()).isEqualTo(Role.CANDIDATE); // its own vote is none
+            assertThat(member.core.role()).isEqualTo(Role.CANDIDATE); // its own vote does not count
             member.receive(Fixture.voted(B, A, 3, true));
             assertThat(member.core.role()).isEqualTo(Role.LEADER);
         }
@@ -373,21 +373,21 @@ class MembershipPaperTest {
             Member member =
                     Member.of(A, new HardState(2, null), 2, config(1, 1, voters(A, B)), config(2, 2, voters(B)));
             member.tick(200);
-            member.doesNothing();
+            member.assertNoReady();
         }
 
         @Test
-        void aRemovedServerThatCampaignsIsToldByWhomeverItAsks() {
+        void leaderAndFollowerNotifyARemovedCandidateOfItsRemoval() {
             Member leader = Member.leading(A, B, C);
             leader.reconfigure(new Change.Remove(C));
             leader.drain();
             leader.persisted();
             leader.receive(Fixture.preVote(C, A, 3, 2, 2));
-            leader.does(ready(2).send(new Message.VoteResponse(A, C, 2, false, true))); // not committed yet
+            leader.assertReady(ready(2).send(new Message.VoteResponse(A, C, 2, false, true))); // not committed yet
             leader.receive(appended(B, A, 2, 3));
             leader.drain();
             leader.receive(Fixture.preVote(C, A, 3, 2, 2));
-            leader.does(ready(3).send(new Message.VoteResponse(A, C, 2, false, true), new Message.Removed(A, C, 2, 3)));
+            leader.assertReady(ready(3).send(new Message.VoteResponse(A, C, 2, false, true), new Message.Removed(A, C, 2, 3)));
 
             Member follower = Member.withLog(A, voters(A, B, C), 1);
             follower.receive(append(B, A, 2, 1, 1, 0, noop(2, 2), config(3, 2, voters(A, B))));
@@ -397,13 +397,16 @@ class MembershipPaperTest {
             follower.receive(append(B, A, 2, 3, 2, 3));
             follower.drain();
             follower.receive(Fixture.preVote(C, A, 3, 2, 2));
-            follower.does(
+            follower.assertReady(
                     ready(3).send(new Message.VoteResponse(A, C, 2, false, true), new Message.Removed(A, C, 2, 3)));
         }
 
-        /** Its log is as good as theirs: it has its own removal, and does not know that this is committed. */
+        /**
+         * The candidate's log is up to date. It contains the removal, which the candidate does not know to be
+         * committed.
+         */
         @Test
-        void nobodyVotesForAServerWhoseRemovalIsCommitted() {
+        void voteIsDeniedToAServerWhoseRemovalIsCommitted() {
             for (long committed = 1; committed <= 2; committed++) {
                 Member member = Member.of(
                         A,
@@ -421,7 +424,7 @@ class MembershipPaperTest {
         }
 
         @Test
-        void aServerWithoutAVoteThatHearsNothingAsksWhetherItWasRemoved() {
+        void nonVoterWithoutALeaderInquiresWhetherItWasRemoved() {
             Member replica = Member.withLog(C, withReplicas(voters(A, B), C), 1);
             replica.tick(100);
             assertThat(replica.drain().messages())
@@ -430,22 +433,22 @@ class MembershipPaperTest {
             replica.receive(new Message.Removed(B, C, 1, 7));
             assertThat(replica.core.isToldOfRemoval()).isTrue();
             replica.tick(100);
-            replica.does(ready(0));
+            replica.assertReady(ready(0));
 
             Member voter = Member.leading(withReplicas(voters(A, B), C));
             voter.receive(new Message.Inquiry(C, A, 1));
-            voter.does(ready(2));
+            voter.assertReady(ready(2));
             voter.reconfigure(new Change.Remove(C));
             voter.drain();
             voter.persisted();
             voter.receive(appended(B, A, 2, 3));
             voter.drain();
             voter.receive(new Message.Inquiry(C, A, 1));
-            voter.does(ready(3).send(new Message.Removed(A, C, 2, 3)));
+            voter.assertReady(ready(3).send(new Message.Removed(A, C, 2, 3)));
         }
 
         @Test
-        void aServerWithoutAVoteInquiresAlsoIfItsRemovalIsInItsLogAndNotKnownToBeCommitted() {
+        void nonVoterInquiresWhileItsRemovalIsNotKnownToBeCommitted() {
             Configuration replica = withReplicas(voters(A, B), C);
             Member member = Member.of(C, new HardState(1, null), 1, config(1, 1, replica), config(2, 1, voters(A, B)));
             member.tick(100);
@@ -453,7 +456,7 @@ class MembershipPaperTest {
         }
 
         @Test
-        void aVoterThatCampaignsInVainAsksThoseWithoutAVoteWhetherItWasRemoved() {
+        void unsuccessfulCandidateInquiresOfNonVotersWhetherItWasRemoved() {
             Member member = Member.withLog(A, withReplicas(voters(A, B), C), 1);
             while (member.core.role() != Role.PRE_CANDIDATE) {
                 member.tick(1);
@@ -471,23 +474,23 @@ class MembershipPaperTest {
             replica.receive(append(B, C, 2, 3, 2, 3));
             replica.drain();
             replica.receive(new Message.Inquiry(A, C, 1));
-            replica.does(ready(3).send(new Message.Removed(C, A, 2, 3)));
+            replica.assertReady(ready(3).send(new Message.Removed(C, A, 2, 3)));
         }
 
         @Test
-        void aRemovedServerBelievesItInWhicheverTerm() {
+        void serverNotifiedOfItsRemovalNeverCampaigns() {
             Member member = Member.withLog(A, voters(A, B, C), 1);
             member.receive(new Message.Removed(B, A, 1, 7));
-            member.does(ready(0));
+            member.assertReady(ready(0));
             assertThat(member.core.isToldOfRemoval()).isTrue();
             member.tick(100);
-            member.does(ready(0)); // it does not campaign
+            member.assertReady(ready(0)); // it does not campaign
             member.receive(new Message.TimeoutNow(B, A, 9));
             assertThat(member.core.role()).isEqualTo(Role.FOLLOWER);
         }
 
         @Test
-        void aRemovalThatIsOlderThanWhatIsCommittedIsNotBelieved() {
+        void removalNoticeNoNewerThanTheCommittedConfigurationIsIgnored() {
             Member member = Member.leading(A, B, C);
             member.persisted();
             member.receive(appended(B, A, 2, 2));
@@ -499,7 +502,7 @@ class MembershipPaperTest {
         }
 
         @Test
-        void aRemovedServerIsToldUntilItKnowsThatItsRemovalIsCommitted() {
+        void removedServerIsReplicatedToUntilItKnowsItsRemovalIsCommitted() {
             Member member = Member.leading(A, B, C);
             member.reconfigure(new Change.Remove(C));
             member.drain();
@@ -507,9 +510,9 @@ class MembershipPaperTest {
             member.receive(appended(C, A, 2, 3));
             assertThat(member.core.followers()).hasSize(2);
             member.receive(appended(B, A, 2, 3));
-            AppendRequest farewell = (AppendRequest) member.drain().messages().get(1);
-            assertThat(farewell).isEqualTo(Fixture.round(append(A, C, 2, 3, 2, 3), 1));
-            member.receive(appended(C, A, 2, 3)); // answers something earlier
+            AppendRequest lastRequest = (AppendRequest) member.drain().messages().get(1);
+            assertThat(lastRequest).isEqualTo(Fixture.round(append(A, C, 2, 3, 2, 3), 1));
+            member.receive(appended(C, A, 2, 3)); // responds to an earlier round
             assertThat(member.core.followers()).hasSize(2);
             member.receive(appended(C, A, 2, 3, 1));
             assertThat(member.core.followers())
@@ -518,7 +521,7 @@ class MembershipPaperTest {
         }
 
         @Test
-        void aRemovedServerThatDoesNotAnswerIsForgottenAfterTwoElectionTimeouts() {
+        void unresponsiveRemovedServerIsForgottenAfterTwoElectionTimeouts() {
             Member member = Member.leading(A, B, C);
             member.reconfigure(new Change.Remove(C));
             member.drain();
@@ -536,7 +539,7 @@ class MembershipPaperTest {
         }
 
         @Test
-        void aNewLeaderStillTellsThoseWhoseRemovalItFoundUncommitted() {
+        void newLeaderReplicatesToAServerWhoseRemovalIsUncommitted() {
             Member member =
                     Member.of(A, new HardState(2, null), 1, config(1, 1, voters(A, B, C)), config(2, 2, voters(A, B)));
             member.elect();
@@ -549,18 +552,18 @@ class MembershipPaperTest {
         void theLastVoterIsNotRemoved() {
             Member member = Member.leading(A);
             member.reconfigure(new Change.Remove(A));
-            assertThat(refusal(member)).isEqualTo(Reason.IMPOSSIBLE);
+            assertThat(rejectionReason(member)).isEqualTo(Reason.IMPOSSIBLE);
         }
 
         @Test
-        void removingWhoIsNotThereDoesNothing() {
+        void removingAnUnknownMemberIsANoOp() {
             Member member = Member.leading(A, B, C);
             member.reconfigure(new Change.Remove(D));
-            member.does(ready(2).answer(new Outcome.Reconfiguring(1, 1, 1, false)));
+            member.assertReady(ready(2).outcomes(new Outcome.Reconfiguring(1, 1, 1, false)));
         }
 
         @Test
-        void anIdThatWasRemovedIsNotAddedAgainByARequestThatComesLate() {
+        void removedIdCannotBeAddedAgain() {
             Member member = Member.leading(A, B, C);
             member.reconfigure(new Change.Remove(C));
             member.drain();
@@ -568,7 +571,7 @@ class MembershipPaperTest {
             member.receive(appended(B, A, 2, 3));
             member.drain();
             member.reconfigure(new Change.AddLearner(server(C)));
-            member.does(ready(3).answer(new Outcome.Refused(
+            member.assertReady(ready(3).outcomes(new Outcome.Refused(
                     1,
                     Reason.IMPOSSIBLE,
                     A,
@@ -578,7 +581,7 @@ class MembershipPaperTest {
         }
 
         @Test
-        void anIdWhoseRemovalWasCutFromTheLogMayBeAdded() {
+        void idCountsAsRemovedOnlyOnceItsRemovalIsCommitted() {
             ConfigurationHistory history = new ConfigurationHistory(
                     List.of(new ConfigurationAt(1, voters(A, B, C)), new ConfigurationAt(2, voters(A, B))), List.of());
             history.commit(1);
@@ -593,7 +596,7 @@ class MembershipPaperTest {
         }
     }
 
-    private static Reason refusal(Member member) {
+    private static Reason rejectionReason(Member member) {
         return ((Outcome.Refused) member.drain().outcomes().get(0)).reason();
     }
 }

@@ -24,11 +24,11 @@ import dev.pando.core.membership.MemberId;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The cluster's protocol level, which rises when all know the next one. */
+/** The cluster's protocol level, which the leader raises once every member supports the new level. */
 class RaiseLevelTest {
 
     @Test
-    void itIsRaisedByAnEntryThatChangesNothingElse() {
+    void raiseAppendsAConfigurationThatChangesOnlyTheLevel() {
         Member member = Member.leading(A, B, C);
         raise(member, 2, B, C);
         assertThat(member.drain().outcomes()).containsExactly(new Outcome.Reconfiguring(9, 3, 2, false));
@@ -36,7 +36,7 @@ class RaiseLevelTest {
     }
 
     @Test
-    void severalLevelsAreOneStep() {
+    void raiseCanSkipLevels() {
         Member member = Member.leading(A);
         raise(member, 5);
         member.drain();
@@ -44,18 +44,18 @@ class RaiseLevelTest {
     }
 
     @Test
-    void itWaitsForEveryMemberWhateverThatIs() {
+    void raiseNeedsSupportFromEveryVoterLearnerAndReplica() {
         Configuration all = withReplicas(withLearner(voters(A, B), C), D);
-        for (MemberId ignorant : Set.of(B, C, D)) {
+        for (MemberId outdated : Set.of(B, C, D)) {
             Member member = Member.leading(all);
             member.receive(appended(C, A, 2, 1), appended(D, A, 2, 1));
             member.drain();
             MemberId[] others =
-                    Set.of(B, C, D).stream().filter(id -> !id.equals(ignorant)).toArray(MemberId[]::new);
-            assertRefused(
+                    Set.of(B, C, D).stream().filter(id -> !id.equals(outdated)).toArray(MemberId[]::new);
+            assertRejected(
                     member,
                     Reason.UNREACHABLE,
-                    "Member " + ignorant.brief() + " has not recently confirmed that it supports protocol level 2.",
+                    "Member " + outdated.brief() + " has not recently confirmed that it supports protocol level 2.",
                     others);
         }
         Member member = Member.leading(all);
@@ -65,16 +65,16 @@ class RaiseLevelTest {
         assertThat(member.core.configuration().configuration()).isEqualTo(all.atLevel(2));
     }
 
-    /** It may have been replaced by an older version meanwhile. */
+    /** An unresponsive member may have been downgraded since it reported its level. */
     @Test
-    void itWaitsForWhoeverDoesNotAnswer() {
+    void raiseIsRejectedWhileAMemberIsUnresponsive() {
         Member member = Member.leading(A, B, C);
         for (int i = 0; i < Fixture.OPTIONS.electionTicks(); i++) {
             member.tick(1);
             member.receive(appended(B, A, 2, 2));
         }
         member.drain();
-        assertRefused(
+        assertRejected(
                 member,
                 Reason.UNREACHABLE,
                 "Member " + C.brief() + " has not recently confirmed that it supports protocol level 2.",
@@ -85,9 +85,9 @@ class RaiseLevelTest {
         assertThat(member.core.configuration().configuration().level()).isEqualTo(2);
     }
 
-    /** Who was removed gets the log until it knows: that must not have in it what it does not know. */
+    /** A removed member receives entries until it learns of its removal, so it must be able to decode them. */
     @Test
-    void itWaitsUntilWhoWasRemovedHasHeardSo() {
+    void raiseIsRejectedWhileARemovedMemberStillReceivesEntries() {
         Member member = Member.leading(A, B, C);
         member.receive(appended(B, A, 2, 2), appended(C, A, 2, 2));
         member.drain();
@@ -97,7 +97,7 @@ class RaiseLevelTest {
         member.receive(appended(B, A, 2, 3));
         member.drain();
         assertThat(member.core.commitIndex()).isEqualTo(3);
-        assertRefused(
+        assertRejected(
                 member,
                 Reason.UNREACHABLE,
                 "Member " + C.brief() + " has not recently confirmed that it supports protocol level 2.",
@@ -112,7 +112,7 @@ class RaiseLevelTest {
     }
 
     @Test
-    void itNeverFallsAndWhatIsSoAlreadyIsDoneAlready() {
+    void raiseToTheCurrentOrALowerLevelIsANoOp() {
         Member member = Member.leading(A);
         raise(member, 3);
         member.drain();
@@ -124,15 +124,15 @@ class RaiseLevelTest {
     }
 
     @Test
-    void itWaitsForTheLeadersOwnTermAndForTheChangeBefore() {
+    void raiseNeedsACommitInTheLeadersTermAndNoPendingChange() {
         Member fresh = Member.withLog(A, voters(A, B, C), 1);
         fresh.elect();
-        assertRefused(fresh, Reason.NOT_READY, "The leader has not committed an entry of its own term yet.", B, C);
+        assertRejected(fresh, Reason.NOT_READY, "The leader has not committed an entry of its own term yet.", B, C);
 
         Member member = Member.leading(A, B, C);
         member.reconfigure(new Change.AddReplica(server(D)));
         member.drain();
-        assertRefused(
+        assertRejected(
                 member,
                 Reason.CHANGE_PENDING,
                 "Another membership change is in progress: the configuration at index 3 is not committed yet.",
@@ -142,15 +142,15 @@ class RaiseLevelTest {
     }
 
     @Test
-    void itWaitsWhileLeadershipIsHandedOver() {
+    void raiseIsRejectedDuringALeadershipTransfer() {
         Member member = Member.leading(A, B, C);
         member.core.step(new Event.Transfer(8, B));
         member.drain();
-        assertRefused(member, Reason.TRANSFERRING, "A leadership transfer is in progress.", B, C);
+        assertRejected(member, Reason.TRANSFERRING, "A leadership transfer is in progress.", B, C);
     }
 
     @Test
-    void onlyALeaderRaisesIt() {
+    void followerRejectsARaise() {
         Member member = Member.following(B, A, C);
         member.core.step(new Event.RaiseLevel(9, 2, Set.of(A, C)));
         assertThat(member.drain().outcomes())
@@ -158,7 +158,7 @@ class RaiseLevelTest {
     }
 
     @Test
-    void changesOfTheMembershipKeepIt() {
+    void membershipChangeKeepsTheLevel() {
         Member member = Member.leading(A, B, C);
         raise(member, 2, B, C);
         member.drain();
@@ -170,9 +170,9 @@ class RaiseLevelTest {
         assertThat(member.core.configuration()).isEqualTo(at(4, 2, withReplicas(voters(A, B, C), D, E)));
     }
 
-    /** As any configuration (§4.1). */
+    /** The level takes effect like any configuration (§4.1). */
     @Test
-    void aFollowerHasItFromWhenItIsAppendedAndNoMoreWhereItIsCut() {
+    void followerAdoptsTheLevelOnAppendAndRevertsOnTruncation() {
         Member member = Member.following(B, A, C);
         member.receive(append(A, B, 2, 1, 1, 0, config(2, 2, voters(A, B, C).atLevel(2)), data(3, 2)));
         member.drain();
@@ -183,7 +183,7 @@ class RaiseLevelTest {
     }
 
     @Test
-    void aSnapshotBringsIt() {
+    void followerAdoptsTheLevelOfASnapshot() {
         Member member = Member.following(B, A, C);
         member.fetched(point(9, 2, 7, voters(A, B, C).atLevel(2)));
         member.drain();
@@ -194,13 +194,13 @@ class RaiseLevelTest {
         return new ConfigurationAt(index, members.atLevel(level));
     }
 
-    private static void raise(Member member, int level, MemberId... knownBy) {
-        member.core.step(new Event.RaiseLevel(9, level, Set.of(knownBy)));
+    private static void raise(Member member, int level, MemberId... supportedBy) {
+        member.core.step(new Event.RaiseLevel(9, level, Set.of(supportedBy)));
     }
 
-    private static void assertRefused(Member member, Reason reason, String detail, MemberId... knownBy) {
+    private static void assertRejected(Member member, Reason reason, String detail, MemberId... supportedBy) {
         ConfigurationAt before = member.core.configuration();
-        raise(member, 2, knownBy);
+        raise(member, 2, supportedBy);
         assertThat(member.drain().outcomes()).containsExactly(new Outcome.Refused(9, reason, A, detail));
         assertThat(member.core.configuration()).isEqualTo(before);
     }

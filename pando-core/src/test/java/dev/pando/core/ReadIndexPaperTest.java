@@ -18,7 +18,7 @@ import dev.pando.core.Outcome.Reason;
 import dev.pando.core.message.Message.AppendResponse;
 import org.junit.jupiter.api.Test;
 
-/** Every demand that the dissertation makes of read-only queries (§6.4). */
+/** The dissertation's requirements for read-only queries (§6.4). */
 class ReadIndexPaperTest {
 
     @Test
@@ -35,21 +35,21 @@ class ReadIndexPaperTest {
     void section6_4_aReadIsServedOnceAQuorumHasConfirmedTheLeadership() {
         Member member = Member.leading(A, B, C, D, E);
         member.core.step(new Event.Read(5));
-        member.does(ready(2).send(
+        member.assertReady(ready(2).send(
                         round(append(A, B, 2, 2, 2, 2), 1),
                         round(append(A, C, 2, 2, 2, 2), 1),
                         round(append(A, D, 2, 2, 2, 2), 1),
                         round(append(A, E, 2, 2, 2, 2), 1)));
         member.receive(appended(B, A, 2, 2, 1));
-        member.doesNothing();
+        member.assertNoReady();
         member.receive(appended(C, A, 2, 2, 1));
-        member.does(ready(2).answer(new Outcome.ReadIndex(5, 2)));
+        member.assertReady(ready(2).outcomes(new Outcome.ReadIndex(5, 2)));
         member.receive(appended(D, A, 2, 2, 1));
-        member.doesNothing();
+        member.assertNoReady();
     }
 
     @Test
-    void section6_4_readsThatComeTogetherShareARound() {
+    void section6_4_batchedReadsShareARound() {
         Member member = Member.leading(A, B, C);
         member.core.step(new Event.Read(5));
         member.core.step(new Event.Read(6));
@@ -58,9 +58,9 @@ class ReadIndexPaperTest {
         assertThat(member.drain().messages())
                 .containsExactly(round(append(A, B, 2, 2, 2, 2), 2), round(append(A, C, 2, 2, 2, 2), 2));
         member.receive(appended(B, A, 2, 2, 1));
-        member.does(ready(2).answer(new Outcome.ReadIndex(5, 2), new Outcome.ReadIndex(6, 2)));
+        member.assertReady(ready(2).outcomes(new Outcome.ReadIndex(5, 2), new Outcome.ReadIndex(6, 2)));
         member.receive(appended(B, A, 2, 2, 2));
-        member.does(ready(2).answer(new Outcome.ReadIndex(7, 2)));
+        member.assertReady(ready(2).outcomes(new Outcome.ReadIndex(7, 2)));
     }
 
     @Test
@@ -90,7 +90,7 @@ class ReadIndexPaperTest {
     void section6_4_theOnlyVoterConfirmsItself() {
         Member member = Member.leading(A);
         member.core.step(new Event.Read(5));
-        member.does(ready(2).answer(new Outcome.ReadIndex(5, 2)));
+        member.assertReady(ready(2).outcomes(new Outcome.ReadIndex(5, 2)));
     }
 
     @Test
@@ -104,7 +104,7 @@ class ReadIndexPaperTest {
     }
 
     @Test
-    void section6_4_aHeartbeatThatWasLostIsRepeatedWithItsRound() {
+    void section6_4_lostHeartbeatIsRetriedWithTheSameRound() {
         Member member = Member.leading(A, B, C);
         member.core.step(new Event.Read(5));
         member.drain();
@@ -114,25 +114,25 @@ class ReadIndexPaperTest {
     }
 
     @Test
-    void section6_4_aFollowerGivesTheRoundBackAtOnceThoughItsEntriesAreNotDurable() {
+    void section6_4_followerConfirmsTheRoundBeforeItsEntriesAreDurable() {
         Member member = Member.following(A, B, C);
         member.receive(round(append(B, A, 2, 1, 1, 0, data(2, 2)), 4));
-        member.does(ready(0).persist(persist(null, 0, data(2, 2))).send(appended(A, B, 2, 1, 4)));
+        member.assertReady(ready(0).persist(persist(null, 0, data(2, 2))).send(appended(A, B, 2, 1, 4)));
         member.receive(round(append(B, A, 2, 2, 2, 0), 5));
-        member.does(ready(0).send(appended(A, B, 2, 1, 5)));
+        member.assertReady(ready(0).send(appended(A, B, 2, 1, 5)));
         member.persisted();
-        member.does(ready(0).send(appended(A, B, 2, 2, 5)));
+        member.assertReady(ready(0).send(appended(A, B, 2, 2, 5)));
     }
 
     @Test
-    void section6_4_whoeverDoesNotLeadRefusesReadsAndNamesTheLeader() {
+    void section6_4_followerRejectsReadsAndNamesTheLeader() {
         Member member = Member.following(A, B, C);
         member.core.step(new Event.Read(5));
-        member.does(ready(0).answer(new Outcome.Refused(5, Reason.NOT_LEADER, B, "This member is not the leader.")));
+        member.assertReady(ready(0).outcomes(new Outcome.Refused(5, Reason.NOT_LEADER, B, "This member is not the leader.")));
     }
 
     @Test
-    void section6_4_readsThatWaitAreRefusedWhenTheLeaderStepsDown() {
+    void section6_4_pendingReadsAreRejectedWhenTheLeaderStepsDown() {
         Member member = Member.leading(A, B, C);
         member.core.step(new Event.Read(5));
         member.drain();

@@ -19,18 +19,18 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
 import org.junit.jupiter.api.Test;
 
-/** Members that are reached at another address from now on. */
+/** Changes of a member's address. */
 class ReaddressTest {
 
     @Test
-    void itIsOneEntryWhateverTheMemberIs() {
-        assertNoted(voters(A, B, C), new Server(B, "host-x:2"));
-        assertNoted(voters(A, B, C), new Server(A, "host-x:2")); // the leader
-        assertNoted(withLearner(voters(A, B), C), new Server(C, "host-x:2"));
-        assertNoted(withReplicas(voters(A, B), C), new Server(C, "host-x:2"));
+    void addressChangeAppendsOneEntryForAnyRole() {
+        assertReaddressed(voters(A, B, C), new Server(B, "host-x:2"));
+        assertReaddressed(voters(A, B, C), new Server(A, "host-x:2")); // the leader
+        assertReaddressed(withLearner(voters(A, B), C), new Server(C, "host-x:2"));
+        assertReaddressed(withReplicas(voters(A, B), C), new Server(C, "host-x:2"));
     }
 
-    private static void assertNoted(Configuration before, Server moved) {
+    private static void assertReaddressed(Configuration before, Server moved) {
         Member member = Member.leading(before);
         member.core.step(new Event.Readdress(9, moved));
         assertThat(member.drain().outcomes()).containsExactly(new Outcome.Reconfiguring(9, 3, 2, false));
@@ -41,37 +41,37 @@ class ReaddressTest {
     }
 
     @Test
-    void whatIsSoAlreadyIsDoneAlready() {
+    void changeToTheCurrentAddressIsANoOp() {
         Member member = Member.leading(A, B, C);
         member.core.step(new Event.Readdress(9, server(B)));
-        member.does(ready(2).answer(new Outcome.Reconfiguring(9, 1, 1, false)));
+        member.assertReady(ready(2).outcomes(new Outcome.Reconfiguring(9, 1, 1, false)));
         Server moved = new Server(B, "host-x:2");
         member.core.step(new Event.Readdress(9, moved));
         member.drain();
-        member.core.step(new Event.Readdress(10, moved)); // asked for again before it is committed
-        member.does(ready(2).answer(new Outcome.Reconfiguring(10, 3, 2, false)));
+        member.core.step(new Event.Readdress(10, moved)); // a retry before the change is committed
+        member.assertReady(ready(2).outcomes(new Outcome.Reconfiguring(10, 3, 2, false)));
     }
 
     @Test
-    void noTwoMembersHaveOneAddressAndNobodyElseHasAny() {
-        assertRefused(
+    void addressInUseOrUnknownMemberIsRejected() {
+        assertRejected(
                 Member.leading(A, B, C),
                 new Server(B, server(C).address()),
                 Reason.IMPOSSIBLE,
                 "The address host-c:1 belongs to member 00000000. If that member is permanently lost, "
                         + "join as its replacement.");
-        assertRefused(Member.leading(A, B, C), server(D), Reason.IMPOSSIBLE, "There is no member 00000000.");
+        assertRejected(Member.leading(A, B, C), server(D), Reason.IMPOSSIBLE, "There is no member 00000000.");
     }
 
     @Test
-    void itWaitsForTheChangeBefore() {
+    void addressChangeIsRejectedWhileAnotherChangeIsPending() {
         Member member = Member.leading(A, B, C);
         member.receive(appended(B, A, 2, 2));
         member.receive(appended(C, A, 2, 2));
         member.drain();
         member.reconfigure(new Change.AddReplica(server(D)));
         member.drain();
-        assertRefused(
+        assertRejected(
                 member,
                 new Server(B, "host-x:2"),
                 Reason.CHANGE_PENDING,
@@ -79,7 +79,7 @@ class ReaddressTest {
     }
 
     @Test
-    void itIsNotedByWhoeverLeads() {
+    void followerRejectsAnAddressChange() {
         Member member = Member.of(A, new HardState(1, null), 0, Fixture.config(1, 1, voters(A, B, C)));
         member.core.step(new Event.Readdress(9, new Server(B, "host-x:2")));
         assertThat(member.drain().outcomes())
@@ -87,7 +87,7 @@ class ReaddressTest {
         assertThat(member.core.configuration()).isEqualTo(new ConfigurationAt(1, voters(A, B, C)));
     }
 
-    private static void assertRefused(Member member, Server moved, Reason reason, String detail) {
+    private static void assertRejected(Member member, Server moved, Reason reason, String detail) {
         ConfigurationAt before = member.core.configuration();
         member.core.step(new Event.Readdress(9, moved));
         assertThat(member.drain().outcomes()).containsExactly(new Outcome.Refused(9, reason, A, detail));

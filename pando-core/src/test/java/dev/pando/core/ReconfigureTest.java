@@ -44,13 +44,13 @@ class ReconfigureTest {
             Configuration after = withReplicas(withLearner(voters(A, B), D), E);
             member.reconfigure(
                     new Change.AddLearner(server(D)), new Change.AddReplica(server(E)), new Change.Remove(C));
-            member.does(ready(2).persist(persist(null, 2, config(3, 2, after)))
+            member.assertReady(ready(2).persist(persist(null, 2, config(3, 2, after)))
                     .send(
                             append(A, B, 2, 2, 2, 2, config(3, 2, after)),
                             append(A, C, 2, 2, 2, 2, config(3, 2, after)),
                             append(A, D, 2, 2, 2, 2, config(3, 2, after)),
                             append(A, E, 2, 2, 2, 2, config(3, 2, after)))
-                    .answer(new Outcome.Reconfiguring(1, 3, 2, false)));
+                    .outcomes(new Outcome.Reconfiguring(1, 3, 2, false)));
         }
 
         @Test
@@ -67,29 +67,29 @@ class ReconfigureTest {
         }
 
         private void assertJoint(Configuration before, Configuration after, Change... changes) {
-            Member member = answered(Member.leading(before));
+            Member member = acknowledgedByAll(Member.leading(before));
             member.reconfigure(changes);
             assertThat(member.core.configuration()).isEqualTo(new ConfigurationAt(3, joint(before, after)));
             assertThat(member.drain().outcomes()).containsExactly(new Outcome.Reconfiguring(1, 3, 2, true));
         }
 
         @Test
-        void areMadeInTheirOrder() {
+        void areAppliedInOrder() {
             Member member = Member.leading(A, B, C);
             Server successor = new Server(D, server(C).address());
             String detail =
                     "The address host-c:1 belongs to member 00000000. If that member is permanently lost, join as"
                             + " its replacement.";
-            assertRefused(member, Reason.IMPOSSIBLE, detail, new Change.AddLearner(successor), new Change.Remove(C));
+            assertRejected(member, Reason.IMPOSSIBLE, detail, new Change.AddLearner(successor), new Change.Remove(C));
             member.reconfigure(new Change.Remove(C), new Change.AddLearner(successor));
             assertThat(member.core.configuration())
                     .isEqualTo(new ConfigurationAt(3, voters(A, B).withLearner(successor)));
         }
 
         @Test
-        void areMadeAllOrNone() {
+        void areAppliedAtomically() {
             Member member = Member.leading(A, B, C);
-            assertRefused(
+            assertRejected(
                     member,
                     Reason.IMPOSSIBLE,
                     "There is no member 00000000.",
@@ -99,7 +99,7 @@ class ReconfigureTest {
         }
 
         @Test
-        void nameNoMemberTwice() {
+        void areRejectedIfTheyNameAMemberTwice() {
             Member member = Member.leading(A, B, C);
             for (Change second : List.of(
                     new Change.Remove(D),
@@ -107,7 +107,7 @@ class ReconfigureTest {
                     new Change.Demote(D),
                     new Change.AddReplica(server(D)),
                     new Change.AddLearner(server(D)))) {
-                assertRefused(
+                assertRejected(
                         member,
                         Reason.IMPOSSIBLE,
                         "Member 00000000 appears in more than one change.",
@@ -117,9 +117,9 @@ class ReconfigureTest {
         }
 
         @Test
-        void giveNoTwoServersOneAddress() {
+        void areRejectedIfTwoServersShareAnAddress() {
             Member member = Member.leading(A, B, C);
-            assertRefused(
+            assertRejected(
                     member,
                     Reason.IMPOSSIBLE,
                     "The address host-d:1 belongs to member 00000000. If that member is permanently lost,"
@@ -129,9 +129,9 @@ class ReconfigureTest {
         }
 
         @Test
-        void giveNobodyTheAddressOfAVoterWhoStillCountsInJointConsensus() {
+        void areRejectedIfTheyReuseTheAddressOfAnOutgoingVoter() {
             Member member = Member.leading(A, B, C);
-            assertRefused(
+            assertRejected(
                     member,
                     Reason.IMPOSSIBLE,
                     "The address host-c:1 belongs to a voter until the change is complete; add another member there"
@@ -142,7 +142,7 @@ class ReconfigureTest {
         }
 
         @Test
-        void bringNobodyBackWhoWasRemoved() {
+        void areRejectedIfTheyAddOrPromoteARemovedMember() {
             Member member = Member.leading(A, B, C);
             member.reconfigure(new Change.Remove(C));
             member.drain();
@@ -151,7 +151,7 @@ class ReconfigureTest {
             member.drain();
             for (Change change : List.of(
                     new Change.AddLearner(server(C)), new Change.AddReplica(server(C)), new Change.Promote(C))) {
-                assertRefused(
+                assertRejected(
                         member,
                         Reason.IMPOSSIBLE,
                         "Member 00000000 was removed from this cluster. Member ids cannot be reused: join"
@@ -160,16 +160,16 @@ class ReconfigureTest {
                         change);
             }
             member.reconfigure(new Change.Remove(C));
-            member.does(ready(3).answer(new Outcome.Reconfiguring(1, 3, 2, false)));
+            member.assertReady(ready(3).outcomes(new Outcome.Reconfiguring(1, 3, 2, false)));
         }
 
         @Test
-        void leaveAVoter() {
+        void areRejectedIfNoVoterRemains() {
             Member member = Member.leading(A, B);
             String detail = "The last voter can't be removed or demoted to a replica.";
-            assertRefused(member, Reason.IMPOSSIBLE, detail, new Change.Remove(A), new Change.Remove(B));
-            assertRefused(member, Reason.IMPOSSIBLE, detail, new Change.Demote(A), new Change.Remove(B));
-            assertRefused(
+            assertRejected(member, Reason.IMPOSSIBLE, detail, new Change.Remove(A), new Change.Remove(B));
+            assertRejected(member, Reason.IMPOSSIBLE, detail, new Change.Demote(A), new Change.Remove(B));
+            assertRejected(
                     Member.leading(A),
                     Reason.IMPOSSIBLE,
                     detail,
@@ -178,26 +178,26 @@ class ReconfigureTest {
         }
 
         @Test
-        void areSomething() {
-            assertRefused(Member.leading(A, B), Reason.IMPOSSIBLE, "There is nothing to change.");
+        void areRejectedIfEmpty() {
+            assertRejected(Member.leading(A, B), Reason.IMPOSSIBLE, "There is nothing to change.");
         }
 
         @Test
-        void areDoneAlreadyIfAllOfThemAre() {
+        void areANoOpIfAllAreAlreadyInEffect() {
             Member member = Member.leading(withReplicas(voters(A, B), C));
             member.reconfigure(new Change.AddReplica(server(C)), new Change.Promote(B), new Change.Remove(D));
-            member.does(ready(2).answer(new Outcome.Reconfiguring(1, 1, 1, false)));
+            member.assertReady(ready(2).outcomes(new Outcome.Reconfiguring(1, 1, 1, false)));
         }
 
         @Test
-        void areToldTheJointEntryWhenTheyAreAskedForAgain() {
+        void returnTheJointEntryWhenRetried() {
             Member member = Member.leading(A, B, C);
             member.reconfigure(new Change.Remove(B), new Change.Remove(C));
             member.drain();
             member.reconfigure(new Change.Remove(C));
-            member.does(ready(2).answer(new Outcome.Reconfiguring(1, 3, 2, true)));
-            member.reconfigure(new Change.Promote(C)); // it votes still, but not for long
-            member.does(ready(2).answer(new Outcome.Refused(
+            member.assertReady(ready(2).outcomes(new Outcome.Reconfiguring(1, 3, 2, true)));
+            member.reconfigure(new Change.Promote(C)); // C is still a voter of C_old
+            member.assertReady(ready(2).outcomes(new Outcome.Refused(
                     1,
                     Reason.CHANGE_PENDING,
                     A,
@@ -206,11 +206,11 @@ class ReconfigureTest {
         }
 
         @Test
-        void areMadeFromTheConfigurationThatTheySay() {
+        void areRejectedIfBasedOnAnotherConfiguration() {
             Member member = Member.leading(A, B, C);
             List<Change> changes = List.of(new Change.Remove(B), new Change.Remove(C));
             member.core.step(new Event.Reconfigure(1, new Reconfiguration(2, changes, true)));
-            member.does(ready(2).answer(new Outcome.Refused(
+            member.assertReady(ready(2).outcomes(new Outcome.Refused(
                     1,
                     Reason.STALE_CONFIGURATION,
                     A,
@@ -220,7 +220,7 @@ class ReconfigureTest {
         }
 
         @Test
-        void areDoneAlreadyWhateverTheyWereMadeFrom() {
+        void succeedDespiteAStaleBaseIfAlreadyInEffect() {
             Member member = Member.leading(A, B, C);
             member.core.step(new Event.Reconfigure(
                     1, Reconfiguration.of(new Change.Remove(B)).ifCurrentIs(1)));
@@ -234,13 +234,13 @@ class ReconfigureTest {
         }
 
         @Test
-        void promoteOnlyThoseThatHaveTheConfiguration() {
+        void promoteOnlyMembersThatHaveTheCurrentConfiguration() {
             Member member = Member.leading(withReplicas(voters(A, B), C));
             Change[] swap = {new Change.Remove(B), new Change.Promote(C)};
-            assertRefused(member, Reason.NOT_READY, "Member 00000000 has not caught up yet.", swap);
+            assertRejected(member, Reason.NOT_READY, "Member 00000000 has not caught up yet.", swap);
             member.receive(rejected(C, A, 2, 1, 0, 0));
             member.drain();
-            assertRefused(member, Reason.NOT_READY, "Member 00000000 has not caught up yet.", swap);
+            assertRejected(member, Reason.NOT_READY, "Member 00000000 has not caught up yet.", swap);
             member.receive(appended(C, A, 2, 1));
             member.drain();
             member.reconfigure(swap);
@@ -251,16 +251,16 @@ class ReconfigureTest {
     @Nested
     class ReadReplicas {
         @Test
-        void receiveTheLogAndCountForNothing() {
+        void receiveTheLogButDoNotCountTowardsCommitment() {
             Member member = Member.leading(A, B, C);
             member.reconfigure(new Change.AddReplica(server(D)));
             Configuration after = withReplicas(voters(A, B, C), D);
-            member.does(ready(2).persist(persist(null, 2, config(3, 2, after)))
+            member.assertReady(ready(2).persist(persist(null, 2, config(3, 2, after)))
                     .send(
                             append(A, B, 2, 2, 2, 2, config(3, 2, after)),
                             append(A, C, 2, 2, 2, 2, config(3, 2, after)),
                             append(A, D, 2, 2, 2, 2, config(3, 2, after)))
-                    .answer(new Outcome.Reconfiguring(1, 3, 2, false)));
+                    .outcomes(new Outcome.Reconfiguring(1, 3, 2, false)));
             member.persisted();
             member.receive(appended(D, A, 2, 3));
             assertThat(member.core.commitIndex()).isEqualTo(2);
@@ -276,48 +276,48 @@ class ReconfigureTest {
         }
 
         @Test
-        void becomeVotersWhenThatIsAskedFor() {
-            Member member = answered(Member.leading(withReplicas(voters(A), B)));
+        void becomeVotersOnExplicitPromotion() {
+            Member member = acknowledgedByAll(Member.leading(withReplicas(voters(A), B)));
             member.reconfigure(new Change.Promote(B));
             assertThat(member.core.configuration()).isEqualTo(new ConfigurationAt(3, voters(A, B)));
         }
 
         @Test
-        void areMadeOfVotersAndOfLearners() {
+        void resultFromDemotingVotersAndLearners() {
             Member member = Member.leading(withLearner(voters(A, B, C), D));
             member.reconfigure(new Change.Demote(C), new Change.Demote(D));
             assertThat(member.core.configuration()).isEqualTo(new ConfigurationAt(3, withReplicas(voters(A, B), C, D)));
             assertThat(member.drain().outcomes()).containsExactly(new Outcome.Reconfiguring(1, 3, 2, false));
             member.reconfigure(new Change.Demote(C));
-            member.does(ready(2).answer(new Outcome.Reconfiguring(1, 3, 2, false)));
+            member.assertReady(ready(2).outcomes(new Outcome.Reconfiguring(1, 3, 2, false)));
         }
 
         @Test
-        void areNotMadeOfNobody() {
+        void cannotResultFromDemotingAnUnknownMember() {
             Member member = Member.leading(A, B);
-            assertRefused(member, Reason.IMPOSSIBLE, "There is no member 00000000.", new Change.Demote(C));
+            assertRejected(member, Reason.IMPOSSIBLE, "There is no member 00000000.", new Change.Demote(C));
         }
 
         @Test
-        void areNotAddedInPlaceOfWhoIsThere() {
+        void doNotReplaceAnExistingMemberWhenAdded() {
             Member member = Member.leading(withLearner(voters(A, B, C), D));
             member.reconfigure(new Change.AddReplica(server(B)));
-            member.does(ready(2).answer(new Outcome.Reconfiguring(1, 1, 1, false)));
+            member.assertReady(ready(2).outcomes(new Outcome.Reconfiguring(1, 1, 1, false)));
             member.reconfigure(new Change.AddReplica(server(D)));
-            member.does(ready(2).answer(new Outcome.Reconfiguring(1, 1, 1, false)));
-            assertRefused(
+            member.assertReady(ready(2).outcomes(new Outcome.Reconfiguring(1, 1, 1, false)));
+            assertRejected(
                     member,
                     Reason.IMPOSSIBLE,
                     "Member 00000000 is already in the cluster, as a voter at host-b:1.",
                     new Change.AddReplica(new Server(B, "elsewhere:1")));
         }
 
-        /** A joiner asks again now and then: that must not undo what was decided about it since. */
+        /** A joiner retries its request periodically. A retry must not undo a later demotion. */
         @Test
-        void staySoWhenTheyAskToJoin() {
+        void remainReplicasWhenTheirJoinIsRetried() {
             Member member = Member.leading(withReplicas(voters(A), B));
             member.reconfigure(new Change.AddLearner(server(B)));
-            member.does(ready(2).answer(new Outcome.Reconfiguring(1, 1, 1, false)));
+            member.assertReady(ready(2).outcomes(new Outcome.Reconfiguring(1, 1, 1, false)));
         }
 
         @Test
@@ -330,14 +330,14 @@ class ReconfigureTest {
         }
 
         @Test
-        void voteWhenTheyAreAsked() {
+        void grantVoteRequests() {
             Member member = Member.withLog(D, withReplicas(voters(A, B, C), D), 1);
             member.receive(vote(A, D, 2, 1, 1));
-            member.does(ready(0).persist(persist(new HardState(2, A), 0)).sendAfterPersist(voted(D, A, 2, true)));
+            member.assertReady(ready(0).persist(persist(new HardState(2, A), 0)).sendAfterPersist(voted(D, A, 2, true)));
         }
 
         @Test
-        void thatWereVotersCampaignUntilThatIsCommitted() {
+        void campaignUntilTheirDemotionIsCommitted() {
             Configuration after = withReplicas(voters(B), A);
             Member member = Member.of(A, new HardState(2, null), 1, config(1, 1, voters(A, B)), config(2, 2, after));
             member.elect();
@@ -350,7 +350,7 @@ class ReconfigureTest {
     }
 
     @Nested
-    class WhoeverDoesNotAnswer {
+    class UnresponsiveMembers {
         private static final String C_AND_D =
                 "The change would leave too few responsive voters for a quorum. Not responding: member 00000000 "
                         + "at"
@@ -358,9 +358,9 @@ class ReconfigureTest {
                         + "are permanently lost, or force the change.";
 
         @Test
-        void mustNotBeLeftAsTheQuorum() {
-            Member member = silent(Member.leading(A, B, C), B);
-            assertRefused(
+        void blockAChangeWhoseQuorumWouldNeedThem() {
+            Member member = withOnlyResponsive(Member.leading(A, B, C), B);
+            assertRejected(
                     member,
                     Reason.WOULD_LOSE_QUORUM,
                     "The change would leave too few responsive voters for a quorum. Not responding: "
@@ -370,48 +370,48 @@ class ReconfigureTest {
         }
 
         @Test
-        void isSaidByName() {
-            Member member = silent(Member.leading(A, B, C, D, E), B, E);
-            assertRefused(member, Reason.WOULD_LOSE_QUORUM, C_AND_D, new Change.Remove(E));
-            assertRefused(member, Reason.WOULD_LOSE_QUORUM, C_AND_D, new Change.Demote(A));
+        void areNamedInTheRejection() {
+            Member member = withOnlyResponsive(Member.leading(A, B, C, D, E), B, E);
+            assertRejected(member, Reason.WOULD_LOSE_QUORUM, C_AND_D, new Change.Remove(E));
+            assertRejected(member, Reason.WOULD_LOSE_QUORUM, C_AND_D, new Change.Demote(A));
         }
 
         @Test
         void canBeRemovedWhileTheOthersAreAQuorum() {
-            Member member = silent(Member.leading(A, B, C), B);
+            Member member = withOnlyResponsive(Member.leading(A, B, C), B);
             member.reconfigure(new Change.Remove(C));
             assertThat(member.core.configuration().configuration()).isEqualTo(voters(A, B));
         }
 
         @Test
         void canBeRemovedTogetherWithAnother() {
-            Member member = silent(Member.leading(A, B, C, D, E), B, E);
+            Member member = withOnlyResponsive(Member.leading(A, B, C, D, E), B, E);
             member.reconfigure(new Change.Remove(C), new Change.Remove(E));
-            assertThat(member.core.configuration().configuration()) // of A, B and D, two answer; of the five, three
+            assertThat(member.core.configuration().configuration()) // two of A, B and D respond, and three of the five
                     .isEqualTo(joint(voters(A, B, C, D, E), voters(A, B, D)));
         }
 
         @Test
-        void countsInJointConsensusToo() {
-            Member member = silent(Member.leading(A, B, C, D, E), B, E);
-            assertRefused(member, Reason.WOULD_LOSE_QUORUM, C_AND_D, new Change.Remove(B), new Change.Remove(E));
+        void blockAJointChangeWhoseQuorumWouldNeedThem() {
+            Member member = withOnlyResponsive(Member.leading(A, B, C, D, E), B, E);
+            assertRejected(member, Reason.WOULD_LOSE_QUORUM, C_AND_D, new Change.Remove(B), new Change.Remove(E));
         }
 
         @Test
-        void canBeLeftByForce() {
-            Member member = silent(Member.leading(A, B, C), B);
+        void doNotBlockAForcedRemoval() {
+            Member member = withOnlyResponsive(Member.leading(A, B, C), B);
             member.reconfigureByForce(new Change.Remove(B));
             assertThat(member.core.configuration().configuration()).isEqualTo(voters(A, C));
         }
 
         @Test
-        void isNotKnownOfJustAfterAnElection() {
+        void delayARemovalJustAfterAnElection() {
             Member member = Member.of(A, new HardState(1, null), 1, config(1, 1, voters(A, B, C)));
             member.elect();
             member.persisted();
             member.receive(appended(B, A, 2, 2));
             member.drain();
-            assertRefused(
+            assertRejected(
                     member,
                     Reason.NOT_READY,
                     "The leader has not yet received a response from member 00000000 at host-c:1.",
@@ -423,7 +423,7 @@ class ReconfigureTest {
         }
 
         @Test
-        void doesNotMatterWhereTheVotersStayTheSame() {
+        void doNotBlockAChangeThatKeepsTheVoters() {
             Member member = Member.of(A, new HardState(1, null), 1, config(1, 1, voters(A, B, C)));
             member.elect();
             member.persisted();
@@ -437,10 +437,10 @@ class ReconfigureTest {
         }
 
         @Test
-        void isMadeNoVoterNotEvenByForce() {
-            Member member = silent(answered(Member.leading(withReplicas(voters(A, B), C))), B);
+        void cannotBePromotedEvenByForce() {
+            Member member = withOnlyResponsive(acknowledgedByAll(Member.leading(withReplicas(voters(A, B), C))), B);
             member.reconfigureByForce(new Change.Promote(C));
-            member.does(ready(2).answer(new Outcome.Refused(
+            member.assertReady(ready(2).outcomes(new Outcome.Refused(
                     1,
                     Reason.WOULD_LOSE_QUORUM,
                     A,
@@ -449,14 +449,14 @@ class ReconfigureTest {
         }
     }
 
-    private static void assertRefused(Member member, Reason reason, String detail, Change... changes) {
+    private static void assertRejected(Member member, Reason reason, String detail, Change... changes) {
         long commitIndex = member.core.commitIndex();
         member.reconfigure(changes);
-        member.does(ready(commitIndex).answer(new Outcome.Refused(1, reason, A, detail)));
+        member.assertReady(ready(commitIndex).outcomes(new Outcome.Refused(1, reason, A, detail)));
     }
 
-    /** Everybody has answered, in this leader's term, that they have its whole log. */
-    private static Member answered(Member member) {
+    /** Lets every follower acknowledge the leader's whole log. */
+    private static Member acknowledgedByAll(Member member) {
         for (FollowerStatus follower : member.core.followers()) {
             member.receive(appended(follower.member(), A, 2, member.core.lastIndex()));
         }
@@ -464,11 +464,11 @@ class ReconfigureTest {
         return member;
     }
 
-    /** An election timeout passes in which only these are heard. */
-    private static Member silent(Member member, MemberId... heard) {
+    /** Lets an election timeout pass in which only the given followers respond. */
+    private static Member withOnlyResponsive(Member member, MemberId... responsive) {
         for (int i = 0; i < OPTIONS.electionTicks(); i++) {
             member.tick(1);
-            for (MemberId one : heard) {
+            for (MemberId one : responsive) {
                 member.receive(appended(one, A, 2, 2));
             }
         }

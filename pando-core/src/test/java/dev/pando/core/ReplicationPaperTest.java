@@ -9,12 +9,12 @@ import static dev.pando.core.Fixture.OPTIONS;
 import static dev.pando.core.Fixture.append;
 import static dev.pando.core.Fixture.appended;
 import static dev.pando.core.Fixture.config;
-import static dev.pando.core.Fixture.cut;
 import static dev.pando.core.Fixture.data;
 import static dev.pando.core.Fixture.noop;
 import static dev.pando.core.Fixture.persist;
 import static dev.pando.core.Fixture.ready;
 import static dev.pando.core.Fixture.rejected;
+import static dev.pando.core.Fixture.truncate;
 import static dev.pando.core.Fixture.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,7 +29,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Every demand that the dissertation makes of log replication and commitment. */
+/** The dissertation's requirements for log replication and commitment. */
 class ReplicationPaperTest {
 
     @Nested
@@ -39,32 +39,32 @@ class ReplicationPaperTest {
             Member member = Member.leading(A, B, C);
             member.propose("x");
             LogEntry x = data(3, 2, 0, "x");
-            member.does(ready(2).persist(persist(null, 2, x))
+            member.assertReady(ready(2).persist(persist(null, 2, x))
                     .send(append(A, B, 2, 2, 2, 2, x), append(A, C, 2, 2, 2, 2, x))
-                    .answer(new Outcome.Proposed(1, 3, 2)));
+                    .outcomes(new Outcome.Proposed(1, 3, 2)));
         }
 
         @Test
-        void manyProposalsGoInOneRequestToEachFollower() {
+        void batchesProposalsIntoOneRequestPerFollower() {
             Member member = Member.leading(A, B, C);
             member.propose("x");
             member.propose("y", "z");
             LogEntry[] entries = {data(3, 2, 0, "x"), data(4, 2, 0, "y"), data(5, 2, 0, "z")};
-            member.does(ready(2).persist(persist(null, 2, entries))
+            member.assertReady(ready(2).persist(persist(null, 2, entries))
                     .send(append(A, B, 2, 2, 2, 2, entries), append(A, C, 2, 2, 2, 2, entries))
-                    .answer(new Outcome.Proposed(1, 3, 2), new Outcome.Proposed(1, 4, 2)));
+                    .outcomes(new Outcome.Proposed(1, 3, 2), new Outcome.Proposed(1, 4, 2)));
         }
 
         @Test
-        void followerThatIsNoLeaderRefusesProposals() {
+        void followerRejectsProposals() {
             Member member = Member.following(A, B, C);
             member.propose("x");
-            member.does(ready(0).answer(
+            member.assertReady(ready(0).outcomes(
                             new Outcome.Refused(1, Outcome.Reason.NOT_LEADER, B, "This member is not the leader.")));
         }
 
         @Test
-        void configurationsAreNotProposed() {
+        void rejectsConfigurationProposalsAndEmptyProposals() {
             Member member = Member.leading(A);
             member.core.step(new Event.Propose(1, new Proposal(EntryKind.SESSION, 9, 0, 0, new byte[0])));
             member.core.step(new Event.Propose(2, Fixture.proposal("x")));
@@ -87,22 +87,22 @@ class ReplicationPaperTest {
         }
 
         @Test
-        void sendsHeartbeatsThatSayWhereTheLogGoesOn() {
+        void sendsHeartbeatsWithTheLastIndexAndTerm() {
             Member member = Member.leading(A, B, C);
             member.tick(1);
-            member.doesNothing();
+            member.assertNoReady();
             member.tick(1);
-            member.does(ready(2).send(append(A, B, 2, 2, 2, 2), append(A, C, 2, 2, 2, 2)));
+            member.assertReady(ready(2).send(append(A, B, 2, 2, 2, 2), append(A, C, 2, 2, 2, 2)));
         }
 
         @Test
-        void stepsBackWhereAFollowersLogDiffersAndSendsOverIt() {
+        void backtracksAndResendsWhereAFollowersLogDiverges() {
             Member leader = Member.of(A, new HardState(3, null), 1, entries(voters(A, B), 1, 1, 1, 3, 3));
             leader.elect();
             leader.receive(rejected(B, A, 4, 5, 3, 1));
-            leader.does(ready(1).load(new Ready.Load(B, 4, OPTIONS.maxAppendBytes())));
+            leader.assertReady(ready(1).load(new Ready.Load(B, 4, OPTIONS.maxAppendBytes())));
             leader.core.step(new Event.Loaded(B, 4, List.of(data(4, 3), data(5, 3), noop(6, 4))));
-            leader.does(ready(1).send(append(A, B, 4, 3, 1, 1, data(4, 3), data(5, 3), noop(6, 4))));
+            leader.assertReady(ready(1).send(append(A, B, 4, 3, 1, 1, data(4, 3), data(5, 3), noop(6, 4))));
         }
 
         @Test
@@ -114,18 +114,18 @@ class ReplicationPaperTest {
             Member follower =
                     Member.of(B, new HardState(7, null), 1, entries(voters(A, B), 1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3));
             follower.receive(append(A, B, 8, 10, 6, 1));
-            List<Message> answers = follower.drain().messagesAfterPersist();
-            assertThat(answers).containsExactly(rejected(B, A, 8, 10, 10, 3));
+            List<Message> responses = follower.drain().messagesAfterPersist();
+            assertThat(responses).containsExactly(rejected(B, A, 8, 10, 10, 3));
             follower.persisted();
-            leader.receive(answers.get(0));
-            leader.does(ready(1).load(new Ready.Load(B, 4, OPTIONS.maxAppendBytes())));
+            leader.receive(responses.get(0));
+            leader.assertReady(ready(1).load(new Ready.Load(B, 4, OPTIONS.maxAppendBytes())));
             leader.core.step(new Event.Loaded(B, 4, List.of(data(4, 4), data(5, 4))));
             follower.receive(leader.drain().messages().get(0));
-            follower.does(ready(1).persist(cut(null, 4, 1, data(4, 4), data(5, 4))));
+            follower.assertReady(ready(1).persist(truncate(null, 4, 1, data(4, 4), data(5, 4))));
         }
 
         @Test
-        void neverChangesOrDropsAnEntryOfItsOwn() {
+        void neverOverwritesOrDeletesItsOwnEntries() {
             Member member = Member.leading(A, B, C);
             member.propose("x");
             member.drain();
@@ -142,61 +142,61 @@ class ReplicationPaperTest {
         void rejectsARequestWhosePreviousEntryIsMissing() {
             Member member = Member.following(A, B, C);
             member.receive(append(B, A, 2, 5, 2, 0, data(6, 2)));
-            member.does(ready(0).send(rejected(A, B, 2, 5, 1, 1)));
+            member.assertReady(ready(0).send(rejected(A, B, 2, 5, 1, 1)));
         }
 
         @Test
         void rejectsARequestWhosePreviousEntryHasAnotherTerm() {
             Member member = Member.withLog(A, voters(A, B, C), 1, 1, 3, 3);
             member.receive(append(B, A, 3, 4, 2, 0));
-            member.does(ready(0).send(rejected(A, B, 3, 4, 2, 1)));
+            member.assertReady(ready(0).send(rejected(A, B, 3, 4, 2, 1)));
         }
 
         @Test
         void appendsAndAcknowledgesWhenItIsDurable() {
             Member member = Member.following(A, B, C);
             member.receive(append(B, A, 2, 1, 1, 0, data(2, 2), data(3, 2)));
-            member.does(ready(0).persist(persist(null, 0, data(2, 2), data(3, 2))));
+            member.assertReady(ready(0).persist(persist(null, 0, data(2, 2), data(3, 2))));
             member.persisted();
-            member.does(ready(0).send(appended(A, B, 2, 3)));
+            member.assertReady(ready(0).send(appended(A, B, 2, 3)));
         }
 
         @Test
-        void oneSyncGivesOneAcknowledgementForAllThatItCovered() {
+        void sendsOneAcknowledgementPerSync() {
             Member member = Member.following(A, B, C);
             member.receive(append(B, A, 2, 1, 1, 0, data(2, 2)));
             member.drain();
             member.receive(append(B, A, 2, 2, 2, 0, data(3, 2)));
             member.drain();
             member.persisted();
-            member.does(ready(0).send(appended(A, B, 2, 3)));
-            member.doesNothing();
+            member.assertReady(ready(0).send(appended(A, B, 2, 3)));
+            member.assertNoReady();
         }
 
         @Test
-        void cutsWhatConflictsAndAllThatFollowsIt() {
+        void truncatesFromTheFirstConflictingEntry() {
             Member member = Member.withLog(A, voters(A, B, C), 1, 2, 2, 2);
             member.receive(append(B, A, 3, 2, 2, 0, data(3, 3)));
-            member.does(ready(0).persist(cut(new HardState(3, null), 3, 0, data(3, 3))));
+            member.assertReady(ready(0).persist(truncate(new HardState(3, null), 3, 0, data(3, 3))));
             assertThat(member.core.lastIndex()).isEqualTo(3);
             member.persisted();
-            member.does(ready(0).send(appended(A, B, 3, 3)));
+            member.assertReady(ready(0).send(appended(A, B, 3, 3)));
         }
 
         @Test
-        void appendsOnlyWhatIsNotThere() {
+        void appendsOnlyMissingEntries() {
             Member member = Member.following(A, B, C);
             member.receive(append(B, A, 2, 1, 1, 0, data(2, 2), data(3, 2)));
             member.drain();
             member.receive(append(B, A, 2, 1, 1, 0, data(2, 2), data(3, 2), data(4, 2)));
-            member.does(ready(0).persist(persist(null, 0, data(4, 2))));
+            member.assertReady(ready(0).persist(persist(null, 0, data(4, 2))));
         }
 
         @Test
         void commitsUpToTheLeadersCommitIndexButNotBeyondTheRequest() {
             Member member = Member.following(A, B, C);
             member.receive(append(B, A, 2, 1, 1, 2, data(2, 2), data(3, 2)));
-            member.does(
+            member.assertReady(
                     ready(2).persist(persist(null, 1, data(2, 2), data(3, 2))).committed(data(2, 2)));
             member.receive(append(B, A, 2, 2, 2, 9));
             assertThat(member.core.commitIndex()).isEqualTo(2);
@@ -268,19 +268,19 @@ class ReplicationPaperTest {
         }
 
         @Test
-        void followersAreToldOfACommitAtOnceAndOnce() {
+        void newCommitIndexIsSentImmediatelyAndOnlyOnce() {
             Member member = Member.leading(A, B, C);
             member.propose("x");
             member.drain();
             member.persisted();
             member.receive(appended(B, A, 2, 3));
-            member.does(ready(3).send(append(A, B, 2, 3, 2, 3), append(A, C, 2, 3, 2, 3))
+            member.assertReady(ready(3).send(append(A, B, 2, 3, 2, 3), append(A, C, 2, 3, 2, 3))
                     .committed(data(3, 2, 0, "x")));
-            member.doesNothing();
+            member.assertNoReady();
         }
 
         @Test
-        void theNewsOfACommitTravelsWithEntriesThatGoAnyway() {
+        void newCommitIndexIsPiggybackedOnEntries() {
             Member member = Member.leading(A, B, C);
             member.propose("x");
             member.drain();
@@ -288,49 +288,49 @@ class ReplicationPaperTest {
             member.receive(appended(B, A, 2, 3));
             member.propose("y");
             LogEntry y = data(4, 2, 0, "y");
-            member.does(ready(3).persist(persist(null, 3, y))
+            member.assertReady(ready(3).persist(persist(null, 3, y))
                     .send(append(A, B, 2, 3, 2, 3, y), append(A, C, 2, 3, 2, 3, y))
                     .committed(data(3, 2, 0, "x"))
-                    .answer(new Outcome.Proposed(1, 4, 2)));
+                    .outcomes(new Outcome.Proposed(1, 4, 2)));
         }
     }
 
     @Nested
     class Section3_8_persistedState {
         @Test
-        void nothingIsSaidInATermThatIsNotDurable() {
+        void responsesWaitUntilTheirTermIsDurable() {
             Member member = Member.withLog(A, voters(A, B, C), 1);
             member.receive(append(B, A, 5, 1, 1, 0, data(2, 5)), append(B, A, 5, 7, 5, 0));
-            member.does(ready(0).persist(persist(new HardState(5, null), 0, data(2, 5)))
+            member.assertReady(ready(0).persist(persist(new HardState(5, null), 0, data(2, 5)))
                     .sendAfterPersist(rejected(A, B, 5, 7, 2, 5)));
             member.receive(append(B, A, 5, 8, 5, 0)); // still not durable
-            member.does(ready(0).sendAfterPersist(rejected(A, B, 5, 8, 2, 5)));
+            member.assertReady(ready(0).sendAfterPersist(rejected(A, B, 5, 8, 2, 5)));
             member.persisted();
-            member.does(ready(0).send(appended(A, B, 5, 2)));
+            member.assertReady(ready(0).send(appended(A, B, 5, 2)));
         }
 
         @Test
-        void restartContinuesFromWhatWasStored() {
+        void restartRestoresThePersistedState() {
             Member member = Member.of(A, new HardState(4, C), 2, entries(voters(A, B, C), 1, 3, 3));
             assertThat(member.core.term()).isEqualTo(4);
             assertThat(member.core.commitIndex()).isEqualTo(2);
             assertThat(member.core.lastIndex()).isEqualTo(3);
             assertThat(member.core.configuration().configuration()).isEqualTo(voters(A, B, C));
             assertThat(member.core.committedConfiguration()).isEqualTo(member.core.configuration());
-            member.doesNothing();
+            member.assertNoReady();
             member.receive(append(B, A, 4, 3, 3, 3));
-            // entries that are only on disk are not given out; the commit index says that they are committed
-            member.does(ready(3).send(appended(A, B, 4, 3)));
+            // the Ready omits committed entries that are only on disk; its commit index covers them
+            member.assertReady(ready(3).send(appended(A, B, 4, 3)));
         }
 
         @Test
-        void theHintOfTheCommitIndexSpeaksOnlyOfWhatWasWrittenBefore() {
+        void persistedCommitIndexCoversOnlyEarlierWrites() {
             Member member = Member.following(A, B, C);
             member.receive(append(B, A, 2, 1, 1, 3, data(2, 2), data(3, 2)));
-            member.does(
+            member.assertReady(
                     ready(3).persist(persist(null, 1, data(2, 2), data(3, 2))).committed(data(2, 2), data(3, 2)));
             member.receive(append(B, A, 2, 3, 2, 3, data(4, 2)));
-            member.does(ready(3).persist(persist(null, 3, data(4, 2))));
+            member.assertReady(ready(3).persist(persist(null, 3, data(4, 2))));
         }
     }
 
@@ -343,7 +343,7 @@ class ReplicationPaperTest {
             assertThat(member.core.replicatedTimeMs()).isEqualTo(700);
             member.elect();
             assertThat(member.core.replicatedTimeMs()).isEqualTo(700);
-            member.tick(1); // which may come right after the election
+            member.tick(1); // the first tick may come right after the election
             assertThat(member.core.replicatedTimeMs()).isEqualTo(700);
             member.tick(3);
             assertThat(member.core.replicatedTimeMs()).isEqualTo(730);
@@ -359,9 +359,9 @@ class ReplicationPaperTest {
             assertThat(member.core.replicatedTimeMs()).isEqualTo(900);
         }
 
-        /** P20: otherwise time leaps ahead when this member leads, and what was to last has not lasted. */
+        /** P20: otherwise time would jump ahead when this member becomes leader, and leases would expire early. */
         @Test
-        void theTimeOfAnEntryThatIsCutIsForgotten() {
+        void timeOfATruncatedEntryIsDiscarded() {
             Member member = Member.following(A, B, C);
             member.receive(append(B, A, 2, 1, 1, 0, data(2, 2, 900, "x")));
             member.receive(append(C, A, 3, 1, 1, 0, data(2, 3, 100, "y")));
@@ -372,19 +372,19 @@ class ReplicationPaperTest {
     @Nested
     class Section10_2_1_pipelining {
         @Test
-        void aProbeIsOneRequestAtATimeUntilItIsAnswered() {
+        void onlyOneProbeIsInFlightAtATime() {
             Member member = Member.withLog(A, voters(A, B), 1);
             member.elect();
             member.propose("x");
             assertThat(member.drain().messages()).isEmpty();
             member.tick(2);
-            member.does(ready(0).send(append(A, B, 2, 2, 2, 0))); // asks whether the probe got there
+            member.assertReady(ready(0).send(append(A, B, 2, 2, 2, 0))); // checks whether the probe arrived
             member.receive(rejected(B, A, 2, 2, 1, 1));
-            member.does(ready(0).send(append(A, B, 2, 1, 1, 0, noop(2, 2), data(3, 2, 0, "x"))));
+            member.assertReady(ready(0).send(append(A, B, 2, 1, 1, 0, noop(2, 2), data(3, 2, 0, "x"))));
         }
 
         @Test
-        void aPipelineSendsOnWithoutWaiting() {
+        void pipelineSendsWithoutWaitingForResponses() {
             Member member = Member.leading(A, B);
             for (long i = 3; i < 6; i++) {
                 member.propose("x");
@@ -406,20 +406,20 @@ class ReplicationPaperTest {
         }
 
         @Test
-        void entriesThatAreNotInMemoryAreLoadedOnceAndSentWhenTheyCome() {
+        void uncachedEntriesAreLoadedOnceAndThenSent() {
             Member member = Member.of(A, new HardState(1, null), 1, entries(voters(A, B), 1, 1, 1));
             member.elect();
             member.receive(rejected(B, A, 2, 3, 0, 0));
-            member.does(ready(1).load(new Ready.Load(B, 1, OPTIONS.maxAppendBytes())));
+            member.assertReady(ready(1).load(new Ready.Load(B, 1, OPTIONS.maxAppendBytes())));
             member.tick(2);
             assertThat(member.drain().loads()).isEmpty();
             LogEntry[] loaded = entries(voters(A, B), 1, 1, 1);
             member.core.step(new Event.Loaded(B, 1, List.of(loaded)));
-            member.does(ready(1).send(append(A, B, 2, 0, 0, 1, loaded)));
+            member.assertReady(ready(1).send(append(A, B, 2, 0, 0, 1, loaded)));
         }
 
         @Test
-        void whatIsCommittedButNotDurableHereStaysInMemoryForThoseWhoNeedIt() {
+        void committedEntriesStayCachedUntilLocallyDurable() {
             CoreOptions noCache = new CoreOptions(10, 10, 2, 1 << 20, 4, 1 << 20, 1 << 20, 0, true);
             Member member = Member.leading(noCache, A, voters(A, B, C, D, E));
             member.propose("x");
@@ -439,20 +439,20 @@ class ReplicationPaperTest {
             member.elect();
             member.receive(rejected(B, A, 2, 3, 0, 0));
             member.drain();
-            member.receive(appended(B, A, 2, 3)); // it had them after all
+            member.receive(appended(B, A, 2, 3)); // B had the entries after all
             assertThat(member.drain().messages()).containsExactly(append(A, B, 2, 3, 1, 1, noop(4, 2)));
             member.core.step(new Event.Loaded(B, 1, List.of(entries(voters(A, B), 1, 1, 1))));
-            member.doesNothing();
+            member.assertNoReady();
         }
 
         @Test
-        void aLoadThatFailedIsAskedForAgainAtTheNextHeartbeat() {
+        void failedLoadIsRetriedAtTheNextHeartbeat() {
             Member member = Member.of(A, new HardState(1, null), 1, entries(voters(A, B), 1, 1, 1));
             member.elect();
             member.receive(rejected(B, A, 2, 3, 0, 0));
             member.drain();
             member.core.step(new Event.Loaded(B, 1, List.of()));
-            member.doesNothing();
+            member.assertNoReady();
             member.tick(2);
             assertThat(member.drain().loads()).containsExactly(new Ready.Load(B, 1, OPTIONS.maxAppendBytes()));
         }

@@ -9,7 +9,6 @@ import static dev.pando.core.Fixture.OPTIONS;
 import static dev.pando.core.Fixture.append;
 import static dev.pando.core.Fixture.appended;
 import static dev.pando.core.Fixture.config;
-import static dev.pando.core.Fixture.cut;
 import static dev.pando.core.Fixture.data;
 import static dev.pando.core.Fixture.persist;
 import static dev.pando.core.Fixture.preVote;
@@ -17,6 +16,7 @@ import static dev.pando.core.Fixture.preVoted;
 import static dev.pando.core.Fixture.ready;
 import static dev.pando.core.Fixture.rejected;
 import static dev.pando.core.Fixture.server;
+import static dev.pando.core.Fixture.truncate;
 import static dev.pando.core.Fixture.vote;
 import static dev.pando.core.Fixture.voted;
 import static dev.pando.core.Fixture.voters;
@@ -34,7 +34,7 @@ import dev.pando.core.message.Message.TimeoutNow;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What has made other implementations lose or garble data: the rows S of the list of pitfalls that concern the rules. */
+/** Safety bugs of other implementations: the S rows of the list of pitfalls that concern the Raft core. */
 class SafetyPitfallsTest {
 
     @Test
@@ -53,7 +53,7 @@ class SafetyPitfallsTest {
 
     @Test
     void s2_aNewLeaderLeavesNoJointConfigurationThatIsNotCommitted() {
-        // committed or not, it can't be told after a restart: both majorities have to say so
+        // after a restart the leader cannot know whether the entry is committed: both majorities must confirm it
         Configuration joint = Fixture.joint(voters(A, B, C), voters(A, D));
         Member member = Member.of(A, new HardState(2, null), 1, config(1, 1, voters(A, B, C)), config(2, 2, joint));
         member.elect();
@@ -80,7 +80,7 @@ class SafetyPitfallsTest {
     }
 
     @Test
-    void s3_forceWaivesNoGuardButTheOneOfTheQuorum() {
+    void s3_forceSkipsOnlyTheQuorumCheck() {
         Member member = Member.of(A, new HardState(1, null), 1, config(1, 1, voters(A, B, C)));
         member.elect();
         member.reconfigureByForce(new Change.Remove(B));
@@ -105,7 +105,7 @@ class SafetyPitfallsTest {
         member.receive(appended(D, A, 2, 2));
         member.tick(1);
         assertThat(member.core.configuration().index()).isEqualTo(1);
-        // nor while another change is pending
+        // the promotion then blocks other changes, like any pending change
         member.persisted();
         member.receive(rejected(D, A, 2, 1, 0, 0), appended(B, A, 2, 2));
         assertThat(member.core.configuration()).isEqualTo(new ConfigurationAt(3, voters(A, B, C, D)));
@@ -118,7 +118,7 @@ class SafetyPitfallsTest {
         Member member = Member.of(
                 A, new HardState(2, null), 1, config(1, 1, voters(A, B, C)), config(2, 2, voters(A, B, C, D)));
         member.tickUntilTimeout();
-        member.does(ready(1).send(preVote(A, B, 3, 2, 2), preVote(A, C, 3, 2, 2), preVote(A, D, 3, 2, 2)));
+        member.assertReady(ready(1).send(preVote(A, B, 3, 2, 2), preVote(A, C, 3, 2, 2), preVote(A, D, 3, 2, 2)));
         member.receive(preVoted(B, A, 3, true));
         assertThat(member.core.role()).isEqualTo(Role.PRE_CANDIDATE); // two of four
     }
@@ -128,11 +128,11 @@ class SafetyPitfallsTest {
         Member member = Member.of(A, HardState.INITIAL, 0);
         member.tick(500);
         member.receive(new TimeoutNow(B, A, 0));
-        member.doesNothing();
+        member.assertNoReady();
     }
 
     @Test
-    void s6_aNewLeaderGoesByAnUncommittedConfigurationThatItFound() {
+    void s6_newLeaderUsesAnInheritedUncommittedConfiguration() {
         Member member =
                 Member.of(A, new HardState(1, null), 1, config(1, 1, voters(A, B)), config(2, 1, voters(A, B, C)));
         member.elect();
@@ -162,26 +162,26 @@ class SafetyPitfallsTest {
     }
 
     @Test
-    void s8_aLearnerVotesWhenItIsAskedAndSoDoesAMemberWithoutAnyConfiguration() {
+    void s8_learnerAndMemberWithoutConfigurationGrantVotes() {
         Member learner = Member.withLog(D, withLearner(voters(A, B, C), D), 1);
         learner.receive(vote(A, D, 2, 1, 1));
-        learner.does(ready(0).persist(persist(new HardState(2, A), 0)).sendAfterPersist(voted(D, A, 2, true)));
+        learner.assertReady(ready(0).persist(persist(new HardState(2, A), 0)).sendAfterPersist(voted(D, A, 2, true)));
         Member blank = Member.of(E, HardState.INITIAL, 0);
         blank.receive(preVote(A, E, 2, 1, 1), vote(A, E, 2, 1, 1));
-        blank.does(ready(0).persist(persist(new HardState(2, A), 0))
+        blank.assertReady(ready(0).persist(persist(new HardState(2, A), 0))
                 .send(preVoted(E, A, 2, true))
                 .sendAfterPersist(voted(E, A, 2, true)));
     }
 
     @Test
-    void s8_whoVotedKeepsTheVoteThroughARestart() {
+    void s8_voteSurvivesARestart() {
         Member blank = Member.of(E, new HardState(2, A), 0);
         blank.receive(vote(B, E, 2, 9, 2));
-        blank.does(ready(0).send(voted(E, B, 2, false)));
+        blank.assertReady(ready(0).send(voted(E, B, 2, false)));
     }
 
     @Test
-    void s9_theConfigurationOfTheRulesIsThatOfTheLog() {
+    void s9_configurationFollowsTheLogAndTheCommitIndex() {
         Member member = Member.following(A, B, C);
         member.receive(append(
                 B, A, 2, 1, 1, 2, config(2, 2, withLearner(voters(A, B, C), D)), config(3, 2, voters(A, B, C, D))));
@@ -193,7 +193,7 @@ class SafetyPitfallsTest {
     }
 
     @Test
-    void s11_aLeadershipEndsWithItsTermAndEntriesCarryTheLeadersOwn() {
+    void s11_deposedLeaderAppendsNothingInTheNewTerm() {
         Member member = Member.leading(A, B, C);
         member.propose("x");
         member.receive(rejected(B, A, 5, 2, 0, 0));
@@ -208,19 +208,19 @@ class SafetyPitfallsTest {
     }
 
     @Test
-    void s12_aVoteLeavesOnlyWhenItIsDurable() {
+    void s12_voteIsSentOnlyOnceDurable() {
         Member member = Member.withLog(A, voters(A, B, C), 1);
         member.receive(vote(B, A, 2, 1, 1));
-        member.does(ready(0).persist(persist(new HardState(2, B), 0)).sendAfterPersist(voted(A, B, 2, true)));
-        member.receive(vote(B, A, 2, 1, 1)); // asked again before it is
-        member.does(ready(0).sendAfterPersist(voted(A, B, 2, true)));
+        member.assertReady(ready(0).persist(persist(new HardState(2, B), 0)).sendAfterPersist(voted(A, B, 2, true)));
+        member.receive(vote(B, A, 2, 1, 1)); // a retry before the vote is durable
+        member.assertReady(ready(0).sendAfterPersist(voted(A, B, 2, true)));
         member.persisted();
         member.receive(vote(B, A, 2, 1, 1));
-        member.does(ready(0).send(voted(A, B, 2, true)));
+        member.assertReady(ready(0).send(voted(A, B, 2, true)));
     }
 
     @Test
-    void s12_theOwnVoteIsNotCountedBecauseAnEarlierWriteHasFinished() {
+    void s12_ownVoteIsNotCountedWhenOnlyAnEarlierWriteIsDurable() {
         Member member = Member.following(A, B, C);
         member.receive(append(B, A, 2, 1, 1, 0, data(2, 2)));
         member.drain();
@@ -256,10 +256,10 @@ class SafetyPitfallsTest {
         Member member = Member.of(A, new HardState(2, B), 0, config(1, 1, voters(A, B, C)));
         member.receive(preVote(C, A, 3, 1, 1));
         member.drain();
-        member.tickUntilTimeout(); // nor does an own pre-campaign
+        member.tickUntilTimeout(); // the member's own pre-campaign keeps the vote too
         member.drain();
         member.receive(preVoted(B, A, 2, false), preVoted(C, A, 2, false), vote(C, A, 2, 1, 1));
-        member.does(ready(0).send(voted(A, C, 2, false)));
+        member.assertReady(ready(0).send(voted(A, C, 2, false)));
     }
 
     @Test
@@ -270,7 +270,7 @@ class SafetyPitfallsTest {
         member.persisted();
         member.receive(appended(B, A, 4, 2), appended(C, A, 4, 2));
         assertThat(member.core.commitIndex()).isEqualTo(1);
-        // (e): an entry of its own term is
+        // (e): an entry of term 4 is on a majority
         member.receive(appended(B, A, 4, 3), appended(C, A, 4, 3));
         assertThat(member.core.commitIndex()).isEqualTo(3);
     }
@@ -286,7 +286,7 @@ class SafetyPitfallsTest {
     }
 
     @Test
-    void s15_aLateRequestThatIsAPrefixOfTheLogCutsNothing() {
+    void s15_delayedRequestWithAPrefixOfTheLogTruncatesNothing() {
         Member member = Member.following(A, B, C);
         member.receive(append(B, A, 2, 1, 1, 0, data(2, 2), data(3, 2), data(4, 2)));
         member.drain();
@@ -309,7 +309,7 @@ class SafetyPitfallsTest {
         // durable up to 4, of which the leader's request has verified 2
         Member member = Member.withLog(A, voters(A, B, C), 1, 2, 2, 2);
         member.receive(append(B, A, 2, 2, 2, 0));
-        member.does(ready(0).send(appended(A, B, 2, 2)));
+        member.assertReady(ready(0).send(appended(A, B, 2, 2)));
     }
 
     @Test
@@ -318,7 +318,7 @@ class SafetyPitfallsTest {
         member.receive(append(B, A, 2, 1, 1, 0, data(2, 2), data(3, 2)));
         member.drain();
         member.receive(append(B, A, 2, 3, 2, 0));
-        member.does(ready(0).send(appended(A, B, 2, 1)));
+        member.assertReady(ready(0).send(appended(A, B, 2, 1)));
     }
 
     @Test
@@ -329,24 +329,24 @@ class SafetyPitfallsTest {
     }
 
     @Test
-    void s16_whatWasWrittenBeforeItWasReplacedCountsForNothing() {
+    void s16_completedWriteOfAReplacedEntryIsNotAcknowledged() {
         Member member = Member.following(A, B, C);
         member.receive(append(B, A, 2, 1, 1, 0, data(2, 2)));
         member.drain();
         member.receive(append(C, A, 3, 1, 1, 0, data(2, 3)));
-        member.does(ready(0).persist(cut(new HardState(3, null), 2, 0, data(2, 3))));
+        member.assertReady(ready(0).persist(truncate(new HardState(3, null), 2, 0, data(2, 3))));
         member.core.step(new Event.Persisted(new HardState(2, null), 2, 2));
-        member.doesNothing();
+        member.assertNoReady();
         member.core.step(new Event.Persisted(new HardState(3, null), 2, 3));
-        member.does(ready(0).send(appended(A, C, 3, 2)));
+        member.assertReady(ready(0).send(appended(A, C, 3, 2)));
     }
 
     @Test
-    void s16_aLaterTermThatIsDurableSaysNothingOfTheCutThatWasMadeInIt() {
+    void s16_durableTermDoesNotImplyThatItsTruncationIsDurable() {
         Member member = Member.following(A, B, C);
         member.receive(append(B, A, 2, 1, 1, 0, data(2, 2)));
         member.drain();
-        member.receive(append(C, A, 3, 1, 1, 0)); // term 3 is asked for before the cut
+        member.receive(append(C, A, 3, 1, 1, 0)); // the write of term 3 precedes the truncation
         member.drain();
         member.receive(append(C, A, 3, 1, 1, 0, data(2, 3)));
         member.drain();
@@ -357,13 +357,13 @@ class SafetyPitfallsTest {
     }
 
     @Test
-    void s16_aTermThatIsDurableAheadOfTheLogSaysNothingOfTheLog() {
+    void s16_termPersistedAheadOfTheLogDoesNotAdvanceTheDurableIndex() {
         Member member = Member.following(A, B, C);
         member.receive(append(B, A, 2, 1, 1, 0, data(2, 2)));
         member.drain();
         member.receive(append(C, A, 3, 1, 1, 0, data(2, 3)));
         member.drain();
-        member.receive(append(B, A, 4, 1, 1, 0, data(2, 2))); // the first one again
+        member.receive(append(B, A, 4, 1, 1, 0, data(2, 2))); // the original entry again
         member.drain();
         member.core.step(new Event.Voted(new HardState(4, null)));
         assertThat(member.core.durableIndex()).isEqualTo(1);
@@ -374,23 +374,23 @@ class SafetyPitfallsTest {
     }
 
     @Test
-    void s16_whatWasReplacedAndBroughtBackCountsOnlyWhenItWasWrittenAgain() {
+    void s16_replacedAndRestoredEntryIsDurableOnlyOnceRewritten() {
         Member member = Member.following(A, B, C);
         member.receive(append(B, A, 2, 1, 1, 0, data(2, 2))); // written first
         member.drain();
-        member.receive(append(C, A, 3, 1, 1, 0)); // term 3 is durable before the cut is asked for
+        member.receive(append(C, A, 3, 1, 1, 0)); // term 3 is durable before the truncation is requested
         member.drain();
         member.receive(append(C, A, 3, 1, 1, 0, data(2, 3)));
         member.drain();
         member.receive(append(B, A, 4, 1, 1, 0, data(2, 2))); // the same entry once more
-        member.does(ready(0).persist(cut(new HardState(4, null), 2, 0, data(2, 2))));
+        member.assertReady(ready(0).persist(truncate(new HardState(4, null), 2, 0, data(2, 2))));
         member.core.step(new Event.Persisted(new HardState(3, null), 2, 2)); // the first two writes
         assertThat(member.core.durableIndex()).isEqualTo(1);
         member.core.step(new Event.Persisted(new HardState(3, null), 2, 3));
         assertThat(member.core.durableIndex()).isEqualTo(1);
         member.core.step(new Event.Persisted(new HardState(4, null), 2, 2));
         assertThat(member.core.durableIndex()).isEqualTo(2);
-        member.does(ready(0).send(appended(A, B, 4, 2)));
+        member.assertReady(ready(0).send(appended(A, B, 4, 2)));
     }
 
     @Test
@@ -401,7 +401,7 @@ class SafetyPitfallsTest {
         member.drain();
         member.persisted();
         member.receive(appended(B, A, 2, 3, 1));
-        member.doesNothing();
+        member.assertNoReady();
         member.receive(appended(C, A, 2, 3, 1));
         Ready ready = member.drain();
         assertThat(ready.commitIndex()).isEqualTo(3);
@@ -414,17 +414,17 @@ class SafetyPitfallsTest {
         assertThat(member.core.termAt(0)).isZero();
         assertThatThrownBy(() -> member.core.termAt(3)).isInstanceOf(InvariantViolation.class);
         member.receive(append(B, A, 1, 3, 0, 0));
-        member.does(ready(0).send(rejected(A, B, 1, 3, 0, 0)));
+        member.assertReady(ready(0).send(rejected(A, B, 1, 3, 0, 0)));
     }
 
     @Test
-    void s18_indexesThatCannotBeHarmNobody() {
+    void s18_outOfRangeIndexesAreRejectedOrIgnored() {
         Member follower = Member.following(A, B, C);
         follower.receive(append(B, A, 2, -5, 0, 0));
-        follower.does(ready(0).send(rejected(A, B, 2, -5, 0, 0)));
+        follower.assertReady(ready(0).send(rejected(A, B, 2, -5, 0, 0)));
         Member leader = Member.leading(A, B, C);
         leader.receive(appended(B, A, 2, -1), rejected(B, A, 2, -1, -1, -1), rejected(B, A, 2, 99, -1, 7));
-        leader.doesNothing();
+        leader.assertNoReady();
     }
 
     @Test
@@ -436,7 +436,7 @@ class SafetyPitfallsTest {
     }
 
     @Test
-    void s19_lateAnswersToEarlierRoundsDoNotServeALaterRead() {
+    void s19_responsesToEarlierRoundsDoNotConfirmALaterRead() {
         Member member = Member.leading(A, B, C);
         member.core.step(new Event.Read(8));
         member.drain();
@@ -449,13 +449,13 @@ class SafetyPitfallsTest {
     }
 
     @Test
-    void s20_whoHasJustStartedVotesForNobodyForAnElectionTimeout() {
+    void s20_memberGrantsNoVoteForAnElectionTimeoutAfterStarting() {
         Member member = Member.started(A, new HardState(1, null), 1, config(1, 1, voters(A, B, C)));
         member.receive(preVote(B, A, 2, 1, 1), vote(B, A, 2, 1, 1));
-        member.does(ready(1).send(preVoted(A, B, 1, false), voted(A, B, 1, false)));
+        member.assertReady(ready(1).send(preVoted(A, B, 1, false), voted(A, B, 1, false)));
         member.tick(OPTIONS.electionTicks() - 1);
         member.receive(vote(B, A, 2, 1, 1));
-        member.does(ready(1).send(voted(A, B, 1, false)));
+        member.assertReady(ready(1).send(voted(A, B, 1, false)));
         member.tick(1);
         member.receive(vote(B, A, 2, 1, 1));
         assertThat(member.drain().messagesAfterPersist()).contains(voted(A, B, 2, true));
@@ -472,9 +472,9 @@ class SafetyPitfallsTest {
         assertThat(member.core.mayHoldLease()).isTrue();
     }
 
-    /** Nor after the transfer was given up: whoever was told to campaign may hear of it only then. */
+    /** This holds even after the transfer times out, because the target may receive TimeoutNow late. */
     @Test
-    void s20_noLeaseOnceSomebodyWasToldToCampaign() {
+    void s20_noLeaseAfterTimeoutNowWasSent() {
         Member member = Member.leading(A, B, C);
         member.propose("x");
         member.drain();
@@ -493,9 +493,9 @@ class SafetyPitfallsTest {
         assertThat(member.core.mayHoldLease()).isFalse();
     }
 
-    /** The only voter that is left campaigns as soon as it starts, whomever it has heard. */
+    /** The only remaining voter campaigns as soon as it starts, without waiting for a lease to expire. */
     @Test
-    void s20_noLeaseForWhoHasNoVote() {
+    void s20_noLeaseForALeaderThatIsNotAVoter() {
         Member member = Member.leading(A, B);
         assertThat(member.core.mayHoldLease()).isTrue();
         member.reconfigure(new Change.Remove(A));
@@ -515,7 +515,7 @@ class SafetyPitfallsTest {
     }
 
     @Test
-    void s21_aStoredLogThatLacksCommittedEntriesIsRefused() {
+    void s21_aStoredLogThatLacksCommittedEntriesIsRejected() {
         assertThatThrownBy(() -> Member.of(A, new HardState(1, null), 5, config(1, 1, voters(A, B))))
                 .isInstanceOf(InvariantViolation.class)
                 .hasMessageStartingWith("Committed entries are missing");
@@ -526,10 +526,10 @@ class SafetyPitfallsTest {
         Member member = Member.leading(A);
         member.propose("x");
         LogEntry x = data(3, 2, 0, "x");
-        member.does(ready(2).persist(persist(null, 2, x)).answer(new Outcome.Proposed(1, 3, 2)));
-        member.doesNothing();
+        member.assertReady(ready(2).persist(persist(null, 2, x)).outcomes(new Outcome.Proposed(1, 3, 2)));
+        member.assertNoReady();
         member.persisted();
-        member.does(ready(3).committed(x));
+        member.assertReady(ready(3).committed(x));
     }
 
     private static Reason reason(Member member) {

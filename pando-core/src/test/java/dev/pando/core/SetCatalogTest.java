@@ -33,7 +33,7 @@ class SetCatalogTest {
     private static final Configuration THREE = voters(A, B, C);
 
     @Test
-    void itIsSetByAnEntryThatChangesNothingElse() {
+    void catalogIsSetByAnEntryThatChangesNothingElse() {
         Member member = Member.leading(THREE.atLevel(2));
         member.core.step(new Event.SetCatalog(9, CATALOG));
         assertThat(member.drain().outcomes()).containsExactly(new Outcome.Reconfiguring(9, 3, 2, false));
@@ -49,7 +49,7 @@ class SetCatalogTest {
     }
 
     @Test
-    void raisingTheLevelSetsItInTheSameEntry() {
+    void raisingTheLevelSetsTheCatalogInTheSameEntry() {
         Member member = Member.leading(THREE);
         member.core.step(new Event.RaiseLevel(9, 2, Set.of(B, C), CATALOG));
         assertThat(member.drain().outcomes()).containsExactly(new Outcome.Reconfiguring(9, 3, 2, false));
@@ -57,7 +57,7 @@ class SetCatalogTest {
     }
 
     @Test
-    void raisingToALevelAlreadyReachedKeepsIt() {
+    void raisingToALevelAlreadyReachedKeepsTheCatalog() {
         Member member = Member.leading(listed(THREE));
         member.core.step(new Event.RaiseLevel(9, 2, Set.of(B, C), List.of(MAP)));
         assertThat(member.drain().outcomes()).containsExactly(new Outcome.Reconfiguring(9, 1, 1, false));
@@ -65,12 +65,12 @@ class SetCatalogTest {
     }
 
     @Test
-    void onlyALeaderSetsIt() {
+    void onlyALeaderSetsTheCatalog() {
         assertRejected(Member.following(B, A, C), Reason.NOT_LEADER, "This member is not the leader.");
     }
 
     @Test
-    void level1HasNone() {
+    void level1HasNoCatalog() {
         assertRejected(
                 Member.leading(THREE),
                 Reason.IMPOSSIBLE,
@@ -79,14 +79,14 @@ class SetCatalogTest {
     }
 
     @Test
-    void itWaitsForAnEntryOfTheLeadersTerm() {
+    void catalogChangeWaitsForAnEntryOfTheLeadersTerm() {
         Member member = Member.withLog(A, THREE.atLevel(2), 1);
         member.elect();
         assertRejected(member, Reason.NOT_READY, "The leader has not committed an entry of its own term yet.");
     }
 
     @Test
-    void itWaitsForALeadershipTransfer() {
+    void catalogChangeWaitsForALeadershipTransfer() {
         Member member = Member.leading(THREE.atLevel(2));
         member.core.step(new Event.Transfer(8, B));
         member.drain();
@@ -109,7 +109,7 @@ class SetCatalogTest {
     }
 
     @Test
-    void everySingleStepKeepsIt() {
+    void everySingleMembershipChangeKeepsTheCatalog() {
         Configuration before = withReplicas(THREE, D);
         assertStep(before, new Change.AddLearner(server(E)), withReplicas(withLearner(THREE, E), D));
         assertStep(before, new Change.AddReplica(server(E)), withReplicas(THREE, D, E));
@@ -119,7 +119,7 @@ class SetCatalogTest {
     }
 
     @Test
-    void aNewAddressKeepsIt() {
+    void addressChangeKeepsTheCatalog() {
         Member member = Member.leading(listed(THREE));
         Server moved = new Server(B, "moved:1");
         member.core.step(new Event.Readdress(9, moved));
@@ -128,7 +128,7 @@ class SetCatalogTest {
     }
 
     @Test
-    void jointConsensusKeepsIt() {
+    void jointConsensusKeepsTheCatalog() {
         Member member = Member.leading(listed(THREE));
         member.reconfigure(new Change.Remove(B), new Change.Remove(C));
         assertThat(member.core.configuration()).isEqualTo(new ConfigurationAt(3, listed(joint(THREE, voters(A)))));

@@ -10,7 +10,6 @@ import static dev.pando.core.Fixture.OPTIONS;
 import static dev.pando.core.Fixture.append;
 import static dev.pando.core.Fixture.appended;
 import static dev.pando.core.Fixture.config;
-import static dev.pando.core.Fixture.cut;
 import static dev.pando.core.Fixture.data;
 import static dev.pando.core.Fixture.install;
 import static dev.pando.core.Fixture.joint;
@@ -23,6 +22,7 @@ import static dev.pando.core.Fixture.rejected;
 import static dev.pando.core.Fixture.restart;
 import static dev.pando.core.Fixture.round;
 import static dev.pando.core.Fixture.server;
+import static dev.pando.core.Fixture.truncate;
 import static dev.pando.core.Fixture.vote;
 import static dev.pando.core.Fixture.voted;
 import static dev.pando.core.Fixture.voters;
@@ -39,11 +39,13 @@ import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Every demand that chapter 5 of the dissertation and docs/internals/snapshots.md make of the rules. */
+/** The requirements of chapter 5 of the dissertation and of docs/internals/snapshots.md for the Raft core. */
 class SnapshotPaperTest {
     private static final Configuration ABC = voters(A, B, C);
 
-    /** A leads B and C in term 2 with entries up to 5, all of them committed and everywhere; its log begins after 4. */
+    /**
+     * Returns A as the leader of B and C in term 2. All have committed entries up to 5, and A has compacted up to 4.
+     */
     private static Member compacted() {
         Member member = Member.leading(A, B, C);
         member.propose("3", "4", "5");
@@ -55,8 +57,8 @@ class SnapshotPaperTest {
         return member;
     }
 
-    /** As {@link #compacted}, but C has acknowledged nothing after index 2, and has been told to fetch. */
-    private static Member leavingBehind() {
+    /** Like {@link #compacted}, but C has acknowledged only index 2 and was sent an install request. */
+    private static Member withLaggingFollower() {
         Member member = Member.leading(A, B, C);
         member.propose("3", "4", "5");
         member.drain();
@@ -69,11 +71,11 @@ class SnapshotPaperTest {
         return member;
     }
 
-    /** A, with nothing, which hears in term 3 that it needs a snapshot up to 9. */
-    private static Member behind() {
+    /** Returns A as a follower in term 3 that was asked to fetch a snapshot up to index 9. */
+    private static Member laggingFollower() {
         Member member = Member.of(A, new HardState(3, null), 1, config(1, 1, ABC), data(2, 1));
         member.receive(append(B, A, 3, 9, 3, 9), install(B, A, 3, 9));
-        member.does(ready(1).send(rejected(A, B, 3, 9, 2, 1)).fetch(new Ready.Fetch(9, B)));
+        member.assertReady(ready(1).send(rejected(A, B, 3, 9, 2, 1)).fetch(new Ready.Fetch(9, B)));
         return member;
     }
 
@@ -89,23 +91,23 @@ class SnapshotPaperTest {
             assertThat(member.core.lastIndex()).isEqualTo(5);
             member.propose("6");
             LogEntry next = data(6, 2, 0, "6");
-            member.does(ready(5).persist(persist(null, 5, next))
+            member.assertReady(ready(5).persist(persist(null, 5, next))
                     .send(append(A, B, 2, 5, 2, 5, next), append(A, C, 2, 5, 2, 5, next))
-                    .answer(new Outcome.Proposed(1, 6, 2)));
+                    .outcomes(new Outcome.Proposed(1, 6, 2)));
         }
 
         @Test
         void theConsistencyCheckOfTheFirstEntryAfterTheSnapshotPasses() {
             Member member = Member.of(A, new HardState(3, null), point(9, 3, ABC));
             member.receive(append(B, A, 3, 9, 3, 10, data(10, 3)));
-            member.does(ready(10).persist(persist(null, 9, data(10, 3))).committed(data(10, 3)));
+            member.assertReady(ready(10).persist(persist(null, 9, data(10, 3))).committed(data(10, 3)));
         }
 
         @Test
-        void theConsistencyCheckAtTheBaseIsOne() {
+        void consistencyCheckRejectsAnotherTermAtTheBase() {
             Member member = Member.of(A, new HardState(4, null), point(9, 3, ABC));
             member.receive(append(B, A, 4, 9, 2, 9));
-            member.does(ready(9).send(rejected(A, B, 4, 9, 9, 3)));
+            member.assertReady(ready(9).send(rejected(A, B, 4, 9, 9, 3)));
         }
 
         @Test
@@ -114,10 +116,10 @@ class SnapshotPaperTest {
             member.tick(30);
             member.drain();
             member.receive(vote(B, A, 4, 20, 2));
-            member.does(ready(9).persist(persist(new HardState(4, null), 9)).sendAfterPersist(voted(A, B, 4, false)));
+            member.assertReady(ready(9).persist(persist(new HardState(4, null), 9)).sendAfterPersist(voted(A, B, 4, false)));
             member.persisted();
             member.receive(vote(C, A, 4, 9, 3));
-            member.does(ready(9).persist(persist(new HardState(4, C), 9)).sendAfterPersist(voted(A, C, 4, true)));
+            member.assertReady(ready(9).persist(persist(new HardState(4, C), 9)).sendAfterPersist(voted(A, C, 4, true)));
         }
 
         @Test
@@ -129,7 +131,7 @@ class SnapshotPaperTest {
         }
 
         @Test
-        void aCompactionGoesNeitherBackNorBeyondWhatIsCommitted() {
+        void compactionNeitherMovesBackNorPassesTheCommitIndex() {
             Member member = compacted();
             member.compacted(2);
             assertThat(member.core.baseIndex()).isEqualTo(4);
@@ -141,7 +143,7 @@ class SnapshotPaperTest {
         }
 
         @Test
-        void whatWasDroppedIsNotInMemoryEither() {
+        void compactedEntriesLeaveTheCache() {
             RaftLog log = new RaftLog(OPTIONS, StoredLog.EMPTY);
             log.append(List.of(config(1, 1, ABC), data(2, 1), data(3, 1)));
             log.takePersist(null);
@@ -152,7 +154,7 @@ class SnapshotPaperTest {
         }
 
         @Test
-        void whatWasDroppedIsDurableEvenIfTheNewsOfThatWasLost() {
+        void compactionAdvancesTheDurableIndex() {
             Member member = Member.leading(A, B, C);
             member.propose("3");
             member.drain();
@@ -164,28 +166,28 @@ class SnapshotPaperTest {
         }
 
         @Test
-        void aStoredLogThatDoesNotFitItsSnapshotIsRefused() {
+        void aStoredLogThatDoesNotFitItsSnapshotIsRejected() {
             ConfigurationAt first = new ConfigurationAt(1, ABC);
             List<TermRun> runs = List.of(new TermRun(5, 2));
             SnapshotPoint good = point(6, 2, ABC);
             new RaftLog(OPTIONS, new StoredLog(good, 4, 2, runs, 8, 0, List.of(first), 6));
-            refused(new StoredLog(SnapshotPoint.NONE, 4, 2, runs, 8, 0, List.of(first), 6));
-            refused(new StoredLog(point(3, 2, ABC), 4, 2, runs, 8, 0, List.of(first), 6));
-            refused(new StoredLog(good, 4, 2, runs, 8, 0, List.of(first), 5));
-            refused(new StoredLog(point(6, 1, ABC), 4, 2, runs, 8, 0, List.of(first), 6));
-            refused(new StoredLog(good, 4, 2, runs, 5, 0, List.of(first), 6));
-            refused(new StoredLog(good, 4, 3, runs, 8, 0, List.of(first), 6));
-            refused(new StoredLog(good, 3, 2, runs, 8, 0, List.of(first), 6));
-            refused(new StoredLog(good, 4, 2, runs, 8, 0, List.of(), 6));
-            refused(new StoredLog(good, 4, 2, runs, 8, 0, List.of(new ConfigurationAt(1, voters(A))), 6));
+            assertRejected(new StoredLog(SnapshotPoint.NONE, 4, 2, runs, 8, 0, List.of(first), 6));
+            assertRejected(new StoredLog(point(3, 2, ABC), 4, 2, runs, 8, 0, List.of(first), 6));
+            assertRejected(new StoredLog(good, 4, 2, runs, 8, 0, List.of(first), 5));
+            assertRejected(new StoredLog(point(6, 1, ABC), 4, 2, runs, 8, 0, List.of(first), 6));
+            assertRejected(new StoredLog(good, 4, 2, runs, 5, 0, List.of(first), 6));
+            assertRejected(new StoredLog(good, 4, 3, runs, 8, 0, List.of(first), 6));
+            assertRejected(new StoredLog(good, 3, 2, runs, 8, 0, List.of(first), 6));
+            assertRejected(new StoredLog(good, 4, 2, runs, 8, 0, List.of(), 6));
+            assertRejected(new StoredLog(good, 4, 2, runs, 8, 0, List.of(new ConfigurationAt(1, voters(A))), 6));
         }
 
-        private void refused(StoredLog stored) {
+        private void assertRejected(StoredLog stored) {
             assertThatThrownBy(() -> new RaftLog(OPTIONS, stored)).isInstanceOf(InvariantViolation.class);
         }
 
         @Test
-        void aStoredLogGoesOnAfterItsSnapshot() {
+        void storedLogIsRestoredOnTopOfItsSnapshot() {
             ConfigurationAt first = new ConfigurationAt(1, ABC);
             ConfigurationAt later = new ConfigurationAt(7, voters(A, B));
             StoredLog stored = new StoredLog(
@@ -204,7 +206,7 @@ class SnapshotPaperTest {
     @Nested
     class Section5_1_leader {
         @Test
-        void tellsAFollowerThatNeedsWhatWasDroppedToFetchASnapshot() {
+        void sendsAnInstallRequestToAFollowerThatNeedsCompactedEntries() {
             Member member = Member.leading(A, B, C);
             member.propose("3", "4", "5");
             member.drain();
@@ -212,14 +214,14 @@ class SnapshotPaperTest {
             member.receive(appended(B, A, 2, 5));
             member.drain();
             member.compacted(4);
-            member.doesNothing(); // all of it is under way
-            member.receive(rejected(C, A, 2, 5, 2, 2)); // and was lost
-            member.does(ready(5).send(append(A, C, 2, 4, 2, 5), install(A, C, 2, 4, B)));
+            member.assertNoReady(); // all entries are in flight
+            member.receive(rejected(C, A, 2, 5, 2, 2)); // the entries were lost
+            member.assertReady(ready(5).send(append(A, C, 2, 4, 2, 5), install(A, C, 2, 4, B)));
             assertThat(member.core.followers().get(1).state()).isEqualTo(FollowerStatus.State.SNAPSHOT);
         }
 
         @Test
-        void namesAFollowerThatHasWhatWasDroppedSoThatItIsSparedItself() {
+        void namesUpToDateFollowersAsSnapshotSources() {
             Member member = compacted();
             member.reconfigure(new Change.AddLearner(server(D)), new Change.AddLearner(server(E)));
             member.drain();
@@ -230,12 +232,12 @@ class SnapshotPaperTest {
         }
 
         @Test
-        void namesItselfWhereNobodyElseIsKnownToHaveWhatWasDropped() {
+        void namesItselfAsSourceUntilAFollowerHasTheCompactedEntries() {
             Member elected = Member.of(A, new HardState(2, null), point(9, 2, ABC));
             elected.elect();
             elected.receive(rejected(B, A, 3, 9, 7, 1));
             assertThat(installs(elected)).containsExactly(install(A, B, 3, 9, A));
-            elected.receive(appended(C, A, 3, 8)); // less than what was dropped
+            elected.receive(appended(C, A, 3, 8)); // below the base index
             elected.tick(2);
             assertThat(installs(elected)).containsExactly(install(A, B, 3, 9, A));
             elected.receive(appended(C, A, 3, 9));
@@ -244,8 +246,8 @@ class SnapshotPaperTest {
         }
 
         @Test
-        void namesNobodyWhoIsSilentOrOfWhomItIsNotKnownWhatHasComeThere() {
-            Member member = leavingBehind();
+        void namesNoUnresponsiveOrUnreachableFollowerAsSource() {
+            Member member = withLaggingFollower();
             member.core.step(new Event.Unreachable(B));
             member.tick(2);
             assertThat(installs(member)).containsExactly(install(A, C, 2, 4, A));
@@ -260,8 +262,8 @@ class SnapshotPaperTest {
         }
 
         @Test
-        void namesNobodyWhoIsBeingRemoved() {
-            Member member = leavingBehind();
+        void namesNoFollowerBeingRemovedAsSource() {
+            Member member = withLaggingFollower();
             member.reconfigureByForce(new Change.Remove(B));
             member.drain();
             member.tick(2);
@@ -275,37 +277,37 @@ class SnapshotPaperTest {
         }
 
         @Test
-        void saysSoAgainWithEachHeartbeatAndNotInBetween() {
-            Member member = leavingBehind();
-            member.doesNothing();
+        void resendsTheInstallRequestOnlyWithHeartbeats() {
+            Member member = withLaggingFollower();
+            member.assertNoReady();
             member.receive(rejected(C, A, 2, 4, 2, 2));
-            member.doesNothing();
+            member.assertNoReady();
             member.tick(2);
-            member.does(ready(5).send(append(A, B, 2, 5, 2, 5), append(A, C, 2, 4, 2, 5), install(A, C, 2, 4, B)));
+            member.assertReady(ready(5).send(append(A, B, 2, 5, 2, 5), append(A, C, 2, 4, 2, 5), install(A, C, 2, 4, B)));
         }
 
         @Test
-        void sendsNoEntriesToItMeanwhile() {
-            Member member = leavingBehind();
+        void sendsNoEntriesToAFetchingFollower() {
+            Member member = withLaggingFollower();
             member.propose("6");
             LogEntry next = data(6, 2, 0, "6");
-            member.does(ready(5).persist(persist(null, 5, next))
+            member.assertReady(ready(5).persist(persist(null, 5, next))
                     .send(append(A, B, 2, 5, 2, 5, next))
-                    .answer(new Outcome.Proposed(1, 6, 2)));
+                    .outcomes(new Outcome.Proposed(1, 6, 2)));
         }
 
         @Test
-        void goesOnWithEntriesOnceTheFollowerHasWhatWasDropped() {
-            Member member = leavingBehind();
+        void resumesReplicationOnceTheFollowerAcknowledgesTheBase() {
+            Member member = withLaggingFollower();
             member.receive(appended(C, A, 2, 4));
-            member.does(ready(5).send(append(A, C, 2, 4, 2, 5, data(5, 2, 0, "5"))));
+            member.assertReady(ready(5).send(append(A, C, 2, 4, 2, 5, data(5, 2, 0, "5"))));
             assertThat(member.core.followers().get(1).matchIndex()).isEqualTo(4);
             assertThat(member.core.followers().get(1).state()).isEqualTo(FollowerStatus.State.PIPELINE);
         }
 
         @Test
-        void aRefusalNeverMakesItProbeFurtherOn() {
-            Member member = leavingBehind();
+        void rejectionDoesNotAdvanceAFetchingFollower() {
+            Member member = withLaggingFollower();
             member.receive(rejected(C, A, 2, 4, 99, 99), rejected(C, A, 2, 99, 99, 99), rejected(C, A, 2, 4, 3, 2));
             assertThat(member.core.followers().get(1).state()).isEqualTo(FollowerStatus.State.SNAPSHOT);
             assertThat(member.core.followers().get(1).matchIndex()).isEqualTo(2);
@@ -316,20 +318,23 @@ class SnapshotPaperTest {
             Member elected = Member.of(A, new HardState(2, null), point(9, 2, ABC));
             elected.elect();
             elected.receive(rejected(B, A, 3, 9, 7, 1));
-            elected.does(ready(9).send(append(A, B, 3, 9, 2, 9), install(A, B, 3, 9)));
+            elected.assertReady(ready(9).send(append(A, B, 3, 9, 2, 9), install(A, B, 3, 9)));
         }
 
-        /** Its own term at the base is above the follower's there: they agree before it, where nothing is known. */
+        /**
+         * The leader's term at the base is higher than the follower's, so the logs can match only in the compacted
+         * prefix.
+         */
         @Test
         void aHintAtTheBaseOfAnEarlierTermIsAnsweredWithASnapshot() {
             Member elected = Member.of(A, new HardState(2, null), point(9, 2, ABC));
             elected.elect();
             elected.receive(rejected(B, A, 3, 9, 9, 1));
-            elected.does(ready(9).send(append(A, B, 3, 9, 2, 9), install(A, B, 3, 9)));
+            elected.assertReady(ready(9).send(append(A, B, 3, 9, 2, 9), install(A, B, 3, 9)));
         }
 
         @Test
-        void startsWithALogThatBeginsLater() {
+        void commitsAfterBeingElectedWithOnlyASnapshot() {
             Member elected = Member.of(A, new HardState(2, null), point(9, 2, ABC));
             elected.tickUntilTimeout();
             elected.drain();
@@ -337,7 +342,7 @@ class SnapshotPaperTest {
             elected.drain();
             elected.persisted();
             elected.receive(voted(B, A, 3, true));
-            elected.does(ready(9).persist(persist(null, 9, noop(10, 3)))
+            elected.assertReady(ready(9).persist(persist(null, 9, noop(10, 3)))
                     .send(append(A, B, 3, 9, 2, 9, noop(10, 3)), append(A, C, 3, 9, 2, 9, noop(10, 3))));
             elected.receive(appended(B, A, 3, 10));
             elected.persisted();
@@ -345,49 +350,49 @@ class SnapshotPaperTest {
         }
 
         @Test
-        void givesUpWhatIsBeingLoadedFromWhatWasDropped() {
+        void abandonsALoadOfCompactedEntries() {
             Member member = Member.of(
                     A, new HardState(1, null), 5, config(1, 1, ABC), data(2, 1), data(3, 1), data(4, 1), data(5, 1));
             member.elect();
             member.receive(appended(B, A, 2, 6), rejected(C, A, 2, 5, 2, 1));
             member.persisted();
-            member.does(ready(6).send(append(A, B, 2, 6, 2, 6))
+            member.assertReady(ready(6).send(append(A, B, 2, 6, 2, 6))
                     .committed(noop(6, 2))
                     .load(new Ready.Load(C, 3, OPTIONS.maxAppendBytes())));
             member.compacted(4);
-            member.does(ready(6).send(append(A, C, 2, 4, 1, 6), install(A, C, 2, 4, B)));
+            member.assertReady(ready(6).send(append(A, C, 2, 4, 1, 6), install(A, C, 2, 4, B)));
             member.core.step(new Event.Loaded(C, 3, List.of(data(3, 1), data(4, 1), data(5, 1))));
-            member.doesNothing();
+            member.assertNoReady();
         }
 
         @Test
-        void goesOnLoadingWhatWasNotDropped() {
+        void continuesALoadOfEntriesAfterTheBase() {
             Member member = Member.of(
                     A, new HardState(1, null), 5, config(1, 1, ABC), data(2, 1), data(3, 1), data(4, 1), data(5, 1));
             member.elect();
             member.receive(rejected(C, A, 2, 5, 3, 1));
             member.drain();
             member.compacted(3);
-            member.doesNothing();
+            member.assertNoReady();
             member.core.step(new Event.Loaded(C, 4, List.of(data(4, 1), data(5, 1))));
-            member.does(ready(5).send(append(A, C, 2, 3, 1, 5, data(4, 1), data(5, 1))));
+            member.assertReady(ready(5).send(append(A, C, 2, 3, 1, 5, data(4, 1), data(5, 1))));
         }
 
         @Test
-        void readsAndCommitsGoOnWithoutIt() {
-            Member member = leavingBehind();
+        void fetchingFollowerConfirmsReads() {
+            Member member = withLaggingFollower();
             member.core.step(new Event.Read(9));
-            member.does(ready(5).send(
+            member.assertReady(ready(5).send(
                             round(append(A, B, 2, 5, 2, 5), 1),
                             round(append(A, C, 2, 4, 2, 5), 1),
                             install(A, C, 2, 4, B)));
             member.receive(new Message.AppendResponse(C, A, 2, false, 4, 2, 2, 1));
-            member.does(ready(5).answer(new Outcome.ReadIndex(9, 5))); // whoever refuses confirms the term
+            member.assertReady(ready(5).outcomes(new Outcome.ReadIndex(9, 5))); // a rejection confirms the term too
         }
 
         @Test
-        void aFollowerThatFetchesIsHeardFrom() {
-            Member member = leavingBehind();
+        void fetchingFollowerCountsAsResponsive() {
+            Member member = withLaggingFollower();
             for (int i = 0; i < 40; i++) {
                 member.tick(1);
                 member.receive(rejected(C, A, 2, 4, 2, 2));
@@ -403,17 +408,17 @@ class SnapshotPaperTest {
             member.drain();
             member.persisted();
             member.receive(appended(B, A, 2, 6), rejected(D, A, 2, 5, 0, 0));
-            member.does(ready(6).send(
+            member.assertReady(ready(6).send(
                             append(A, B, 2, 6, 2, 6),
                             append(A, C, 2, 6, 2, 6),
                             append(A, D, 2, 4, 2, 6),
                             install(A, D, 2, 4, B))
                     .committed(learner));
             member.receive(appended(D, A, 2, 4));
-            member.does(ready(6).send(append(A, D, 2, 4, 2, 6, data(5, 2, 0, "5"), learner)));
+            member.assertReady(ready(6).send(append(A, D, 2, 4, 2, 6, data(5, 2, 0, "5"), learner)));
             member.receive(appended(D, A, 2, 6));
             LogEntry voter = config(7, 2, voters(A, B, C, D));
-            member.does(ready(6).persist(persist(null, 6, voter))
+            member.assertReady(ready(6).persist(persist(null, 6, voter))
                     .send(
                             append(A, B, 2, 6, 2, 6, voter),
                             append(A, C, 2, 6, 2, 6, voter),
@@ -421,26 +426,26 @@ class SnapshotPaperTest {
         }
 
         @Test
-        void section4_2_2_whoWasRemovedIsToldSoAndNeedsNoSnapshotForThat() {
-            Member member = leavingBehind();
+        void section4_2_2_removedFollowerIsNotifiedWithoutASnapshot() {
+            Member member = withLaggingFollower();
             member.reconfigureByForce(new Change.Remove(C));
             member.drain();
             member.persisted();
             member.receive(appended(B, A, 2, 6));
             member.drain();
             member.tick(2);
-            member.does(
+            member.assertReady(
                     ready(6).send(append(A, B, 2, 6, 2, 6), append(A, C, 2, 4, 2, 6), new Message.Removed(A, C, 2, 6)));
             member.receive(appended(C, A, 2, 4)); // it has the snapshot, but not its removal yet
-            member.does(
+            member.assertReady(
                     ready(6).send(round(append(A, C, 2, 4, 2, 6, data(5, 2, 0, "5"), config(6, 2, voters(A, B))), 1)));
             member.receive(appended(C, A, 2, 6, 1));
             assertThat(member.core.followers()).hasSize(1);
         }
 
         @Test
-        void section3_10_leadershipIsHandedToWhomeverASnapshotHasBroughtUp() {
-            Member member = leavingBehind();
+        void section3_10_transferTargetCatchesUpFromASnapshot() {
+            Member member = withLaggingFollower();
             member.core.step(new Event.Transfer(1, C));
             member.drain();
             member.receive(appended(C, A, 2, 4));
@@ -450,28 +455,28 @@ class SnapshotPaperTest {
         }
 
         @Test
-        void aConfigurationThatWasDroppedIsStillTheCurrentOne() {
+        void compactedConfigurationRemainsCurrent() {
             Member member = compacted();
             member.reconfigure(new Change.Promote(B));
-            member.does(ready(5).answer(new Outcome.Reconfiguring(1, 1, 2, false)));
+            member.assertReady(ready(5).outcomes(new Outcome.Reconfiguring(1, 1, 2, false)));
         }
     }
 
     @Nested
     class Section5_1_follower {
         @Test
-        void fetchesASnapshotAndSaysSoOnceForAllThatCameTogether() {
+        void batchesInstallRequestsIntoOneFetch() {
             Member member = Member.of(A, new HardState(3, null), 1, config(1, 1, ABC));
             member.receive(install(B, A, 3, 9), install(B, A, 3, 9), install(B, A, 3, 12));
-            member.does(ready(1).fetch(new Ready.Fetch(12, B)));
-            member.doesNothing();
+            member.assertReady(ready(1).fetch(new Ready.Fetch(12, B)));
+            member.assertNoReady();
         }
 
         @Test
-        void anInstallRequestOfAnEarlierTermIsAnsweredWithTheLater() {
+        void installRequestOfAnEarlierTermIsRejectedWithTheCurrentTerm() {
             Member member = Member.of(A, new HardState(3, null), 1, config(1, 1, ABC));
             member.receive(install(B, A, 2, 9));
-            member.does(ready(1).send(rejected(A, B, 3, 9, 0, 0)));
+            member.assertReady(ready(1).send(rejected(A, B, 3, 9, 0, 0)));
             assertThat(member.core.leader()).isNull();
         }
 
@@ -481,37 +486,37 @@ class SnapshotPaperTest {
             member.tickUntilTimeout();
             member.drain();
             member.receive(install(B, A, 4, 9));
-            member.does(ready(1).persist(persist(new HardState(4, null), 1)).fetch(new Ready.Fetch(9, B)));
+            member.assertReady(ready(1).persist(persist(new HardState(4, null), 1)).fetch(new Ready.Fetch(9, B)));
             assertThat(member.core.leader()).isEqualTo(B);
             member.tick(9);
             assertThat(member.core.role()).isEqualTo(Role.FOLLOWER);
         }
 
         @Test
-        void needsNoSnapshotOfWhatItHas() {
+        void fetchesNoSnapshotOfEntriesThatItHas() {
             Member member = Member.withLog(A, ABC, 1, 1, 1);
             member.receive(append(B, A, 1, 3, 1, 1), install(B, A, 1, 3));
-            member.does(ready(1).send(appended(A, B, 1, 3)));
+            member.assertReady(ready(1).send(appended(A, B, 1, 3)));
             member.receive(install(B, A, 1, 1));
-            member.doesNothing();
+            member.assertNoReady();
         }
 
         @Test
-        void anEntryOfItsOwnThereIsNoReasonNotToFetch() {
+        void fetchesDespiteAConflictingEntryAtTheSnapshotIndex() {
             Member member = Member.withLog(A, ABC, 1, 1, 2);
             member.receive(append(B, A, 3, 3, 3, 1), install(B, A, 3, 3));
-            member.does(ready(0).persist(persist(new HardState(3, null), 0))
+            member.assertReady(ready(0).persist(persist(new HardState(3, null), 0))
                     .sendAfterPersist(rejected(A, B, 3, 3, 3, 2))
                     .fetch(new Ready.Fetch(3, B)));
         }
 
         @Test
-        void theSnapshotTakesThePlaceOfTheWholeLog() {
-            Member member = behind();
+        void snapshotReplacesTheWholeLog() {
+            Member member = laggingFollower();
             SnapshotPoint point = new SnapshotPoint(10, 3, 500, new ConfigurationAt(6, voters(A, B)), List.of(C, D));
             member.fetched(point);
-            member.does(ready(10).persist(restart(null, point)));
-            member.doesNothing();
+            member.assertReady(ready(10).persist(restart(null, point)));
+            member.assertNoReady();
             assertThat(member.core.baseIndex()).isEqualTo(10);
             assertThat(member.core.lastIndex()).isEqualTo(10);
             assertThat(member.core.termAt(10)).isEqualTo(3);
@@ -523,46 +528,46 @@ class SnapshotPaperTest {
         }
 
         @Test
-        void acknowledgesItOnceItIsDurableAndTheLeaderHasAsked() {
-            Member member = behind();
+        void acknowledgesTheSnapshotOnlyOnceDurable() {
+            Member member = laggingFollower();
             member.fetched(point(10, 3, ABC));
             member.drain();
             member.receive(append(B, A, 3, 9, 3, 9));
-            member.does(ready(10).send(appended(A, B, 3, 0)));
+            member.assertReady(ready(10).send(appended(A, B, 3, 0)));
             assertThat(member.core.durableIndex()).isZero();
             member.persisted();
             assertThat(member.core.durableIndex()).isEqualTo(10);
-            member.does(ready(10).send(appended(A, B, 3, 9)));
+            member.assertReady(ready(10).send(appended(A, B, 3, 9)));
         }
 
-        /** Another leader's log, perhaps: what this one has verified was the log of before. */
+        /** The snapshot may come from another leader's log. The current leader has verified only the replaced log. */
         @Test
-        void acknowledgesNoMoreOfItThanTheLeaderHasAskedFor() {
-            Member member = behind();
+        void acknowledgesOnlyTheIndexThatTheLeaderHasVerified() {
+            Member member = laggingFollower();
             member.fetched(point(10, 3, ABC));
             member.drain();
             member.persisted();
-            member.doesNothing();
+            member.assertNoReady();
             member.receive(append(B, A, 3, 9, 3, 9));
-            member.does(ready(10).send(appended(A, B, 3, 9)));
+            member.assertReady(ready(10).send(appended(A, B, 3, 9)));
         }
 
         @Test
-        void whatWasVerifiedOfTheLogOfBeforeIsNotAcknowledgedAgain() {
-            Member member = behind();
+        void doesNotAcknowledgeTheReplacedLogAgain() {
+            Member member = laggingFollower();
             member.receive(append(B, A, 3, 2, 1, 1));
-            member.does(ready(1).send(appended(A, B, 3, 2)));
+            member.assertReady(ready(1).send(appended(A, B, 3, 2)));
             member.fetched(point(9, 3, ABC));
             member.drain();
             member.persisted();
-            member.doesNothing();
+            member.assertNoReady();
         }
 
         @Test
-        void aSnapshotOfWhatItHasOnlyShowsThatItIsCommitted() {
+        void snapshotOfAPrefixOfTheLogOnlyAdvancesTheCommitIndex() {
             Member member = Member.of(A, new HardState(3, null), 1, config(1, 1, ABC), data(2, 1), data(3, 2));
             member.fetched(point(2, 1, ABC));
-            member.does(ready(2));
+            member.assertReady(ready(2));
             assertThat(member.core.lastIndex()).isEqualTo(3);
             assertThat(member.core.baseIndex()).isZero();
         }
@@ -573,17 +578,17 @@ class SnapshotPaperTest {
             member.fetched(point(3, 2, ABC));
             member.fetched(point(2, 1, ABC));
             member.fetched(point(2, 2, ABC));
-            member.doesNothing();
+            member.assertNoReady();
         }
 
         @Test
-        void aLaterOneMayComeBeforeTheFirstIsDurable() {
-            Member member = behind();
+        void laterSnapshotMayArriveBeforeTheFirstIsDurable() {
+            Member member = laggingFollower();
             member.fetched(point(9, 3, ABC));
             member.fetched(point(10, 3, ABC));
-            member.does(ready(10).persist(restart(null, point(10, 3, ABC))));
+            member.assertReady(ready(10).persist(restart(null, point(10, 3, ABC))));
             member.fetched(point(12, 3, ABC));
-            member.does(ready(12).persist(restart(null, point(12, 3, ABC))));
+            member.assertReady(ready(12).persist(restart(null, point(12, 3, ABC))));
             member.core.step(new Event.Persisted(new HardState(3, null), 10, 3));
             assertThat(member.core.durableIndex()).isZero();
             member.persisted();
@@ -591,87 +596,90 @@ class SnapshotPaperTest {
         }
 
         @Test
-        void appendsAfterItAtOnceAndAcknowledgesThatNotBefore() {
-            Member member = behind();
+        void entriesAfterTheSnapshotAreAcknowledgedOnlyOnceDurable() {
+            Member member = laggingFollower();
             member.fetched(point(9, 3, ABC));
             member.receive(append(B, A, 3, 9, 3, 9, data(10, 3)));
-            member.does(ready(9).persist(restart(null, point(9, 3, ABC), data(10, 3))));
+            member.assertReady(ready(9).persist(restart(null, point(9, 3, ABC), data(10, 3))));
             member.receive(append(B, A, 3, 10, 3, 9));
-            member.does(ready(9).send(appended(A, B, 3, 0)));
+            member.assertReady(ready(9).send(appended(A, B, 3, 0)));
             member.persisted();
-            member.does(ready(9).send(appended(A, B, 3, 10)));
+            member.assertReady(ready(9).send(appended(A, B, 3, 10)));
         }
 
         @Test
-        void whatFollowsItMayBeCutBeforeItIsDurable() {
-            Member member = behind();
+        void entriesAfterTheSnapshotCanBeTruncatedBeforeItIsWritten() {
+            Member member = laggingFollower();
             member.fetched(point(9, 3, ABC));
             member.receive(append(B, A, 3, 9, 3, 9, data(10, 3), data(11, 3)));
             member.receive(append(C, A, 4, 10, 3, 9, data(11, 4)));
-            member.does(ready(9).persist(restart(new HardState(4, null), point(9, 3, ABC), data(10, 3), data(11, 4))));
+            member.assertReady(ready(9).persist(restart(new HardState(4, null), point(9, 3, ABC), data(10, 3), data(11, 4))));
             member.persisted();
-            member.does(ready(9).send(appended(A, C, 4, 11)));
+            member.assertReady(ready(9).send(appended(A, C, 4, 11)));
         }
 
         @Test
-        void whatFollowsItMayBeCutWhileItIsBeingWritten() {
-            Member member = behind();
+        void entriesAfterTheSnapshotCanBeTruncatedWhileItIsWritten() {
+            Member member = laggingFollower();
             member.fetched(point(9, 3, ABC));
             member.receive(append(B, A, 3, 9, 3, 9, data(10, 3), data(11, 3)));
             member.drain();
             member.receive(append(C, A, 4, 10, 3, 9, data(11, 4)));
-            member.does(ready(9).persist(cut(new HardState(4, null), 11, 9, data(11, 4))));
+            member.assertReady(ready(9).persist(truncate(new HardState(4, null), 11, 9, data(11, 4))));
             member.core.step(new Event.Persisted(new HardState(3, null), 11, 3));
             assertThat(member.core.durableIndex())
-                    .isZero(); // durable as far as 10, but what was written is not this log
+                    .isZero(); // durable up to 10, but the write ends in a truncated entry
             member.persisted();
-            member.does(ready(9).send(appended(A, C, 4, 11)));
+            member.assertReady(ready(9).send(appended(A, C, 4, 11)));
         }
 
         @Test
-        void aCutThatWasNotWrittenIsCoveredByIt() {
-            Member member = behind();
+        void snapshotSupersedesAnUnwrittenTruncation() {
+            Member member = laggingFollower();
             member.receive(append(B, A, 3, 1, 1, 1, data(2, 3)));
             member.fetched(point(9, 3, ABC));
-            member.does(ready(9).persist(restart(null, point(9, 3, ABC))));
+            member.assertReady(ready(9).persist(restart(null, point(9, 3, ABC))));
             member.persisted();
             assertThat(member.core.durableIndex()).isEqualTo(9);
         }
 
         @Test
-        void aLaterTermThatIsDurableSaysThatItIsToo() {
-            Member member = behind();
+        void durableLaterTermImpliesThatTheSnapshotIsDurable() {
+            Member member = laggingFollower();
             member.fetched(point(9, 3, ABC));
             member.drain();
             member.receive(append(C, A, 4, 9, 3, 9));
-            member.does(ready(9).persist(persist(new HardState(4, null), 9)).sendAfterPersist(appended(A, C, 4, 0)));
+            member.assertReady(ready(9).persist(persist(new HardState(4, null), 9)).sendAfterPersist(appended(A, C, 4, 0)));
             member.core.step(new Event.Persisted(new HardState(4, null), 0, 0));
             assertThat(member.core.durableIndex()).isEqualTo(9);
-            member.does(ready(9).send(appended(A, C, 4, 9)));
+            member.assertReady(ready(9).send(appended(A, C, 4, 9)));
         }
 
-        /** docs/internals/snapshots.md: nothing is acknowledged until it is durable, neither what was in the log of before. */
+        /**
+         * docs/internals/snapshots.md: no entry is acknowledged until the snapshot is durable, not even one of the
+         * replaced log.
+         */
         @Test
-        void aLateWriteOfTheLogOfBeforeIsNeverAcknowledged() {
-            Member member = behind();
+        void lateWriteOfTheReplacedLogIsNeverAcknowledged() {
+            Member member = laggingFollower();
             member.receive(append(B, A, 3, 2, 1, 1, data(3, 3), data(4, 3), data(5, 3)));
-            member.drain(); // under way
+            member.drain(); // the write is in flight
             member.fetched(point(9, 3, ABC));
             member.drain();
             member.receive(append(B, A, 3, 9, 3, 9, data(10, 3)));
             member.drain();
             member.core.step(new Event.Persisted(new HardState(3, null), 5, 3));
             assertThat(member.core.durableIndex()).isZero();
-            member.doesNothing();
+            member.assertNoReady();
             member.core.step(new Event.Persisted(new HardState(3, null), 9, 3));
             assertThat(member.core.durableIndex()).isEqualTo(9);
             member.core.step(new Event.Persisted(new HardState(3, null), 10, 3));
-            member.does(ready(9).send(appended(A, B, 3, 10)));
+            member.assertReady(ready(9).send(appended(A, B, 3, 10)));
         }
 
         @Test
-        void newsOfACompactionOfTheLogOfBeforeIsOld() {
-            Member member = behind();
+        void compactionOfTheReplacedLogIsIgnored() {
+            Member member = laggingFollower();
             member.fetched(point(9, 3, ABC));
             member.drain();
             member.compacted(1);
@@ -680,15 +688,15 @@ class SnapshotPaperTest {
         }
 
         @Test
-        void itsTermIsAdopted() {
-            Member member = behind();
+        void adoptsTheLaterTermOfASnapshot() {
+            Member member = laggingFollower();
             member.fetched(point(9, 5, ABC));
-            member.does(ready(9).persist(restart(new HardState(5, null), point(9, 5, ABC))));
+            member.assertReady(ready(9).persist(restart(new HardState(5, null), point(9, 5, ABC))));
             assertThat(member.core.leader()).isNull();
         }
 
         @Test
-        void aCandidateGivesUpSinceItAskedWithTheLogOfBefore() {
+        void candidateBecomesFollowerWhenASnapshotReplacesItsLog() {
             Member member = ElectionPaperTest.campaigning(A, B, C);
             long term = member.core.term();
             member.fetched(point(9, 1, ABC));
@@ -699,22 +707,25 @@ class SnapshotPaperTest {
         }
     }
 
-    /** Leader completeness (§3.6.3): a leader has what was committed before its term, and may lack what is since. */
+    /**
+     * Leader completeness (§3.6.3): a leader has all entries committed before its term, but may lack those committed
+     * later.
+     */
     @Nested
     class Section3_6_3_aLaterLeaderHasCommittedIt {
         @Test
-        void aLeaderThatLacksItIsOverAndSaysSo() {
+        void leaderThatConflictsWithASnapshotStepsDownAndRaisesItsTerm() {
             Member member = Member.leading(A, B, C);
             member.propose("3");
             member.drain();
             member.persisted();
             member.fetched(point(3, 1, ABC));
-            member.does(ready(3).persist(restart(new HardState(3, null), point(3, 1, ABC))));
+            member.assertReady(ready(3).persist(restart(new HardState(3, null), point(3, 1, ABC))));
             assertThat(member.core.role()).isEqualTo(Role.FOLLOWER);
         }
 
         @Test
-        void aLeaderNeverLacksWhatItAppended() {
+        void snapshotOfItsOwnTermBeyondItsLogStopsTheLeader() {
             Member member = Member.leading(A, B, C);
             assertThatThrownBy(() -> member.fetched(point(9, 2, ABC)))
                     .isInstanceOf(InvariantViolation.class)
@@ -722,31 +733,31 @@ class SnapshotPaperTest {
         }
 
         @Test
-        void aLeaderThatHasItKnowsThatItIsCommitted() {
+        void leaderCommitsUpToAMatchingSnapshot() {
             Member member = Member.leading(A, B, C);
             member.propose("3");
             member.drain();
             member.fetched(point(3, 2, ABC));
-            member.does(ready(3).send(append(A, B, 2, 3, 2, 3), append(A, C, 2, 3, 2, 3))
+            member.assertReady(ready(3).send(append(A, B, 2, 3, 2, 3), append(A, C, 2, 3, 2, 3))
                     .committed(data(3, 2, 0, "3")));
         }
 
         @Test
-        void aLeaderWhoseLogWasVerifiedToDifferIsOver() {
+        void followerDeposesALeaderWhoseVerifiedLogConflictsWithASnapshot() {
             Member member = Member.withLog(A, ABC, 1, 1, 3);
             member.receive(append(B, A, 4, 3, 3, 1));
             member.drain();
             member.persisted();
             member.drain();
             member.fetched(point(3, 2, ABC));
-            member.does(ready(3).persist(restart(new HardState(5, null), point(3, 2, ABC))));
+            member.assertReady(ready(3).persist(restart(new HardState(5, null), point(3, 2, ABC))));
             member.persisted();
             member.receive(append(B, A, 4, 3, 3, 1));
-            member.does(ready(3).send(rejected(A, B, 5, 3, 3, 2)));
+            member.assertReady(ready(3).send(rejected(A, B, 5, 3, 3, 2)));
         }
 
         @Test
-        void aLeaderThatConflictsWithItIsOverAndDoesNotStopTheMember() {
+        void followerDeposesALeaderWhoseEntriesConflictWithASnapshot() {
             Member member = Member.withLog(A, ABC, 1);
             member.receive(append(B, A, 4, 9, 3, 1));
             member.drain();
@@ -755,13 +766,13 @@ class SnapshotPaperTest {
             member.drain();
             member.persisted();
             member.receive(append(B, A, 4, 1, 1, 1, data(2, 3), data(3, 3)));
-            member.does(
+            member.assertReady(
                     ready(3).persist(persist(new HardState(5, null), 3)).sendAfterPersist(rejected(A, B, 5, 1, 3, 2)));
         }
 
         @Test
-        void nobodyElseMayConflictWithIt() {
-            Member member = behind();
+        void conflictWithALeaderOfALaterTermStopsTheMember() {
+            Member member = laggingFollower();
             member.fetched(point(9, 3, ABC));
             member.drain();
             member.persisted();
@@ -790,7 +801,7 @@ class SnapshotPaperTest {
         }
 
         @Test
-        void s7_anUncommittedConfigurationOfTheLogOfBeforeIsGone() {
+        void s7_snapshotDiscardsAnUncommittedConfigurationOfTheReplacedLog() {
             Member member = Member.of(A, new HardState(3, null), 1, config(1, 1, ABC));
             member.receive(append(B, A, 3, 1, 1, 1, config(2, 3, withLearner(ABC, D))));
             member.fetched(point(9, 3, 8, ABC));
@@ -800,7 +811,7 @@ class SnapshotPaperTest {
         }
 
         @Test
-        void s7_aJointConfigurationInASnapshotIsLeftByWhoeverLeads() {
+        void s7_newLeaderCompletesTheJointConsensusOfASnapshot() {
             Configuration joint = joint(ABC, voters(A, D));
             Member member = Member.of(A, new HardState(3, null), point(9, 3, 8, joint));
             member.elect();
@@ -813,21 +824,21 @@ class SnapshotPaperTest {
         }
 
         @Test
-        void s15_aPrefixThatWasDroppedIsNoConflict() {
+        void s15_compactedPrefixIsNotAConflict() {
             Member member = Member.of(A, new HardState(3, null), point(9, 3, ABC));
             member.receive(append(B, A, 3, 2, 1, 9, data(3, 2), data(4, 2)));
-            member.does(ready(9).send(appended(A, B, 3, 4)));
+            member.assertReady(ready(9).send(appended(A, B, 3, 4)));
             member.receive(append(B, A, 3, 7, 3, 9, data(8, 3), data(9, 3), data(10, 3)));
-            member.does(ready(9).persist(persist(null, 9, data(10, 3))));
+            member.assertReady(ready(9).persist(persist(null, 9, data(10, 3))));
             member.persisted();
-            member.does(ready(9).send(appended(A, B, 3, 10)));
+            member.assertReady(ready(9).send(appended(A, B, 3, 10)));
             member.receive(append(B, A, 3, 0, 0, 0, config(1, 1, ABC)), append(B, A, 3, 5, 2, 3));
-            member.does(ready(9).send(appended(A, B, 3, 10)));
+            member.assertReady(ready(9).send(appended(A, B, 3, 10)));
             assertThat(member.core.lastIndex()).isEqualTo(10);
         }
 
         @Test
-        void s15_aConflictAtTheBaseIsNone() {
+        void s15_conflictAtTheBaseStopsTheMember() {
             Member member = Member.of(A, new HardState(3, null), point(9, 3, ABC));
             member.receive(append(B, A, 4, 9, 3, 9));
             assertThatThrownBy(() -> member.receive(append(B, A, 4, 8, 3, 9, data(9, 4))))
@@ -836,37 +847,37 @@ class SnapshotPaperTest {
         }
 
         @Test
-        void s18_theTermAtTheBaseIsNotZeroAndNobodyIsAskedWhatIsBefore() {
+        void s18_termIsKnownAtTheBaseAndNeverLookedUpBeforeIt() {
             Member member = Member.of(A, new HardState(3, null), point(9, 3, ABC));
             assertThat(member.core.termAt(9)).isEqualTo(3);
             assertThatThrownBy(() -> member.core.termAt(8)).isInstanceOf(InvariantViolation.class);
             member.receive(append(B, A, 3, 9, 0, 9));
-            member.does(ready(9).send(rejected(A, B, 3, 9, 9, 3)));
+            member.assertReady(ready(9).send(rejected(A, B, 3, 9, 9, 3)));
             member.receive(append(B, A, 3, -5, 0, 0), append(B, A, 2, 3, 1, 0));
-            member.does(ready(9).send(rejected(A, B, 3, -5, 9, 3), rejected(A, B, 3, 3, 9, 3)));
+            member.assertReady(ready(9).send(rejected(A, B, 3, -5, 9, 3), rejected(A, B, 3, 3, 9, 3)));
         }
 
         @Test
-        void l10_aFollowerThatFetchesForLongIsNotToldToBeginAgainByALogThatMovesOn() {
-            Member member = leavingBehind();
+        void l10_growingLogDoesNotRestartALongFetch() {
+            Member member = withLaggingFollower();
             member.propose("6", "7");
             member.drain();
             member.persisted();
             member.receive(appended(B, A, 2, 7));
             member.drain();
-            member.receive(appended(C, A, 2, 4)); // what it was asked for is enough as long as the log begins there
-            member.does(ready(7).send(
+            member.receive(appended(C, A, 2, 4)); // the requested snapshot suffices while the base index is unchanged
+            member.assertReady(ready(7).send(
                             append(A, C, 2, 4, 2, 7, data(5, 2, 0, "5"), data(6, 2, 0, "6"), data(7, 2, 0, "7"))));
         }
 
         @Test
-        void whoFetchedIsNotTakenToLackWhatItHas() {
-            Member member = leavingBehind();
+        void delayedRejectionFromBeforeAFetchIsNotReportedAsDataLoss() {
+            Member member = withLaggingFollower();
             member.receive(appended(C, A, 2, 4));
             member.drain();
-            member.receive(rejected(C, A, 2, 4, 2, 2)); // late, from before it had the snapshot
-            Message asked = member.drain().messages().get(0);
-            long round = ((Message.AppendRequest) asked).round();
+            member.receive(rejected(C, A, 2, 4, 2, 2)); // delayed: sent before C had the snapshot
+            Message probe = member.drain().messages().get(0);
+            long round = ((Message.AppendRequest) probe).round();
             member.receive(appended(C, A, 2, 5, round));
             assertThat(member.drain().messages()).noneMatch(Message.Lacking.class::isInstance);
             assertThat(member.core.followers().get(1).matchIndex()).isEqualTo(5);

@@ -60,12 +60,12 @@ final class SuccessionTest {
     void theFirstInTurnStartsAPreVoteAtOnceAndTheSecondWaits() {
         Member first = follower(B, A, C);
         suspect(first, A);
-        first.does(ready(0).send(preVote(B, A, 3, 1, 1), preVote(B, C, 3, 1, 1)));
+        first.assertReady(ready(0).send(preVote(B, A, 3, 1, 1), preVote(B, C, 3, 1, 1)));
         assertThat(first.core.term()).isEqualTo(2);
 
         Member second = follower(C, A, B);
         suspect(second, A);
-        second.doesNothing();
+        second.assertNoReady();
         assertThat(second.tickUntilTimeout()).isEqualTo(2);
     }
 
@@ -81,11 +81,11 @@ final class SuccessionTest {
     void aFollowerInContactRejectsThePreVoteAndGrantsItOnceItSuspectsTheLeaderToo() {
         Member member = follower(C, A, B);
         member.receive(preVote(B, C, 3, 1, 1));
-        member.does(ready(0).send(preVoted(C, B, 2, false)));
+        member.assertReady(ready(0).send(preVoted(C, B, 2, false)));
         stayInContact(member, A, 1);
 
         suspect(member, A);
-        member.does(ready(0).send(preVoted(C, B, 3, true)));
+        member.assertReady(ready(0).send(preVoted(C, B, 3, true)));
         assertThat(member.tickUntilTimeout()).as("it has given up its turn").isGreaterThan(ELECTION_TICKS);
     }
 
@@ -95,7 +95,7 @@ final class SuccessionTest {
         member.receive(preVote(B, C, 3, 1, 1));
         stayInContact(member, A, 5);
         suspect(member, A);
-        member.doesNothing();
+        member.assertNoReady();
     }
 
     @Test
@@ -113,7 +113,7 @@ final class SuccessionTest {
         suspect(member, A);
         stayInContact(member, A, 1);
         member.receive(vote(B, C, 3, 1, 1));
-        member.does(ready(0).send(voted(C, B, 2, false)));
+        member.assertReady(ready(0).send(voted(C, B, 2, false)));
     }
 
     @Test
@@ -121,21 +121,21 @@ final class SuccessionTest {
         Member ofThree = follower(C, A, B);
         suspect(ofThree, A);
         ofThree.receive(preVote(B, C, 3, 0, 0));
-        ofThree.does(ready(0).send(preVoted(C, B, 2, false), preVote(C, A, 3, 1, 1), preVote(C, B, 3, 1, 1)));
+        ofThree.assertReady(ready(0).send(preVoted(C, B, 2, false), preVote(C, A, 3, 1, 1), preVote(C, B, 3, 1, 1)));
 
         Member ofFive = follower(C, A, B, D, E);
         suspect(ofFive, A);
         ofFive.receive(preVote(B, C, 3, 0, 0));
-        ofFive.does(ready(0).send(preVoted(C, B, 2, false)));
+        ofFive.assertReady(ready(0).send(preVoted(C, B, 2, false)));
     }
 
     @Test
-    void aMemberInTurnAsksAgainWhenItRejectsAnOlderLog() {
+    void aMemberInTurnRetriesItsPreVoteWhenItRejectsAnOlderLog() {
         Member member = follower(B, A, C);
         suspect(member, A);
         member.drain();
         member.receive(preVote(C, B, 3, 0, 0));
-        member.does(ready(0).send(preVoted(B, C, 2, false), preVote(B, C, 3, 1, 1)));
+        member.assertReady(ready(0).send(preVoted(B, C, 2, false), preVote(B, C, 3, 1, 1)));
     }
 
     @Test
@@ -160,7 +160,7 @@ final class SuccessionTest {
         suspect(member, A);
         member.tick(ELECTION_TICKS - 5);
         member.receive(vote(C, B, 3, 1, 1));
-        member.does(ready(0).send(voted(B, C, 2, false)));
+        member.assertReady(ready(0).send(voted(B, C, 2, false)));
         assertThat(member.tickUntilTimeout()).isEqualTo(2);
     }
 

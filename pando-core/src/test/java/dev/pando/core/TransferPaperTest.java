@@ -21,15 +21,15 @@ import dev.pando.core.message.Message.TimeoutNow;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Every demand that the dissertation makes of leadership transfer (§3.10). */
+/** The dissertation's requirements for leadership transfer (§3.10). */
 class TransferPaperTest {
 
     @Test
-    void section3_10_aTargetThatIsUpToDateIsToldAtOnce() {
+    void section3_10_upToDateTargetIsSentTimeoutNowImmediately() {
         Member member = Member.leading(A, B, C);
         transfer(member, C);
-        member.does(ready(2).send(new TimeoutNow(A, C, 2), append(A, C, 2, 2, 2, 2))
-                .answer(new Outcome.Transferring(1, C)));
+        member.assertReady(ready(2).send(new TimeoutNow(A, C, 2), append(A, C, 2, 2, 2, 2))
+                .outcomes(new Outcome.Transferring(1, C)));
         assertThat(member.core.transferTarget()).isEqualTo(C);
     }
 
@@ -41,13 +41,13 @@ class TransferPaperTest {
         transfer(member, B);
         assertThat(member.drain().messages()).containsExactly(append(A, B, 2, 3, 2, 2));
         member.receive(appended(B, A, 2, 2));
-        member.doesNothing();
+        member.assertNoReady();
         member.receive(appended(B, A, 2, 3));
         assertThat(member.drain().messages()).contains(new TimeoutNow(A, B, 2));
     }
 
     @Test
-    void section3_10_theLeaderTakesNothingNewMeanwhile() {
+    void section3_10_leaderRejectsProposalsAndChangesDuringATransfer() {
         Member member = Member.leading(A, B, C);
         transfer(member, B);
         member.drain();
@@ -65,12 +65,12 @@ class TransferPaperTest {
         member.reconfigure(new Change.Demote(A), new Change.Remove(B));
         member.drain();
         transfer(member, B);
-        member.does(ready(2).answer(new Outcome.Refused(
+        member.assertReady(ready(2).outcomes(new Outcome.Refused(
                 1,
                 Reason.IMPOSSIBLE,
                 A,
                 "The transfer target must be a voter other than the leader, but was " + B + ".")));
-        member.receive(appended(B, A, 2, 3)); // it has more than C, but goes
+        member.receive(appended(B, A, 2, 3)); // B is ahead of C, but is being removed
         transfer(member, null);
         assertThat(member.drain().outcomes()).containsExactly(new Outcome.Transferring(1, C));
     }
@@ -79,7 +79,7 @@ class TransferPaperTest {
     void section3_10_theTargetCampaignsAtOnceWithoutPreVote() {
         Member member = Member.following(A, B, C);
         member.receive(new TimeoutNow(B, A, 2));
-        member.does(ready(0).persist(persist(new HardState(3, A), 0))
+        member.assertReady(ready(0).persist(persist(new HardState(3, A), 0))
                 .sendAfterPersist(transferVote(A, B, 3, 1, 1), transferVote(A, C, 3, 1, 1)));
     }
 
@@ -89,14 +89,14 @@ class TransferPaperTest {
         transfer(member, B);
         member.drain();
         member.receive(transferVote(B, A, 3, 2, 2));
-        member.does(ready(2).persist(persist(new HardState(3, B), 2)).sendAfterPersist(Fixture.voted(A, B, 3, true)));
+        member.assertReady(ready(2).persist(persist(new HardState(3, B), 2)).sendAfterPersist(Fixture.voted(A, B, 3, true)));
         member.persisted();
         member.receive(append(B, A, 3, 2, 2, 2, noop(3, 3)));
         assertThat(member.core.leader()).isEqualTo(B);
     }
 
     @Test
-    void section3_10_afterAnElectionTimeoutTheLeaderGoesOn() {
+    void section3_10_transferIsAbortedAfterAnElectionTimeout() {
         Member member = Member.leading(A, B, C);
         transfer(member, B);
         for (int i = 0; i < OPTIONS.electionTicks(); i++) {
@@ -111,7 +111,7 @@ class TransferPaperTest {
     }
 
     @Test
-    void section3_10_withoutATargetTheVoterThatIsFurthestTakesOver() {
+    void section3_10_defaultTargetIsTheMostUpToDateVoter() {
         Member member = Member.leading(A, B, C);
         member.propose("x");
         member.drain();
@@ -122,7 +122,7 @@ class TransferPaperTest {
     }
 
     @Test
-    void section3_10_nobodyButAnotherVoterCanTakeOver() {
+    void section3_10_targetMustBeAnotherVoter() {
         Member member = Member.leading(OPTIONS, A, Fixture.withLearner(voters(A, B, C), D));
         for (MemberId target : new MemberId[] {A, D, Fixture.E}) {
             transfer(member, target);
@@ -135,7 +135,7 @@ class TransferPaperTest {
     }
 
     @Test
-    void section3_10_whoWasNotHeardFromCannotTakeOver() {
+    void section3_10_unresponsiveTargetIsRejected() {
         Member member = Member.leading(A, B, C);
         for (int i = 0; i < OPTIONS.electionTicks(); i++) {
             member.tick(1);
@@ -155,7 +155,7 @@ class TransferPaperTest {
     }
 
     @Test
-    void section3_10_askedAgainItSaysTheSameAndAskedForAnotherItRefuses() {
+    void section3_10_retrySucceedsAndADifferentTargetIsRejected() {
         Member member = Member.leading(A, B, C);
         transfer(member, B);
         transfer(member, B);
@@ -174,20 +174,20 @@ class TransferPaperTest {
     }
 
     @Test
-    void section3_10_whoDoesNotLeadRefuses() {
+    void section3_10_followerRejectsATransfer() {
         Member member = Member.following(A, B, C);
         transfer(member, A);
-        member.does(ready(0).answer(new Outcome.Refused(1, Reason.NOT_LEADER, B, "This member is not the leader.")));
+        member.assertReady(ready(0).outcomes(new Outcome.Refused(1, Reason.NOT_LEADER, B, "This member is not the leader.")));
     }
 
     @Test
-    void section3_10_anOrderThatIsOldOrNotTheLeadersIsIgnored() {
+    void section3_10_timeoutNowIsIgnoredIfStaleFromANonLeaderOrToALearner() {
         Member member = Member.following(A, B, C);
         member.receive(new TimeoutNow(B, A, 1), new TimeoutNow(C, A, 2));
-        member.doesNothing();
+        member.assertNoReady();
         Member learner = Member.withLog(A, Fixture.withLearner(voters(B, C), A), 2);
         learner.receive(new TimeoutNow(B, A, 2));
-        learner.doesNothing();
+        learner.assertNoReady();
     }
 
     private static void transfer(Member member, @Nullable MemberId target) {

@@ -26,7 +26,7 @@ class WokeTest {
         leader.core.step(new Event.Woke(LONG, Map.of(B, 0, C, 0)));
 
         assertThat(leader.core.replicatedTimeMs()).isEqualTo(beforeMs + LONG * OPTIONS.tickMs());
-        leader.doesNothing();
+        leader.assertNoReady();
     }
 
     @Test
@@ -57,7 +57,7 @@ class WokeTest {
 
         leader.core.step(new Event.Woke(LONG, Map.of(B, 0, C, 0)));
 
-        leader.doesNothing();
+        leader.assertNoReady();
     }
 
     @Test

@@ -35,8 +35,8 @@ final class EntriesTest {
         return entries.stream().mapToLong(LogEntry::length).sum();
     }
 
-    /** As they come in a message. */
-    private static Entries together(List<LogEntry> entries) throws InvalidEntryException {
+    /** Decodes the entries from one array, as from a message. */
+    private static Entries contiguous(List<LogEntry> entries) throws InvalidEntryException {
         byte[] records = records(entries);
         Entries.Builder builder = new Entries.Builder();
         for (int offset = 0; offset < records.length; ) {
@@ -50,8 +50,8 @@ final class EntriesTest {
     }
 
     @Test
-    void everyPartOfAPartIsWhatAnyListWouldGive() throws InvalidEntryException {
-        Entries all = together(plain);
+    void nestedSubListsEqualThoseOfAPlainList() throws InvalidEntryException {
+        Entries all = contiguous(plain);
         assertThat(sizes(all)).containsExactly(5, 1, 1, 3);
         Entries middle = all.subList(1, 9);
         for (int from = 0; from <= 8; from++) {
@@ -67,8 +67,8 @@ final class EntriesTest {
     }
 
     @Test
-    void aPartShowsNothingOfWhatIsAroundIt() throws InvalidEntryException {
-        Entries one = together(plain).subList(2, 3);
+    void subListRejectsAccessOutsideItsBounds() throws InvalidEntryException {
+        Entries one = contiguous(plain).subList(2, 3);
 
         assertThatThrownBy(() -> one.get(1)).isInstanceOf(IndexOutOfBoundsException.class);
         assertThatThrownBy(() -> one.get(-1)).isInstanceOf(IndexOutOfBoundsException.class);
@@ -78,8 +78,8 @@ final class EntriesTest {
     }
 
     @Test
-    void whatDiffersInMoreThanItsPayloadBeginsAnotherRun() throws InvalidEntryException {
-        assertThat(sizes(together(List.of(FIRST, entry(11, 2, 500, EntryKind.DATA, 7, 21, 3)))))
+    void anyHeaderDiscontinuityStartsAnotherRun() throws InvalidEntryException {
+        assertThat(sizes(contiguous(List.of(FIRST, entry(11, 2, 500, EntryKind.DATA, 7, 21, 3)))))
                 .containsExactly(2);
 
         Map<String, LogEntry> others = Map.of(
@@ -92,40 +92,40 @@ final class EntriesTest {
                 "no sequence", entry(11, 2, 500, EntryKind.DATA, 7, 0, 3),
                 "machine", entry(11, 2, 500, EntryKind.DATA, 7, 21, 4));
         for (Map.Entry<String, LogEntry> other : others.entrySet()) {
-            assertThat(sizes(together(List.of(FIRST, other.getValue()))))
+            assertThat(sizes(contiguous(List.of(FIRST, other.getValue()))))
                     .as(other.getKey())
                     .containsExactly(1, 1);
         }
     }
 
     @Test
-    void onlyDataComesInRuns() throws InvalidEntryException {
+    void onlyDataEntriesShareARun() throws InvalidEntryException {
         for (EntryKind kind : EntryKind.values()) {
-            Entries two = together(List.of(entry(1, 1, 0, kind, 0, 0, 0), entry(2, 1, 0, kind, 0, 0, 0)));
+            Entries two = contiguous(List.of(entry(1, 1, 0, kind, 0, 0, 0), entry(2, 1, 0, kind, 0, 0, 0)));
 
             assertThat(sizes(two)).isEqualTo(kind == EntryKind.DATA ? List.of(2) : List.of(1, 1));
         }
     }
 
     @Test
-    void recordsThatDoNotStandNextToEachOtherAreNoRun() throws InvalidEntryException {
-        Entries once = together(plain);
-        Entries apart = together(List.of(plain.get(0), FIRST, plain.get(1)));
+    void nonAdjacentRecordsDoNotShareARun() throws InvalidEntryException {
+        Entries once = contiguous(plain);
+        Entries apart = contiguous(List.of(plain.get(0), FIRST, plain.get(1)));
 
         assertThat(sizes(List.of(once.get(0), once.get(1)))).containsExactly(2);
-        assertThat(sizes(List.of(once.get(0), together(plain).get(1)))).containsExactly(1, 1);
+        assertThat(sizes(List.of(once.get(0), contiguous(plain).get(1)))).containsExactly(1, 1);
         assertThat(sizes(List.of(apart.get(0), apart.get(2)))).containsExactly(1, 1);
     }
 
     @Test
-    void aRunIsShortEnoughToBeGoneThrough() {
+    void runHoldsAtMost256Entries() {
         assertThat(sizes(LogEntry.encodeAll(0, 1, 1, 0, Proposal.data(new byte[600][0]))))
                 .containsExactly(256, 256, 88);
     }
 
     @Test
-    void aRunKnowsHowManyOfItsEntriesFit() throws InvalidEntryException {
-        EntryRun run = Entries.runsOf(together(plain))[0];
+    void runCountsTheEntriesThatFitAByteLimit() throws InvalidEntryException {
+        EntryRun run = Entries.runsOf(contiguous(plain))[0];
         for (int count = 0; count <= 5; count++) {
             long bytes = bytes(plain.subList(0, count));
 
@@ -136,8 +136,8 @@ final class EntriesTest {
     }
 
     @Test
-    void aRunIsWrittenInAsManyPiecesAsItTakes() throws InvalidEntryException {
-        EntryRun run = Entries.runsOf(together(plain))[3];
+    void runCanBeWrittenInSeveralChunks() throws InvalidEntryException {
+        EntryRun run = Entries.runsOf(contiguous(plain))[3];
         ByteBuffer written = ByteBuffer.allocate(run.bytes() + 1).limit(60);
 
         assertThat(run.writeTo(written, 0)).isEqualTo(60);
@@ -146,7 +146,7 @@ final class EntriesTest {
     }
 
     @Test
-    void whatWasBuiltStaysAsItIsWhenMoreIsAdded() {
+    void builtEntriesAreUnaffectedByLaterAdditions() {
         Entries.Builder builder = new Entries.Builder();
         List<Entries> built = new ArrayList<>();
         for (LogEntry entry : plain) {

@@ -20,7 +20,7 @@ class LogEntryTest {
     private static final Proposal HELLO =
             new Proposal(EntryKind.DATA, 0x1122334455667788L, 9, 0xabcd, "hello".getBytes(StandardCharsets.UTF_8));
 
-    /** These bytes are on disks and on wires: no change may break them. */
+    /** These bytes are stored on disk and sent over the network, so they must never change. */
     private static final String GOLDEN = "00000039" // length
             + "76ca32d3" // CRC32C
             + "0000000000000007" // index
@@ -34,7 +34,7 @@ class LogEntryTest {
             + "68656c6c6f"; // payload
 
     @Test
-    void theRecordIsTheGoldenOne() throws InvalidEntryException {
+    void recordMatchesTheGoldenBytes() throws InvalidEntryException {
         LogEntry entry = LogEntry.encode(GROUP, 7, 3, 1_000_000, HELLO);
         assertThat(HexFormat.of().formatHex(bytes(entry))).isEqualTo(GOLDEN);
         byte[] golden = HexFormat.of().parseHex(GOLDEN);
@@ -42,11 +42,11 @@ class LogEntryTest {
     }
 
     @Test
-    void everyFieldComesBack() throws InvalidEntryException {
+    void everyFieldRoundTrips() throws InvalidEntryException {
         byte[] record = bytes(LogEntry.encode(GROUP, 7, 3, 1_000_000, HELLO));
-        byte[] among = new byte[record.length + 20];
-        System.arraycopy(record, 0, among, 11, record.length);
-        LogEntry entry = LogEntry.decode(GROUP, among, 11, among.length);
+        byte[] padded = new byte[record.length + 20];
+        System.arraycopy(record, 0, padded, 11, record.length);
+        LogEntry entry = LogEntry.decode(GROUP, padded, 11, padded.length);
         assertThat(entry.index()).isEqualTo(7);
         assertThat(entry.term()).isEqualTo(3);
         assertThat(entry.timeMs()).isEqualTo(1_000_000);
@@ -64,7 +64,7 @@ class LogEntryTest {
     }
 
     @Test
-    void randomEntriesOfEveryKindComeBack() throws InvalidEntryException {
+    void randomEntriesOfEveryKindRoundTrip() throws InvalidEntryException {
         Random random = new Random(1);
         for (int i = 0; i < 1000; i++) {
             EntryKind kind = EntryKind.ofCode(1 + random.nextInt(4));
@@ -89,22 +89,22 @@ class LogEntryTest {
     }
 
     @Test
-    void everyFlippedBitIsFound() {
+    void everyFlippedBitIsDetected() {
         byte[] record = bytes(LogEntry.encode(GROUP, 7, 3, 1_000_000, HELLO));
         for (int bit = 0; bit < 8 * record.length; bit++) {
-            byte[] damaged = record.clone();
-            damaged[bit / 8] ^= (byte) (1 << (bit % 8));
-            assertThatThrownBy(() -> LogEntry.decode(GROUP, damaged, 0, damaged.length))
+            byte[] corrupted = record.clone();
+            corrupted[bit / 8] ^= (byte) (1 << (bit % 8));
+            assertThatThrownBy(() -> LogEntry.decode(GROUP, corrupted, 0, corrupted.length))
                     .isInstanceOf(InvalidEntryException.class);
         }
     }
 
     @Test
-    void everyCutIsFoundAndSaysHowMuchIsThere() {
+    void truncatedRecordIsRejectedWithItsLength() {
         byte[] record = bytes(LogEntry.encode(GROUP, 7, 3, 1_000_000, HELLO));
         for (int length = 0; length < record.length; length++) {
-            byte[] cut = Arrays.copyOf(record, length);
-            assertThatThrownBy(() -> LogEntry.decode(GROUP, cut, 0, cut.length))
+            byte[] truncated = Arrays.copyOf(record, length);
+            assertThatThrownBy(() -> LogEntry.decode(GROUP, truncated, 0, truncated.length))
                     .isInstanceOf(InvalidEntryException.class)
                     .hasMessage(
                             length < LogEntry.HEADER_BYTES
@@ -114,7 +114,7 @@ class LogEntryTest {
     }
 
     @Test
-    void anImpossibleLengthIsRefusedByName() {
+    void invalidLengthIsRejectedWithItsValue() {
         for (int length : new int[] {0, 51, -1, LogEntry.HEADER_BYTES + LogEntry.MAX_PAYLOAD_BYTES + 1}) {
             byte[] record = bytes(LogEntry.encode(GROUP, 7, 3, 0, HELLO));
             ByteBuffer.wrap(record).putInt(0, length);
@@ -125,7 +125,7 @@ class LogEntryTest {
     }
 
     @Test
-    void aRecordOfAnotherGroupIsRefused() {
+    void aRecordOfAnotherGroupIsRejected() {
         byte[] record = bytes(LogEntry.encode(GROUP, 7, 3, 0, HELLO));
         assertThatThrownBy(() -> LogEntry.decode(GROUP + 1, record, 0, record.length))
                 .isInstanceOf(InvalidEntryException.class)
@@ -133,22 +133,22 @@ class LogEntryTest {
     }
 
     @Test
-    void zerosAreNoRecord() {
+    void zerosAreRejectedAsARecord() {
         assertThatThrownBy(() -> LogEntry.decode(GROUP, new byte[200], 0, 200))
                 .isInstanceOf(InvalidEntryException.class)
                 .hasMessage("The record has an invalid length of 0 bytes.");
     }
 
     @Test
-    void aNewerVersionsKindAndFlagsAreRefusedByName() {
+    void unknownKindOrFlagsAreRejectedAsANewerVersion() {
         byte[] kind = bytes(LogEntry.encode(GROUP, 7, 3, 0, HELLO));
         kind[48] = 9;
-        assertThatThrownBy(() -> LogEntry.decode(GROUP, sealed(kind), 0, kind.length))
+        assertThatThrownBy(() -> LogEntry.decode(GROUP, withValidChecksum(kind), 0, kind.length))
                 .isInstanceOf(InvalidEntryException.class)
                 .hasMessage("The record has the unknown kind 9: a newer version of Pando wrote it.");
         byte[] flags = bytes(LogEntry.encode(GROUP, 7, 3, 0, HELLO));
         flags[49] = 1;
-        assertThatThrownBy(() -> LogEntry.decode(GROUP, sealed(flags), 0, flags.length))
+        assertThatThrownBy(() -> LogEntry.decode(GROUP, withValidChecksum(flags), 0, flags.length))
                 .isInstanceOf(InvalidEntryException.class)
                 .hasMessage("The record has unknown flags: a newer version of Pando wrote it.");
     }
@@ -173,9 +173,9 @@ class LogEntryTest {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** Small records share an array, large ones don't: the bytes are the same. */
+    /** Small records share an array and large ones do not. The bytes are the same either way. */
     @Test
-    void entriesThatAreEncodedTogetherAreThoseThatWereEncodedAlone() {
+    void batchEncodingEqualsEncodingEachEntry() {
         for (int largest : new int[] {0, 300, 70_000}) {
             Random random = new Random(largest);
             List<byte[]> payloads = Stream.generate(() -> new byte[random.nextInt(largest + 1)])
@@ -221,7 +221,7 @@ class LogEntryTest {
     }
 
     @Test
-    void oneBufferShowsAllPayloads() {
+    void payloadViewReusesOneReadOnlyBuffer() {
         List<byte[]> payloads = List.of(new byte[] {1, 2}, new byte[0], new byte[] {3});
         EntryRun run =
                 Entries.runsOf(LogEntry.encodeAll(GROUP, 1, 1, 0, Proposal.data(payloads.toArray(new byte[0][]))))[0];
@@ -255,8 +255,8 @@ class LogEntryTest {
         assertThatThrownBy(() -> EntryKind.ofCode(5)).isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** The record with a checksum that fits. */
-    private static byte[] sealed(byte[] record) {
+    /** Recomputes the record's checksum. */
+    private static byte[] withValidChecksum(byte[] record) {
         CRC32C crc = new CRC32C();
         crc.update(ByteBuffer.allocate(Long.BYTES).putLong(GROUP).flip());
         crc.update(record, 8, record.length - 8);

@@ -30,7 +30,7 @@ class ConfigurationTest {
     private static final Configuration WITH_REPLICAS =
             new Configuration(List.of(B), List.of(A), List.of(C), List.of(D, A));
 
-    /** Of the second format, likewise. */
+    /** The golden bytes of format 2. */
     private static final String GOLDEN_WITH_REPLICAS = "02"
             + "0001"
             + "0000000000000001" + "000000000000000b" + "0005" + "62c3a93a32"
@@ -42,11 +42,11 @@ class ConfigurationTest {
             + "0000000000000001" + "000000000000000a" + "0003" + "613a31"
             + "0000000000000003" + "000000000000000d" + "0003" + "643a34";
 
-    /** Of the third format, likewise. */
+    /** The golden bytes of format 3. */
     private static final String GOLDEN_AT_LEVEL_2 = "03" + "0002" + GOLDEN_WITH_REPLICAS.substring(2);
 
     @Test
-    void aboveTheLowestLevelTheEncodingIsTheGoldenOneOfTheThirdFormat() {
+    void encodingAboveLevel1MatchesGoldenFormat3() {
         assertThat(HexFormat.of().formatHex(WITH_REPLICAS.atLevel(2).encode())).isEqualTo(GOLDEN_AT_LEVEL_2);
         assertThat(Configuration.decode(HexFormat.of().parseHex(GOLDEN_AT_LEVEL_2)))
                 .isEqualTo(WITH_REPLICAS.atLevel(2));
@@ -54,51 +54,51 @@ class ConfigurationTest {
     }
 
     @Test
-    void atTheLowestLevelOlderMembersCanReadIt() {
+    void encodingAtLevel1KeepsTheOlderFormat() {
         assertThat(WITH_REPLICAS.atLevel(2).atLevel(1).encode()).isEqualTo(WITH_REPLICAS.encode());
     }
 
     @Test
-    void noLevelIsBelowTheLowest() {
+    void level0IsRejected() {
         assertThatThrownBy(() -> JOINT.atLevel(0))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("The cluster configuration has the invalid protocol level 0.");
     }
 
     @Test
-    void withReplicasTheEncodingIsTheGoldenOneOfTheSecondFormat() {
+    void encodingWithReplicasMatchesGoldenFormat2() {
         assertThat(HexFormat.of().formatHex(WITH_REPLICAS.encode())).isEqualTo(GOLDEN_WITH_REPLICAS);
         assertThat(Configuration.decode(HexFormat.of().parseHex(GOLDEN_WITH_REPLICAS)))
                 .isEqualTo(WITH_REPLICAS);
     }
 
     @Test
-    void theEncodingIsTheGoldenOne() {
+    void encodingMatchesGoldenFormat1() {
         assertThat(HexFormat.of().formatHex(JOINT.encode())).isEqualTo(GOLDEN);
         assertThat(Configuration.decode(HexFormat.of().parseHex(GOLDEN))).isEqualTo(JOINT);
     }
 
     @Test
-    void anEmptyConfigurationIsEncodedToo() {
+    void emptyConfigurationRoundTrips() {
         assertThat(HexFormat.of().formatHex(Configuration.EMPTY.encode())).isEqualTo("01000000000000");
         assertThat(Configuration.decode(Configuration.EMPTY.encode())).isEqualTo(Configuration.EMPTY);
     }
 
     @Test
-    void everyCutIsRefused() {
+    void everyTruncationIsRejected() {
         for (byte[] whole :
                 List.of(JOINT.encode(), WITH_REPLICAS.encode(), JOINT.atLevel(2).encode())) {
             for (int length = 0; length < whole.length; length++) {
-                byte[] cut = Arrays.copyOf(whole, length);
-                assertThatThrownBy(() -> Configuration.decode(cut))
+                byte[] truncated = Arrays.copyOf(whole, length);
+                assertThatThrownBy(() -> Configuration.decode(truncated))
                         .isInstanceOf(IllegalArgumentException.class)
-                        .hasMessage("The encoded cluster configuration is truncated after " + cut.length + " bytes.");
+                        .hasMessage("The encoded cluster configuration is truncated after " + truncated.length + " bytes.");
             }
         }
     }
 
     @Test
-    void bytesTooManyAreRefused() {
+    void trailingBytesAreRejected() {
         byte[] whole = JOINT.encode();
         byte[] longer = Arrays.copyOf(whole, whole.length + 3);
         assertThatThrownBy(() -> Configuration.decode(longer))
@@ -107,7 +107,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void aNewerFormatIsRefusedByName() {
+    void newerFormatIsRejectedWithItsFormatAndLevel() {
         byte[] newer = JOINT.atLevel(7).encode();
         newer[0] = 5;
         assertThatThrownBy(() -> Configuration.decode(newer))
@@ -117,7 +117,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void anImpossibleCountIsRefusedBeforeAnythingIsAllocated() {
+    void anImpossibleCountIsRejectedBeforeAnythingIsAllocated() {
         byte[] bytes = {1, (byte) 0xff, (byte) 0xff};
         assertThatThrownBy(() -> Configuration.decode(bytes))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -134,7 +134,7 @@ class ConfigurationTest {
 
     /** Each server is a voter, a learner, a replica, or none of them. */
     @Test
-    void everySingleStepOfMembershipForUpToFiveServers() {
+    void everySingleChangeOfUpToFiveServersGivesTheExpectedRoles() {
         forEachRoles(roles -> {
             Configuration before = configuration(roles);
             assertThat(Configuration.decode(before.encode())).isEqualTo(before);

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** Every configuration of up to five servers against a naive count. */
+/** Compares quorums with a naive count, for every configuration of up to five servers. */
 class QuorumTest {
     private static final int SERVERS = 5;
     private static final int SETS = 1 << SERVERS;
@@ -24,7 +24,7 @@ class QuorumTest {
     }
 
     @Test
-    void agreedIsTheLargestNumberThatAQuorumHasReachedForEveryConfigurationAndEveryProgress() {
+    void agreedIsTheLargestValueThatAQuorumHasReached() {
         int levels = 3;
         int combinations = (int) Math.pow(levels, SERVERS);
         forEachConfiguration((configuration, voters, outgoing) -> {
@@ -62,7 +62,7 @@ class QuorumTest {
         });
     }
 
-    /** §4.1: what makes single-server changes safe. */
+    /** §4.1: this overlap makes single-server changes safe. */
     @Test
     void quorumsOfConfigurationsThatDifferByOneVoterOverlap() {
         for (int before = 1; before < SETS; before++) {
@@ -77,7 +77,7 @@ class QuorumTest {
         }
     }
 
-    /** §4.3: what makes any change safe. */
+    /** §4.3: this overlap makes arbitrary changes safe. */
     @Test
     void quorumsOfAJointConfigurationOverlapWithThoseOfBothHalves() {
         forEachConfiguration((configuration, voters, outgoing) -> {
@@ -104,7 +104,7 @@ class QuorumTest {
     private static void forEachConfiguration(Check check) {
         for (int voters = 1; voters < SETS; voters++) {
             for (int outgoing = 0; outgoing < SETS; outgoing++) {
-                // learners count for nothing: all who are no voters
+                // all other servers are learners, which must not count
                 int learners = ~(voters | outgoing) & (SETS - 1);
                 check.accept(
                         new Configuration(servers(voters), servers(outgoing), servers(learners), List.of()),
@@ -114,7 +114,7 @@ class QuorumTest {
         }
     }
 
-    /** Counts by hand. */
+    /** Counts the majorities naively. */
     private static boolean oracle(int voters, int outgoing, int members) {
         boolean isMajority = 2 * Integer.bitCount(voters & members) > Integer.bitCount(voters);
         boolean isOutgoingMajority = 2 * Integer.bitCount(outgoing & members) > Integer.bitCount(outgoing);

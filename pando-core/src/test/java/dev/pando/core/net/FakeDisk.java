@@ -17,20 +17,20 @@ import java.util.Random;
 import java.util.TreeSet;
 
 /**
- * What is durable of one member. Survives its crashes, and checks that term and vote never go back. What was dropped, or came
- * with a snapshot, stands in {@link #entries} all the same, so that the checks see it; the rules never do.
+ * One member's durable state, which survives crashes. Checks that term and vote never regress. Entries that a snapshot
+ * covers stay in {@link #entries} for the invariant checks, but the Raft core never sees them.
  */
 final class FakeDisk {
     HardState hardState = HardState.INITIAL;
     final List<LogEntry> entries = new ArrayList<>();
 
-    /** Up to where the log was dropped. */
+    /** The last compacted index. */
     int base;
 
     private SnapshotPoint snapshot = SnapshotPoint.NONE;
     private long commitIndex;
 
-    /** What is committed anywhere; it is what a snapshot stands for. */
+    /** The entries committed on any member. A snapshot covers a prefix of them. */
     private final List<LogEntry> committed;
 
     FakeDisk(List<LogEntry> committed) {
@@ -40,12 +40,12 @@ final class FakeDisk {
     void write(Ready.Persist persist) {
         writeHardState(persist);
         restart(persist);
-        cut(persist);
+        truncate(persist);
         entries.addAll(persist.entries());
         commitIndex = Math.max(commitIndex, persist.commitIndex());
     }
 
-    /** A crash during the write: a prefix of it is there afterwards. */
+    /** Simulates a crash during the write, which leaves a prefix of it. */
     void tear(Ready.Persist persist, Random random) {
         if (random.nextBoolean()) {
             return;
@@ -58,7 +58,7 @@ final class FakeDisk {
         if (random.nextInt(4) == 0) {
             return;
         }
-        cut(persist);
+        truncate(persist);
         commitIndex = Math.max(commitIndex, persist.commitIndex());
         entries.addAll(
                 persist.entries().subList(0, random.nextInt(persist.entries().size() + 1)));
@@ -89,7 +89,7 @@ final class FakeDisk {
         }
     }
 
-    /** The entries that a snapshot stands for. */
+    /** Returns the entries that a snapshot covers. */
     List<LogEntry> covered(SnapshotPoint point) {
         List<LogEntry> covered = committed.subList(0, (int) point.index());
         if (covered.get(covered.size() - 1).term() != point.term()) {
@@ -98,7 +98,7 @@ final class FakeDisk {
         return covered;
     }
 
-    /** A snapshot up to some index that is committed, and durable here; then some of the log before that is dropped. */
+    /** Takes a snapshot up to a committed, durable index, and compacts the log up to {@code baseIndex}. */
     void compact(long snapshotIndex, int baseIndex) {
         if (snapshotIndex > snapshot.index()) {
             snapshot = pointAt(entries, (int) snapshotIndex);
@@ -129,7 +129,7 @@ final class FakeDisk {
         return snapshot.index();
     }
 
-    private void cut(Ready.Persist persist) {
+    private void truncate(Ready.Persist persist) {
         if (persist.truncateFrom() != 0) {
             entries.subList((int) persist.truncateFrom() - 1, entries.size()).clear();
         }

@@ -17,23 +17,23 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What must hold at every step (figure 3.2 and pitfalls.md), over all members and all time. */
+/** The invariants that must hold across all members at every step (figure 3.2 and pitfalls.md). */
 final class Invariants {
     private final Function<MemberId, FakeDisk> disks;
 
-    /** Election safety: who has led in each term. */
+    /** Election safety: the leader of each term. */
     private final Map<Long, MemberId> leaders = new TreeMap<>();
 
     /** Log matching: each entry ever appended anywhere, with its predecessor's term, by index and term. */
     private final Map<Position, Appended> appended = new HashMap<>();
 
-    /** Who was promised each member's vote in each term. */
+    /** The candidate that each member voted for in each term. */
     private final Map<Vote, MemberId> votes = new HashMap<>();
 
     /** The longest prefix ever known to be committed. It never changes. */
     final List<LogEntry> committed = new ArrayList<>();
 
-    /** How often joint consensus was left by another leader than the one that began it. */
+    /** The number of joint configurations that a later leader completed. */
     int inherited;
 
     record Position(long index, long term) {}
@@ -57,14 +57,14 @@ final class Invariants {
         }
     }
 
-    /** A member has given out a Ready; its mirrored log has been brought up to date. */
+    /** Checks a member's Ready, after its mirrored log was updated. */
     void onReady(
             RaftCore core, Ready ready, List<LogEntry> log, boolean hasLed, boolean stillLeads, long previousCommit) {
         Ready.Persist persist = ready.persist();
         if (persist != null) {
-            check(!stillLeads || persist.truncateFrom() == 0, "A leader cuts: %s", core);
+            check(!stillLeads || persist.truncateFrom() == 0, "A leader truncates its log: %s", core);
             check(!stillLeads || persist.restart() == null, "A leader's log is replaced: %s", core);
-            check(persist.truncateFrom() == 0 || persist.truncateFrom() > previousCommit, "Committed is cut: %s", core);
+            check(persist.truncateFrom() == 0 || persist.truncateFrom() > previousCommit, "A committed entry is truncated: %s", core);
             persist.entries().forEach(entry -> appended(core, entry, log));
         }
         check(ready.commitIndex() >= previousCommit, "The commit index falls: %s", core);
@@ -73,15 +73,15 @@ final class Invariants {
             committed(core, hasLed, log.get((int) index - 1));
         }
         if (core.role() == Role.LEADER) {
-            leads(core, log);
+            checkLeader(core, log);
             if (ready.commitIndex() > previousCommit) {
-                durableOnQuorum(core, log.get((int) ready.commitIndex() - 1));
+                checkDurableOnQuorum(core, log.get((int) ready.commitIndex() - 1));
             }
         }
         List<LogEntry> given = ready.committed();
         for (int i = 0; i < given.size(); i++) {
             long index = ready.commitIndex() - given.size() + 1 + i;
-            check(given.get(i).equals(log.get((int) index - 1)), "Another entry is given out as committed: %s", core);
+            check(given.get(i).equals(log.get((int) index - 1)), "The wrong entry is reported as committed: %s", core);
         }
     }
 
@@ -98,9 +98,9 @@ final class Invariants {
         if (entry.kind() == EntryKind.CONFIG) {
             LogEntry predecessor = configurationBefore(entry, log);
             if (predecessor != null) {
-                follows(predecessor, entry);
-                isTimely(core, predecessor, entry);
-                inherited += known == null && isLeft(predecessor, entry) ? 1 : 0;
+                checkTransition(predecessor, entry);
+                checkOneChangeAtATime(core, predecessor, entry);
+                inherited += known == null && isCompletedByLaterLeader(predecessor, entry) ? 1 : 0;
             }
         }
     }
@@ -115,8 +115,8 @@ final class Invariants {
         return null;
     }
 
-    /** §4.1, §4.3: quorums overlap, and joint consensus ends in C_new, whoever leads by then. */
-    private static void follows(LogEntry previous, LogEntry entry) {
+    /** §4.1, §4.3: quorums overlap, and joint consensus ends in C_new even if the leader changes. */
+    private static void checkTransition(LogEntry previous, LogEntry entry) {
         Configuration before = Configuration.decode(previous.payload());
         Configuration now = Configuration.decode(entry.payload());
         check(Majorities.overlap(before, now), "Quorums don't overlap: %s and then %s", before, now);
@@ -131,13 +131,13 @@ final class Invariants {
     }
 
     /** §4.1, §4.3: one change is committed before the next is appended, also the one that leaves joint consensus. */
-    private static void isTimely(RaftCore core, LogEntry previous, LogEntry entry) {
+    private static void checkOneChangeAtATime(RaftCore core, LogEntry previous, LogEntry entry) {
         boolean isOwn = core.role() == Role.LEADER && core.term() == entry.term();
         check(!isOwn || previous.index() <= core.commitIndex(), "%s is not committed yet: %s", previous, core);
     }
 
-    /** By another leader than the one that began it. */
-    private static boolean isLeft(LogEntry joint, LogEntry next) {
+    /** Returns whether a later leader completed a joint configuration. */
+    private static boolean isCompletedByLaterLeader(LogEntry joint, LogEntry next) {
         return Configuration.decode(joint.payload()).isJoint() && next.term() != joint.term();
     }
 
@@ -151,12 +151,12 @@ final class Invariants {
                     committed.get((int) entry.index() - 1));
         } else {
             check(entry.index() == committed.size() + 1, "A gap before %s", entry);
-            check(hasLed, "Nobody but a leader commits first: %s", core);
+            check(hasLed, "A non-leader commits first: %s", core);
             committed.add(entry);
         }
     }
 
-    private void leads(RaftCore core, List<LogEntry> log) {
+    private void checkLeader(RaftCore core, List<LogEntry> log) {
         MemberId known = leaders.putIfAbsent(core.term(), core.self());
         check(known == null || known.equals(core.self()), "Two leaders in one term: %s and %s", known, core);
         if (known == null) {
@@ -171,8 +171,11 @@ final class Invariants {
         }
     }
 
-    /** By the configuration in effect, or the one before if that one came in the same step, after the commit. */
-    private void durableOnQuorum(RaftCore core, LogEntry entry) {
+    /**
+     * Accepts a quorum of the current configuration, or of the previous one if a change followed the commit in the same
+     * step.
+     */
+    private void checkDurableOnQuorum(RaftCore core, LogEntry entry) {
         boolean isChanging = core.configuration().index() > core.commitIndex();
         check(
                 isDurableOnQuorum(core.configuration(), entry)
@@ -187,7 +190,7 @@ final class Invariants {
                 configuration.configuration(), id -> disks.apply(id).holds(entry.index(), entry.term()));
     }
 
-    /** A message leaves a member. */
+    /** Checks a message that a member sends. */
     void onSend(Message message) {
         FakeDisk disk = disks.apply(message.from());
         if (isPreVote(message)) {
@@ -202,7 +205,7 @@ final class Invariants {
         }
     }
 
-    /** An acknowledgement has reached a member that leads in its term. */
+    /** Checks an acknowledgement that has reached the leader of its term. */
     void onAcknowledged(Message.AppendResponse response, RaftCore leader) {
         long index = response.index();
         if (index == 0) {
@@ -213,7 +216,7 @@ final class Invariants {
                 : disks.apply(leader.self()).entries.get((int) index - 1).term();
         check(
                 disks.apply(response.from()).holds(index, term),
-                "What is acknowledged is another log's: %s to %s",
+                "The acknowledged entry differs from the leader's: %s to %s",
                 response,
                 leader);
     }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Counts by hand, so that what the rules count wrongly is not judged by the same count. */
+/** Counts majorities independently of the Raft core, so that the checks do not share its bugs. */
 final class Majorities {
     private Majorities() {}
 

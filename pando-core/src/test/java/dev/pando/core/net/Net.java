@@ -23,8 +23,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several members' rules in one thread, on fake disks and a network that loses, repeats, delays and reorders, all drawn
- * from one seed.
+ * Runs several Raft cores on one thread, with fake disks and a network that loses, duplicates, delays and reorders
+ * messages. One seed determines the whole run.
  */
 final class Net {
     private static final int ELECTION_TICKS = 6;
@@ -39,49 +39,49 @@ final class Net {
     private final List<NetMember> members = new ArrayList<>();
     private final List<Message> inFlight = new ArrayList<>();
 
-    /** Index that was committed somewhere when each read was asked for. */
+    /** The highest index committed on any member when each read was requested. */
     private final Map<Long, Long> reads = new TreeMap<>();
 
-    /** One-way cuts: [from][to]. */
-    private final boolean[][] cut;
+    /** One-way partitions: [from][to]. */
+    private final boolean[][] blocked;
 
     private long nextRequestId = 1;
 
-    /** What has come about, so that a quiet run is not taken for a good one. */
+    /** Counts events, so that a run which exercises nothing does not pass. */
     static final class Counts {
         int proposed;
         int reads;
         int changes;
         int joint;
 
-        /** Changes that would have left too few who answer. */
-        int spared;
+        /** Changes rejected because too few responsive voters would remain. */
+        int quorumRejections;
 
         int transfers;
         int crashes;
-        int cuts;
+        int truncations;
         int partitions;
         int loads;
         int compactions;
 
-        /** Snapshots that took the place of a log. */
+        /** Snapshots that replaced a log. */
         int restarts;
     }
 
-    /** How often things go wrong, per 1,000 ticks or chances; drawn anew for each seed. */
+    /** Fault rates per 1,000 ticks or opportunities, generated randomly for each seed. */
     record Rates(
             int loss,
-            int repeat,
+            int duplicate,
             int crash,
             int restart,
             int partition,
             int heal,
             int change,
             int transfer,
-            int hurry,
-            int strike,
+            int clockSkew,
+            int leaderFailure,
             int compaction) {
-        static Rates draw(Random random) {
+        static Rates generate(Random random) {
             return new Rates(
                     random.nextInt(100),
                     random.nextInt(100),
@@ -99,12 +99,11 @@ final class Net {
 
     Net(long seed, int size) {
         random = new Random(seed);
-        rates = Rates.draw(random);
-        // Small bounds, so that they are reached. Without pre-vote now and then: it hides what elections must hold
-        // alone.
+        rates = Rates.generate(random);
+        // The bounds are small so that runs reach them. Some runs disable pre-vote, which can mask election bugs.
         boolean isPreVote = random.nextInt(4) != 0;
         CoreOptions options = new CoreOptions(10, ELECTION_TICKS, 1, 400, 4, 1000, 3000, 400, isPreVote);
-        cut = new boolean[size][size];
+        blocked = new boolean[size][size];
         for (int i = 0; i < size; i++) {
             NetMember member = new NetMember(new MemberId(0, i + 1), options, this);
             members.add(member);
@@ -114,8 +113,8 @@ final class Net {
 
     private void start(NetMember member) {
         member.start(random.nextLong());
-        boolean isFounder = member == members.get(0) && member.disk.entries.isEmpty();
-        if (isFounder) {
+        boolean bootstraps = member == members.get(0) && member.disk.entries.isEmpty();
+        if (bootstraps) {
             Configuration alone = Configuration.of(server(member));
             member.step(new Event.Found(nextRequestId++, alone), false);
         }
@@ -129,7 +128,7 @@ final class Net {
         return members.get((int) id.low() - 1);
     }
 
-    /** Lets time pass, tick by tick: in each, most of what is under way comes about, in any order. */
+    /** Runs for some ticks. In each tick, most messages and writes in flight complete, in random order. */
     void run(int ticks) {
         for (int i = 0; i < ticks; i++) {
             faults();
@@ -138,8 +137,8 @@ final class Net {
                     step(member, new Event.Tick());
                 }
             }
-            if (happens(rates.hurry)) {
-                hurry(any());
+            if (happens(rates.clockSkew)) {
+                skewClock(any());
             }
             for (int actions = random.nextInt(40 * members.size()); actions > 0; actions--) {
                 act();
@@ -173,13 +172,13 @@ final class Net {
         if (happens(rates.partition)) {
             counts.partitions++;
             switch (random.nextInt(4)) {
-                case 0 -> cut[random.nextInt(cut.length)][random.nextInt(cut.length)] = true;
+                case 0 -> blocked[random.nextInt(blocked.length)][random.nextInt(blocked.length)] = true;
                 case 1 -> split();
                 default -> isolate(anyOrLeader());
             }
         }
         if (happens(rates.heal)) {
-            for (boolean[] row : cut) {
+            for (boolean[] row : blocked) {
                 Arrays.fill(row, false);
             }
         }
@@ -192,8 +191,8 @@ final class Net {
         }
     }
 
-    /** A leader that has begun joint consensus, which is over soon otherwise: then another has to end it. */
-    private void strikeInJointConsensus() {
+    /** Crashes or isolates a leader during the brief joint consensus, so that another leader must complete it. */
+    private void failLeaderInJointConsensus() {
         NetMember leader = leader();
         if (leader != null && leader.core().configuration().configuration().isJoint()) {
             if (random.nextBoolean()) {
@@ -206,48 +205,48 @@ final class Net {
 
     private void isolate(NetMember member) {
         int position = members.indexOf(member);
-        Arrays.fill(cut[position], true);
-        for (boolean[] row : cut) {
+        Arrays.fill(blocked[position], true);
+        for (boolean[] row : blocked) {
             row[position] = true;
         }
     }
 
     private void split() {
-        int side = random.nextInt(1 << cut.length);
-        for (int from = 0; from < cut.length; from++) {
-            for (int to = 0; to < cut.length; to++) {
-                cut[from][to] |= ((side >> from) & 1) != ((side >> to) & 1);
+        int side = random.nextInt(1 << blocked.length);
+        for (int from = 0; from < blocked.length; from++) {
+            for (int to = 0; to < blocked.length; to++) {
+                blocked[from][to] |= ((side >> from) & 1) != ((side >> to) & 1);
             }
         }
     }
 
     /** Time runs ahead for one member: the others are paused, or slow. */
-    private void hurry(NetMember member) {
+    private void skewClock(NetMember member) {
         for (int i = random.nextInt(2 * ELECTION_TICKS); i >= 0; i--) {
             step(member, new Event.Tick());
         }
     }
 
     private void act() {
-        if (happens(rates.strike)) {
-            strikeInJointConsensus();
+        if (happens(rates.leaderFailure)) {
+            failLeaderInJointConsensus();
         }
         if (happens(rates.compaction)) {
             compact(anyOrLeader());
         }
         fetch(any());
-        int dice = random.nextInt(100);
-        if (dice < 60) {
+        int choice = random.nextInt(100);
+        if (choice < 60) {
             deliver();
-        } else if (dice < 85) {
+        } else if (choice < 85) {
             write(any());
-        } else if (dice < 87) {
+        } else if (choice < 87) {
             propose(anyOrLeader());
-        } else if (dice < 92) {
+        } else if (choice < 92) {
             load(anyOrLeader());
-        } else if (dice < 94) {
+        } else if (choice < 94) {
             read(anyOrLeader());
-        } else if (dice < 94 + random.nextInt(2)) {
+        } else if (choice < 94 + random.nextInt(2)) {
             step(any(), new Event.Unreachable(any().id));
         } else {
             administer();
@@ -259,7 +258,7 @@ final class Net {
             return;
         }
         int position = random.nextInt(4) == 0 ? random.nextInt(inFlight.size()) : 0;
-        Message message = happens(rates.repeat) ? inFlight.get(position) : inFlight.remove(position);
+        Message message = happens(rates.duplicate) ? inFlight.get(position) : inFlight.remove(position);
         if (!happens(rates.loss)) {
             deliver(message);
         }
@@ -267,7 +266,7 @@ final class Net {
 
     private void deliver(Message message) {
         NetMember to = member(message.to());
-        if (!to.isUp() || cut[(int) message.from().low() - 1][(int) message.to().low() - 1]) {
+        if (!to.isUp() || blocked[(int) message.from().low() - 1][(int) message.to().low() - 1]) {
             return;
         }
         RaftCore core = to.core();
@@ -302,12 +301,12 @@ final class Net {
         }
     }
 
-    /** Mostly from whoever was named; it goes on whoever leads meanwhile. */
+    /** Fetches a snapshot, usually from the named source. A fetch continues across leader changes. */
     private void fetch(NetMember member) {
         Ready.Fetch fetch = member.fetching();
         if (member.isUp() && fetch != null && random.nextInt(4) == 0) {
             NetMember source = random.nextInt(4) == 0 ? any() : member(fetch.source());
-            boolean isReached = source.isUp() && !cut[members.indexOf(source)][members.indexOf(member)];
+            boolean isReached = source.isUp() && !blocked[members.indexOf(source)][members.indexOf(member)];
             if (isReached) {
                 member.fetch(source, random);
             }
@@ -345,7 +344,7 @@ final class Net {
         }
     }
 
-    /** Mostly what makes the cluster larger, as long as it is small. Whoever is removed never comes back. */
+    /** Returns a random change, which usually grows a small cluster. A removed member never returns. */
     private Change change(NetMember subject) {
         return switch (random.nextInt(hasGrown() ? 6 : 50)) {
             case 0 -> random.nextInt(8) == 0 ? new Change.Remove(subject.id) : new Change.Demote(subject.id);
@@ -395,7 +394,7 @@ final class Net {
             counts.changes++;
             counts.joint += reconfiguring.isJoint() ? 1 : 0;
         } else if (outcome instanceof Outcome.Refused refused && refused.reason() == Outcome.Reason.WOULD_LOSE_QUORUM) {
-            counts.spared++;
+            counts.quorumRejections++;
         } else if (outcome instanceof Outcome.Transferring) {
             counts.transfers++;
         }
@@ -403,7 +402,7 @@ final class Net {
 
     /** Heals everything, and lets time pass evenly. Then the cluster must serve again, and all must agree. */
     void settle() {
-        for (boolean[] row : cut) {
+        for (boolean[] row : blocked) {
             Arrays.fill(row, false);
         }
         members.stream().filter(member -> !member.isUp()).forEach(this::start);
@@ -424,7 +423,7 @@ final class Net {
         }
     }
 
-    /** Until nobody has anything to say or to write; more than any exchange needs, lest it go on for ever. */
+    /** Runs until no message or write is pending. The bound on rounds detects a livelock. */
     private void exchange() {
         for (int round = 0; round < 10_000; round++) {
             members.forEach(NetMember::drain);
@@ -457,7 +456,7 @@ final class Net {
                 return;
             }
         }
-        throw new AssertionError("The members never stop talking: " + describe());
+        throw new AssertionError("The members never stop sending messages: " + describe());
     }
 
     private boolean isSettled(long target) {

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** A member of the net: its rules, its disk, and the writes that are under way. */
+/** A member of a {@link Net}: its Raft core, its disk and its writes in flight. */
 final class NetMember {
     static final long GROUP = 7;
 
@@ -29,26 +29,26 @@ final class NetMember {
     private final CoreOptions options;
     private final Net net;
 
-    /** What the rules believe their log to be; on disk it may lag behind. */
+    /** The log as the Raft core sees it. The disk may lag behind. */
     final List<LogEntry> log = new ArrayList<>();
 
-    /** Readies with something to write, or to say once earlier ones are written. */
+    /** Each Ready that has something to persist, or messages that wait for earlier writes. */
     private final Deque<Ready> writes = new ArrayDeque<>();
 
     private final Deque<Ready.Load> loads = new ArrayDeque<>();
-    /** A snapshot is needed. */
+    /** The pending request for a snapshot. */
     private Ready.@Nullable Fetch fetch;
 
-    /** Snapshots that were fetched; the rules may have gone on since. */
+    /** Snapshots that were fetched but not yet reported to the Raft core. */
     private final Deque<SnapshotPoint> fetched = new ArrayDeque<>();
 
     private @Nullable RaftCore core;
     private long reportedCommit;
 
-    /** Led at some time since the last Ready. */
+    /** Whether the member was leader at any time since the last Ready. */
     private boolean hasLed;
 
-    /** The term that it led in at the last Ready, 0 if it did not. */
+    /** The term that the member led in at the last Ready, or 0. */
     private long ledAtLastReady;
 
     private HardState lastWritten = HardState.INITIAL;
@@ -80,7 +80,7 @@ final class NetMember {
         ledAtLastReady = 0;
     }
 
-    /** Loses everything that is not durable; the write that was under way may have left a prefix. */
+    /** Loses everything that is not durable. The write in flight may leave a prefix. */
     void crash(Random random) {
         core = null;
         for (Ready ready : writes) {
@@ -104,7 +104,7 @@ final class NetMember {
         return !loads.isEmpty();
     }
 
-    /** Steps an event on the rules and on a copy of them, which must come to the same. */
+    /** Applies an event to the Raft core, and optionally to a copy, which must reach the same state. */
     void step(Event event, boolean isCopyCompared) {
         hasLed |= isLeader();
         if (!isCopyCompared) {
@@ -122,12 +122,12 @@ final class NetMember {
         Invariants.check(copy.equals(drained), "A copy differs once drained: %s", event);
     }
 
-    /** Takes what has come together and does what needs no disk. */
+    /** Takes the pending Ready and processes the parts that need no disk. */
     void drain() {
         boolean isReady = core().hasReady();
         long previousCommit = Math.min(core().commitIndex(), reportedCommit);
         Ready ready = core().ready();
-        Invariants.check(isReady == isAnything(ready, previousCommit), "hasReady was %s: %s", isReady, ready);
+        Invariants.check(isReady == hasWork(ready, previousCommit), "hasReady was %s: %s", isReady, ready);
         Invariants.check(!core().hasReady(), "Ready again at once: %s", core());
         mirror(ready.persist());
         net.invariants.onReady(
@@ -151,7 +151,7 @@ final class NetMember {
         }
     }
 
-    private static boolean isAnything(Ready ready, long previousCommit) {
+    private static boolean hasWork(Ready ready, long previousCommit) {
         return ready.persist() != null
                 || !ready.messages().isEmpty()
                 || !ready.messagesAfterPersist().isEmpty()
@@ -172,13 +172,15 @@ final class NetMember {
             log.addAll(disk.covered(restart));
         }
         if (persist.truncateFrom() != 0) {
-            net.counts.cuts++;
+            net.counts.truncations++;
             log.subList((int) persist.truncateFrom() - 1, log.size()).clear();
         }
         log.addAll(persist.entries());
     }
 
-    /** Some of the writes finish, with one sync. What waited for them is said, and the rules are told. */
+    /**
+     * Completes some writes with one sync, sends the messages that waited for them, and returns the event for the core.
+     */
     Event.Persisted finishWrites(int count, boolean isCumulative) {
         List<Message> released = new ArrayList<>();
         long lastIndex = isCumulative ? Math.min(lastIndexWritten, disk.entries.size()) : 0;
@@ -204,7 +206,7 @@ final class NetMember {
         return new Event.Persisted(lastWritten, lastIndex, lastTerm);
     }
 
-    /** A snapshot is taken, and some of the log dropped; null where nothing can be. */
+    /** Takes a snapshot and compacts part of the log. Returns null if there is nothing to compact. */
     Event.@Nullable Compacted compact(Random random) {
         int most = (int) Math.min(reportedCommit, core().durableIndex());
         if (most <= disk.base) {
@@ -221,7 +223,7 @@ final class NetMember {
         return fetch;
     }
 
-    /** The snapshot of another member, at some index that is committed there, is copied. */
+    /** Copies a snapshot from another member, at a random index that is committed there. */
     void fetch(NetMember source, Random random) {
         long minIndex = Objects.requireNonNull(fetch).minIndex();
         long most = Math.min(source.reportedCommit, source.log.size());

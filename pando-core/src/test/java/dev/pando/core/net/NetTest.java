@@ -6,8 +6,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The rules under many seeds. More of them: {@code mvn -pl pando-core test -Dtest=NetTest -Dpando.seeds=20000}; one of
- * them again: {@code -Dpando.firstSeed=N -Dpando.seeds=1}.
+ * Runs the Raft core under random faults. For more seeds, use
+ * {@code mvn -pl pando-core test -Dtest=NetTest -Dpando.seeds=20000}. To reproduce one, use
+ * {@code -Dpando.firstSeed=N -Dpando.seeds=1}.
  */
 class NetTest {
     /** 30 election timeouts or so. */
@@ -37,8 +38,8 @@ class NetTest {
         }
         System.out.printf(
                 "%d seeds: %d terms, %d committed, %d proposed, %d reads, %d changes (%d joint, of which %d"
-                        + " were left by another leader; %d refused for the quorum), %d transfers, %d crashes, %d cuts,"
-                        + " %d partitions, %d loads, %d compactions, %d restarts from a snapshot%n",
+                        + " were left by another leader; %d refused for the quorum), %d transfers, %d crashes,"
+                        + " %d truncations, %d partitions, %d loads, %d compactions, %d snapshot installs%n",
                 seeds,
                 terms,
                 committed,
@@ -47,21 +48,21 @@ class NetTest {
                 total.changes,
                 total.joint,
                 inherited,
-                total.spared,
+                total.quorumRejections,
                 total.transfers,
                 total.crashes,
-                total.cuts,
+                total.truncations,
                 total.partitions,
                 total.loads,
                 total.compactions,
                 total.restarts);
         if (seeds >= 100) {
             assertThat(terms).isGreaterThan(3 * seeds);
-            assertThat(total.cuts).isGreaterThan(seeds / 10);
+            assertThat(total.truncations).isGreaterThan(seeds / 10);
             assertThat(total.changes).isGreaterThan(2 * seeds);
             assertThat(total.joint).isGreaterThan(seeds / 2);
             assertThat(inherited).isGreaterThan(seeds / 20);
-            assertThat(total.spared).isGreaterThan(seeds / 10);
+            assertThat(total.quorumRejections).isGreaterThan(seeds / 10);
             assertThat(total.loads).isGreaterThan(seeds);
             assertThat(total.reads).isGreaterThan(seeds);
             assertThat(total.compactions).isGreaterThan(10 * seeds);
@@ -74,10 +75,10 @@ class NetTest {
         total.reads += counts.reads;
         total.changes += counts.changes;
         total.joint += counts.joint;
-        total.spared += counts.spared;
+        total.quorumRejections += counts.quorumRejections;
         total.transfers += counts.transfers;
         total.crashes += counts.crashes;
-        total.cuts += counts.cuts;
+        total.truncations += counts.truncations;
         total.partitions += counts.partitions;
         total.loads += counts.loads;
         total.compactions += counts.compactions;

@@ -1,4 +1,4 @@
-/** A network of rules in one thread under a seed: the rules' own safety net, ahead of the simulator. */
+/** A seeded, single-threaded network that tests the Raft core without the full simulator. */
 @NullMarked
 package dev.pando.core.net;
 

@@ -8,12 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 
-/** Members whose messages arrive at once where the wires allow it, and whose disks write at once. Time passes evenly. */
-final class Wiring {
+/**
+ * A cluster whose members tick in lockstep. Writes complete instantly, and messages arrive instantly over connected
+ * links.
+ */
+final class LockstepCluster {
     private final Map<MemberId, Member> members = new LinkedHashMap<>();
     private BiPredicate<MemberId, MemberId> isConnected = (from, to) -> true;
 
-    Wiring(Member... members) {
+    LockstepCluster(Member... members) {
         for (Member member : members) {
             this.members.put(member.core.self(), member);
         }
@@ -27,8 +30,8 @@ final class Wiring {
         return member;
     }
 
-    void connect(BiPredicate<MemberId, MemberId> wires) {
-        isConnected = wires;
+    void connect(BiPredicate<MemberId, MemberId> links) {
+        isConnected = links;
     }
 
     void tick(int ticks) {
