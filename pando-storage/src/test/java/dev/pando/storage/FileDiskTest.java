@@ -50,7 +50,7 @@ class FileDiskTest {
     }
 
     @Test
-    void folders_are_made_with_those_above_them_and_listed_in_order() throws IOException {
+    void directories_are_created_with_their_parents_and_listed_in_order() throws IOException {
         Path deep = directory.resolve("a/b/c");
         disk.createDirectories(deep);
         disk.createDirectories(deep);
@@ -65,7 +65,7 @@ class FileDiskTest {
     }
 
     @Test
-    void files_are_made_once_renamed_over_others_and_deleted() throws IOException {
+    void files_are_created_exclusively_renamed_over_others_and_deleted() throws IOException {
         Path one = directory.resolve("one");
         Path two = directory.resolve("two");
         assertThatThrownBy(() -> disk.open(one)).isInstanceOf(NoSuchFileException.class);
@@ -118,7 +118,7 @@ class FileDiskTest {
     }
 
     @Test
-    void the_lock_is_refused_to_this_process_and_to_others() throws IOException, InterruptedException {
+    void held_lock_excludes_this_process_and_others() throws IOException, InterruptedException {
         Path lock = directory.resolve("lock");
         try (Disk.Lock held = disk.lock(lock)) {
             assertThat(held).isNotNull();
@@ -139,13 +139,13 @@ class FileDiskTest {
                 .redirectErrorStream(true)
                 .start();
         try (var out = process.inputReader()) {
-            String said = out.readLine();
+            String output = out.readLine();
             assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
-            return String.valueOf(said);
+            return String.valueOf(output);
         }
     }
 
-    /** Tries to take a lock, and says what came of it. */
+    /** Tries to take a lock, and prints the result. */
     static final class OtherProcess {
         public static void main(String[] arguments) throws IOException {
             try (Disk.Lock lock = new FileDisk().lock(Path.of(arguments[0]))) {
@@ -189,7 +189,7 @@ class FileDiskTest {
     }
 
     @Test
-    void a_failed_write_is_told_from_a_full_disk() {
+    void full_disk_is_distinguished_from_other_write_failures() {
         Path file = directory.resolve("f");
         IOException full = new IOException("No space left on device");
         IOException failed = new IOException("Input/output error");

@@ -25,7 +25,7 @@ import dev.pando.storage.StorageFullException;
 import dev.pando.storage.directory.Admission;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
-import dev.pando.storage.snapshot.Made;
+import dev.pando.storage.snapshot.TestSnapshot;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.testing.MemoryLogStore;
 import java.io.IOException;
@@ -67,9 +67,9 @@ class CustomLogTest {
 
     /** Receives a snapshot of term 2, and returns the batch that installs it and appends two entries. */
     private static List<Ready.Persist> receiveSnapshot(LogStore log, long index) throws IOException {
-        Made.of(Made.point(index, 2), new byte[100], 1).giveAll(log.snapshots());
+        TestSnapshot.of(TestSnapshot.point(index, 2), new byte[100], 1).giveAll(log.snapshots());
         return List.of(new Ready.Persist(
-                new HardState(2, OTHER), Made.point(index, 2), 0, entries(index + 1, index + 2, 2, 20), index));
+                new HardState(2, OTHER), TestSnapshot.point(index, 2), 0, entries(index + 1, index + 2, 2, 20), index));
     }
 
     @Test
@@ -225,7 +225,7 @@ class CustomLogTest {
     @Test
     void compactionIsSkippedWhileTheStoreIsFullAndKeepsTheSizeExact() throws IOException {
         LogStore log = openWithTenEntries();
-        Made.take(log.snapshots(), Made.point(9, 1), new byte[10]);
+        TestSnapshot.take(log.snapshots(), TestSnapshot.point(9, 1), new byte[10]);
         store.failWrites(new DiskFullException("full"));
         assertThat(log.compact(9)).isZero();
 
@@ -240,7 +240,7 @@ class CustomLogTest {
     @Test
     void aCompactedStoreNeedsItsSnapshot() throws IOException {
         try (LogStore log = openWithTenEntries()) {
-            Made.take(log.snapshots(), Made.point(9, 1), new byte[10]);
+            TestSnapshot.take(log.snapshots(), TestSnapshot.point(9, 1), new byte[10]);
             log.compact(9);
         }
         disk = new MemoryDisk();
@@ -251,7 +251,7 @@ class CustomLogTest {
     void aCorruptEntryIsFoundByReadsScrubsAndStarts() throws IOException {
         try (LogStore log = openWithTenEntries();
                 Scrub scrub = log.scrub()) {
-            Made.take(log.snapshots(), Made.point(2, 1), new byte[77]);
+            TestSnapshot.take(log.snapshots(), TestSnapshot.point(2, 1), new byte[77]);
             assertThat(List.of(scrub.next(), scrub.next(), scrub.next())).containsExactly(720L, 77L, 0L);
             store.corrupt(4);
 

@@ -54,7 +54,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void a_new_directory_is_nobodys_and_then_whose_it_was_saved_for() throws IOException {
+    void new_directory_has_no_identity_until_one_is_saved() throws IOException {
         try (DataDirectory directory = open()) {
             assertThat(directory.identity()).isEmpty();
             directory.save(JOINER);
@@ -81,7 +81,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void an_identity_that_was_saved_survives_a_crash_and_one_that_was_read_does_too() throws IOException {
+    void identity_survives_a_crash_once_saved_or_read() throws IOException {
         for (long seed = 0; seed < 200; seed++) {
             MemoryDisk each = new MemoryDisk();
             each.dieAtOperation(1 + seed % 14);
@@ -111,7 +111,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void a_directory_in_use_is_refused() throws IOException {
+    void a_directory_in_use_is_rejected() throws IOException {
         try (DataDirectory first = open()) {
             assertThatThrownBy(this::open)
                     .isInstanceOf(DataDirectoryInUseException.class)
@@ -122,7 +122,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void a_directory_with_somebody_elses_files_is_refused_and_left_as_it_is() throws IOException {
+    void directory_with_foreign_files_is_rejected_unchanged() throws IOException {
         put(DIRECTORY.resolve("photos.zip"), "not a log");
         assertThatThrownBy(this::open)
                 .isInstanceOf(StorageException.class)
@@ -131,13 +131,13 @@ class DataDirectoryTest {
     }
 
     @Test
-    void what_a_file_system_puts_into_its_root_does_not_matter() throws IOException {
+    void lost_and_found_directory_is_ignored() throws IOException {
         disk.createDirectories(DIRECTORY.resolve("lost+found"));
         open().close();
     }
 
     @Test
-    void a_file_in_place_of_the_directory_is_refused() throws IOException {
+    void a_file_in_place_of_the_directory_is_rejected() throws IOException {
         put(DIRECTORY.resolve("file"), "x");
         assertThatThrownBy(() -> DataDirectory.open(disk, DIRECTORY.resolve("file"), options))
                 .isInstanceOf(StorageException.class)
@@ -145,7 +145,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void resuming_needs_a_members_data_and_makes_nothing() {
+    void opening_missing_member_data_fails_and_creates_nothing() {
         assertThatThrownBy(() -> DataDirectory.openExisting(disk, DIRECTORY, options))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("There is no member data in /data");
@@ -153,7 +153,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void a_damaged_identity_is_refused_at_every_byte() throws IOException {
+    void identity_with_any_corrupt_byte_is_rejected() throws IOException {
         try (DataDirectory directory = open()) {
             directory.save(JOINER);
         }
@@ -169,7 +169,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void a_newer_format_is_refused_by_name() throws IOException {
+    void newer_identity_format_is_rejected_naming_the_file() throws IOException {
         String text = "pando-identity 2\nwho knows\n";
         CRC32C crc = new CRC32C();
         crc.update(text.getBytes(StandardCharsets.UTF_8));
@@ -181,7 +181,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void s5_a_log_without_an_identity_is_refused() throws IOException {
+    void s5_a_log_without_an_identity_is_rejected() throws IOException {
         try (DataDirectory directory = open()) {
             directory.save(JOINER);
             directory.openGroup(0);
@@ -193,7 +193,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void s5_an_established_member_whose_log_or_vote_was_wiped_is_refused() throws IOException {
+    void s5_an_established_member_whose_log_or_vote_was_wiped_is_rejected() throws IOException {
         Path group = DIRECTORY.resolve("groups/000000000000002a");
         try (DataDirectory directory = open()) {
             directory.save(JOINER);
@@ -218,7 +218,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void s5_a_joiners_log_that_was_there_before_is_missed_too() throws IOException {
+    void s5_joiner_whose_log_was_deleted_is_rejected() throws IOException {
         try (DataDirectory directory = open()) {
             directory.save(JOINER);
             directory.openGroup(0);
@@ -232,7 +232,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void a_group_can_be_made_over_after_a_crash_at_any_step() throws IOException {
+    void group_creation_can_be_retried_after_a_crash_at_any_step() throws IOException {
         for (int step = 1; step < 40; step++) {
             for (long seed = 0; seed < 10; seed++) {
                 MemoryDisk each = new MemoryDisk();
@@ -254,7 +254,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void a_full_disk_is_said_and_the_old_identity_is_kept() throws IOException {
+    void full_disk_is_reported_and_keeps_the_old_identity() throws IOException {
         try (DataDirectory directory = open()) {
             directory.save(JOINER);
             disk.setCapacity(disk.used());
@@ -270,7 +270,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void that_a_member_never_comes_back_is_saved_on_a_full_disk_too() throws IOException {
+    void lacking_state_is_saved_even_on_a_full_disk() throws IOException {
         Identity established = JOINER.withState(Identity.State.ESTABLISHED);
         Identity lacking = JOINER.withState(Identity.State.LACKING);
         try (DataDirectory directory = open()) {
@@ -285,7 +285,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void a_directory_never_becomes_another_members() throws IOException {
+    void saving_another_member_id_is_rejected() throws IOException {
         try (DataDirectory directory = open()) {
             directory.save(JOINER);
             Identity other = new Identity(
@@ -299,7 +299,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void how_it_joins_is_kept() throws IOException {
+    void admission_survives_a_restart() throws IOException {
         Identity replica = JOINER.withAdmission(new Admission(List.of("a:1"), true, null));
         Identity replacement = JOINER.withAdmission(new Admission(List.of("a:1"), true, new MemberId(3, 4)));
         for (Identity identity : List.of(replica, replacement, JOINER)) {
@@ -313,7 +313,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void an_address_with_a_line_break_is_refused() {
+    void an_address_with_a_line_break_is_rejected() {
         assertThatThrownBy(() -> JOINER.withAdvertised("host:1\nstate REMOVED"))
                 .isInstanceOf(IllegalArgumentException.class);
     }

@@ -180,7 +180,7 @@ final class DirectoryLockTest {
     }
 
     @Test
-    void aSecondClassLoaderIsRefusedAndDropsNoLock() throws Exception {
+    void aSecondClassLoaderIsRejectedAndDropsNoLock() throws Exception {
         List<URL> classPath = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(":", -1)) {
             classPath.add(Path.of(entry).toUri().toURL());

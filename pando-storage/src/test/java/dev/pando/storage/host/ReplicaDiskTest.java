@@ -177,7 +177,7 @@ class ReplicaDiskTest {
     }
 
     @Test
-    void such_a_failure_is_reported_by_close_at_the_latest_and_never_invites_a_retry() throws IOException {
+    void failed_eviction_fsync_is_reported_by_close_at_the_latest_and_is_not_retryable() throws IOException {
         Disk.File file = written(A, "text");
         beforeSync = () -> {
             throw new DiskFullException("no space left");

@@ -75,7 +75,7 @@ class JournalOnFullDiskTest {
     }
 
     @Test
-    void theOthersGoOnWithTheirOwnFsyncsAndNoReplayUndoesThat() throws IOException {
+    void healthyReplicasContinueWithOwnFsyncsThatNoReplayUndoes() throws IOException {
         failTheCheckpoint();
         assertThatThrownBy(() -> a.write(append(3, 3, 500))).hasMessageContaining(a.segment(1) + " failed");
 

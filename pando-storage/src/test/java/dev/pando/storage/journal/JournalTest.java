@@ -398,7 +398,7 @@ class JournalTest {
 
     /** A replay fails at each of its fsyncs in turn. After a second one, an offline tool repairs the file. */
     @Test
-    void whatOnlyThePageCacheHoldsAfterAKillIsNotTakenForDurable() throws IOException {
+    void dataOnlyInThePageCacheAfterAKillIsNotTreatedAsDurable() throws IOException {
         for (int seed = 0; seed < 60; seed++) {
             MemoryDisk failing = new MemoryDisk(new SplittableRandom(seed));
             TestHost host = new TestHost(failing);

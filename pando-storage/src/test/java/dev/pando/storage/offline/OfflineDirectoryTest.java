@@ -19,10 +19,10 @@ import dev.pando.storage.directory.Admission;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
 import dev.pando.storage.internal.Remedies;
-import dev.pando.storage.snapshot.Made;
+import dev.pando.storage.snapshot.TestSnapshot;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
-import dev.pando.storage.wal.Damage;
+import dev.pando.storage.wal.TestLog;
 import dev.pando.storage.wal.format.SegmentFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,7 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is told of a directory, sound or damaged, and what is done to it. */
+/** Offline verification, reading and repair of intact and corrupt data directories. */
 @ParameterizedClass
 @EnumSource(SegmentFormat.class)
 @Tag("slow")
@@ -73,16 +73,16 @@ class OfflineDirectoryTest {
     private MemoryDisk written(boolean isClosed) throws IOException {
         MemoryDisk disk = new MemoryDisk();
         DataDirectory directory = DataDirectory.open(disk, DIRECTORY, options());
-        Identity founder =
+        Identity bootstrapper =
                 new Identity(new MemberId(1, 2), new ClusterId(3, 4), Identity.State.FOUNDING, "a:1", Admission.NONE);
-        directory.save(founder);
+        directory.save(bootstrapper);
         LogStore store = directory.openGroup(LogStoreContract.GROUP);
-        directory.save(founder.withState(Identity.State.ESTABLISHED));
+        directory.save(bootstrapper.withState(Identity.State.ESTABLISHED));
         store.write(List.of(LogStoreContract.term(1, null)));
         for (LogEntry entry : log) {
             store.write(List.of(LogStoreContract.append(List.of(entry))));
         }
-        Made.take(store.snapshots(), Made.point(10, 1), Made.content(1, 5_000));
+        TestSnapshot.take(store.snapshots(), TestSnapshot.point(10, 1), TestSnapshot.content(1, 5_000));
         if (isClosed) {
             directory.close();
         }
@@ -105,7 +105,7 @@ class OfflineDirectoryTest {
         }
     }
 
-    /** What can be read of a log, and what can't. */
+    /** Collects the readable entries and the lost ranges of a log. */
     private static final class Dump implements LogVisitor {
         private final List<LogEntry> entries = new ArrayList<>();
         private final List<String> lost = new ArrayList<>();
@@ -131,7 +131,7 @@ class OfflineDirectoryTest {
 
     @Test
     void a_member_that_bootstraps_a_cluster_starts_with_the_format_of_its_level() throws IOException {
-        assertThat(Damage.header(written(true), LOG.resolve("0000000000000001.log"))
+        assertThat(TestLog.header(written(true), LOG.resolve("0000000000000001.log"))
                         .header()
                         .key()
                         .format())
@@ -139,7 +139,7 @@ class OfflineDirectoryTest {
     }
 
     @Test
-    void a_sound_directory_has_nothing_to_be_said_of_it() throws IOException {
+    void intact_directory_has_no_findings() throws IOException {
         Verification verification = verify(written(true));
         assertThat(verification.findings()).isEmpty();
         assertThat(verification.isDamaged()).isFalse();
@@ -153,7 +153,7 @@ class OfflineDirectoryTest {
     }
 
     @Test
-    void all_entries_are_read_or_those_that_are_asked_for() throws IOException {
+    void read_returns_all_entries_or_the_requested_range() throws IOException {
         MemoryDisk disk = written(true);
         assertThat(Dump.of(disk, 1, Long.MAX_VALUE).entries).isEqualTo(log);
         Dump some = Dump.of(disk, 20, 45);
@@ -161,17 +161,17 @@ class OfflineDirectoryTest {
         assertThat(some.lost).isEmpty();
     }
 
-    /** The one property of all: whatever byte rots, it is said, and everything else of the log is read as it was. */
+    /** Whichever byte is corrupt, a lost entry is reported and the rest of the log is read unchanged. */
     @Test
-    void a_flipped_bit_anywhere_is_told_of_and_takes_no_more_than_its_own_frame() throws IOException {
-        MemoryDisk sound = written(true);
-        int damaged = 0;
-        for (Path path : sound.files().keySet()) {
-            long size = sound.bytes(path).length;
+    void any_flipped_bit_loses_at_most_one_frame_and_the_loss_is_reported() throws IOException {
+        MemoryDisk intact = written(true);
+        int corrupted = 0;
+        for (Path path : intact.files().keySet()) {
+            long size = intact.bytes(path).length;
             for (long at = 0; at < size; at += Sweep.step(23)) {
-                MemoryDisk disk = MemoryDisk.holding(sound.files());
+                MemoryDisk disk = MemoryDisk.holding(intact.files());
                 if (path.equals(NEWEST) && at >= 40 && at < 48) {
-                    continue; // its salt, without which none of its frames is known for one; no sidecar has it yet
+                    continue; // the salt, which is needed to recognize frames and is not in a sidecar yet
                 }
                 disk.flip(path, at, 1 << (at % 8));
                 String where = path + " at " + at;
@@ -186,14 +186,14 @@ class OfflineDirectoryTest {
                 if (!verification.start().succeeds()) {
                     assertThat(verification.findings()).as(where).isNotEmpty();
                 }
-                damaged += verification.isDamaged() ? 1 : 0;
+                corrupted += verification.isDamaged() ? 1 : 0;
             }
         }
-        assertThat(damaged).isGreaterThan(Sweep.count(500));
+        assertThat(corrupted).isGreaterThan(Sweep.count(500));
     }
 
     @Test
-    void what_is_damaged_is_shown_where_it_stood() throws IOException {
+    void corrupt_and_missing_segments_are_reported_by_file() throws IOException {
         MemoryDisk disk = written(true);
         disk.flip(SEALED, 4096 + 150, 1); // the payload of the segment's first entry
         disk.delete(LOG.resolve("0000000000000003.log"));
@@ -206,7 +206,7 @@ class OfflineDirectoryTest {
     }
 
     @Test
-    void entries_are_read_though_their_segments_header_is_damaged() throws IOException {
+    void entries_are_read_despite_a_corrupt_segment_header() throws IOException {
         MemoryDisk disk = written(true);
         DataDirectory.openExisting(disk, DIRECTORY, options())
                 .openGroup(LogStoreContract.GROUP)
@@ -235,7 +235,7 @@ class OfflineDirectoryTest {
     }
 
     @Test
-    void a_torn_write_is_no_damage_and_repair_cuts_it_and_nothing_else() throws IOException {
+    void torn_write_is_not_corruption_and_repair_truncates_only_that_write() throws IOException {
         MemoryDisk disk = torn();
         Verification verification = verify(disk);
         assertThat(verification.isDamaged()).isFalse();
@@ -265,7 +265,7 @@ class OfflineDirectoryTest {
     }
 
     @Test
-    void what_was_durable_is_never_cut() throws IOException {
+    void repair_never_truncates_durable_entries() throws IOException {
         MemoryDisk disk = written(false);
         disk.flip(NEWEST, 4096 + 150, 1);
         Map<Path, ByteBuffer> before = contents(disk);
@@ -277,7 +277,7 @@ class OfflineDirectoryTest {
     }
 
     @Test
-    void a_damaged_snapshot_and_what_is_left_over_are_told_of() throws IOException {
+    void corrupt_snapshot_and_leftover_files_are_reported() throws IOException {
         MemoryDisk disk = written(true);
         Path snapshot = LOG.resolveSibling("snapshots/000000000000000a-0000000000000001.snapshot");
         disk.flip(snapshot, 150, 1);
@@ -291,12 +291,12 @@ class OfflineDirectoryTest {
         disk.flip(snapshot, 150, 1);
         Path leftOver = LOG.resolve("0000000000000000.log");
         disk.create(leftOver).close();
-        disk.create(LOG.resolve("spare-1.new")).close(); // as each member leaves one
+        disk.create(LOG.resolve("spare-1.new")).close(); // every member leaves a spare segment
         assertThat(OfflineDirectory.repair(disk, DIRECTORY, true).deletes()).containsExactly(leftOver);
     }
 
     @Test
-    void repair_refuses_corruption_that_a_start_would_miss() throws IOException {
+    void repair_rejects_corruption_that_a_start_would_miss() throws IOException {
         MemoryDisk disk = written(true);
         DataDirectory.openExisting(disk, DIRECTORY, options())
                 .openGroup(LogStoreContract.GROUP)
@@ -314,7 +314,7 @@ class OfflineDirectoryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"missing", "corrupt", "older than the log"})
-    void a_bad_last_write_is_corruption_if_the_vote_is(String how) throws IOException {
+    void invalid_last_write_counts_as_corruption_if_the_vote_is_lost(String how) throws IOException {
         MemoryDisk disk = written(false);
         Path vote = LOG.resolveSibling("vote");
         byte[] older = disk.bytes(vote);
@@ -363,7 +363,7 @@ class OfflineDirectoryTest {
 
     @ParameterizedTest
     @EnumSource(names = {"REMOVED", "LACKING", "RESTORING"})
-    void a_member_that_must_not_start_is_not_predicted_to(Identity.State state) throws IOException {
+    void verify_predicts_that_an_excluded_member_does_not_start(Identity.State state) throws IOException {
         MemoryDisk disk = written(true);
         Identity identity;
         try (DataDirectory directory = DataDirectory.openExisting(disk, DIRECTORY, options())) {
@@ -375,7 +375,7 @@ class OfflineDirectoryTest {
     }
 
     @Test
-    void a_directory_without_an_identity_is_read_all_the_same() throws IOException {
+    void directory_without_an_identity_is_still_readable() throws IOException {
         MemoryDisk disk = written(true);
         disk.delete(DIRECTORY.resolve("identity"));
         assertThat(verify(disk).isDamaged()).isTrue();
@@ -383,15 +383,15 @@ class OfflineDirectoryTest {
     }
 
     @Test
-    void what_is_no_members_directory_is_refused() {
+    void directory_without_member_data_is_rejected() {
         assertThatThrownBy(() -> OfflineDirectory.open(new MemoryDisk(), DIRECTORY))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("no member data in /data");
     }
 
-    /** The lock that a member holds is not lost to whoever looks, in the same process either. */
+    /** An offline tool must not release the member's lock, even in the same process. */
     @Test
-    void a_running_members_directory_is_refused_and_stays_locked(@TempDir Path folder) throws IOException {
+    void a_running_members_directory_is_rejected_and_stays_locked(@TempDir Path folder) throws IOException {
         Path path = folder.resolve("data");
         MemoryDisk source = written(true);
         for (Path file : new TreeSet<>(source.files().keySet())) {
@@ -413,7 +413,7 @@ class OfflineDirectoryTest {
     }
 
     @Test
-    void a_scratch_disk_reads_as_if_it_had_been_written() throws IOException {
+    void scratch_disk_shows_its_writes_and_leaves_the_original_unchanged() throws IOException {
         SplittableRandom random = new SplittableRandom(11);
         MemoryDisk disk = new MemoryDisk();
         Path path = DIRECTORY.resolve("file");

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A disk that keeps nothing but how much was written at once, and how much between two syncs. */
+/** A disk that discards data. It records the largest write and the most bytes written between two syncs. */
 final class CountingDisk implements Disk {
     private long largestWrite;
     private long unsynced;

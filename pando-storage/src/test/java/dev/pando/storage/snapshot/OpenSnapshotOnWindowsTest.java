@@ -21,7 +21,7 @@ class OpenSnapshotOnWindowsTest {
     private static final Path GROUP = Path.of("/group");
     private static final Path FOLDER = SnapshotNames.folder(GROUP);
     private static final Path FILE = SnapshotNames.snapshot(FOLDER, 10, 1);
-    private static final byte[] CONTENT = Made.content(1, 30_000);
+    private static final byte[] CONTENT = TestSnapshot.content(1, 30_000);
 
     private final MemoryDisk disk = new MemoryDisk(new SplittableRandom(0), Platform.WINDOWS);
     private final LogOptions options = LogOptions.defaults().withRandom(new SplittableRandom(1));
@@ -33,7 +33,7 @@ class OpenSnapshotOnWindowsTest {
     @BeforeEach
     void takeAndOpen() throws IOException {
         start();
-        Made.take(store, Made.point(10, 1), CONTENT);
+        TestSnapshot.take(store, TestSnapshot.point(10, 1), CONTENT);
         reader = Objects.requireNonNull(store.open());
     }
 
@@ -44,10 +44,10 @@ class OpenSnapshotOnWindowsTest {
 
     private void corrupt() throws IOException {
         disk.flip(FILE, 1000, 1);
-        assertThatThrownBy(() -> Made.readCurrent(store)).isInstanceOf(CorruptLogException.class);
+        assertThatThrownBy(() -> TestSnapshot.readCurrent(store)).isInstanceOf(CorruptLogException.class);
     }
 
-    private void replaceWith(Made made) throws IOException {
+    private void replaceWith(TestSnapshot made) throws IOException {
         try (SnapshotStore.Transfer transfer = store.replace(made.snapshot())) {
             made.give(transfer, made.file().length);
             assertThat(transfer.complete()).isEqualTo(made.snapshot().point());
@@ -60,37 +60,37 @@ class OpenSnapshotOnWindowsTest {
         disk.flip(FILE, 1000, 1);
         store.checkAgain();
         assertThat(store.isDamaged()).isFalse();
-        assertThat(Made.readAll(reader)).isEqualTo(CONTENT);
+        assertThat(TestSnapshot.readAll(reader)).isEqualTo(CONTENT);
     }
 
     @Test
     void a_reader_fails_when_a_peers_snapshot_replaces_its_corrupt_one() throws IOException {
         corrupt();
-        Made made = Made.of(Made.point(10, 1), Made.content(2, 30_000), 2);
+        TestSnapshot made = TestSnapshot.of(TestSnapshot.point(10, 1), TestSnapshot.content(2, 30_000), 2);
         replaceWith(made);
         assertThatThrownBy(() -> reader.piece(0, 100))
                 .isInstanceOf(CorruptLogException.class)
                 .hasMessageContaining("replaced");
         reader.close();
         assertThat(store.isDamaged()).isFalse();
-        assertThat(Made.readCurrent(store)).isEqualTo(made.content());
+        assertThat(TestSnapshot.readCurrent(store)).isEqualTo(made.content());
         assertThat(disk.files()).containsOnlyKeys(FILE);
     }
 
     @Test
     void a_local_snapshot_replaces_an_open_corrupt_one() throws IOException {
         corrupt();
-        byte[] content = Made.content(3, 20_000);
-        assertThat(Made.take(store, Made.point(10, 1), content)).isTrue();
-        assertThatThrownBy(() -> Made.readAll(reader)).isInstanceOf(CorruptLogException.class);
+        byte[] content = TestSnapshot.content(3, 20_000);
+        assertThat(TestSnapshot.take(store, TestSnapshot.point(10, 1), content)).isTrue();
+        assertThatThrownBy(() -> TestSnapshot.readAll(reader)).isInstanceOf(CorruptLogException.class);
         assertThat(store.isDamaged()).isFalse();
-        assertThat(Made.readCurrent(store)).isEqualTo(content);
+        assertThat(TestSnapshot.readCurrent(store)).isEqualTo(content);
     }
 
     @Test
     void an_open_corrupt_snapshot_stays_replaced_by_an_older_one_after_a_power_failure() throws IOException {
         corrupt();
-        Made older = Made.of(Made.point(8, 1), Made.content(2, 30_000), 2);
+        TestSnapshot older = TestSnapshot.of(TestSnapshot.point(8, 1), TestSnapshot.content(2, 30_000), 2);
         replaceWith(older);
         disk.crash(1);
         start();
@@ -101,22 +101,22 @@ class OpenSnapshotOnWindowsTest {
     @Test
     void the_name_of_an_open_corrupt_snapshot_can_be_used_again() throws IOException {
         corrupt();
-        replaceWith(Made.of(Made.point(8, 1), Made.content(2, 30_000), 2));
-        assertThat(Made.take(store, Made.point(10, 1), CONTENT)).isTrue();
+        replaceWith(TestSnapshot.of(TestSnapshot.point(8, 1), TestSnapshot.content(2, 30_000), 2));
+        assertThat(TestSnapshot.take(store, TestSnapshot.point(10, 1), CONTENT)).isTrue();
         reader.close();
-        assertThat(Made.readCurrent(store)).isEqualTo(CONTENT);
+        assertThat(TestSnapshot.readCurrent(store)).isEqualTo(CONTENT);
         assertThat(disk.files()).containsOnlyKeys(FILE);
     }
 
     @Test
     void a_reader_that_outlives_its_store_does_not_prevent_later_starts() throws IOException {
-        Made.take(store, Made.point(20, 1), CONTENT);
+        TestSnapshot.take(store, TestSnapshot.point(20, 1), CONTENT);
         for (int i = 0; i < 2; i++) {
             store.close();
             start();
         }
-        assertThat(Made.take(store, Made.point(30, 1), CONTENT)).isTrue();
-        assertThat(Made.readAll(reader)).isEqualTo(CONTENT);
+        assertThat(TestSnapshot.take(store, TestSnapshot.point(30, 1), CONTENT)).isTrue();
+        assertThat(TestSnapshot.readAll(reader)).isEqualTo(CONTENT);
         reader.close();
         assertThat(disk.files()).containsOnlyKeys(SnapshotNames.snapshot(FOLDER, 30, 1));
     }

@@ -25,15 +25,15 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Disks that are full or fail while a snapshot is made, comes or takes the log's place. */
+/** Disks that are full or fail while a snapshot is taken, received or installed. */
 class SnapshotFailureTest {
     private static final Path GROUP = Path.of("/group");
     private static final Path SNAPSHOTS = GROUP.resolve("snapshots");
     private static final Path PART = SNAPSHOTS.resolve("incoming.part");
-    private static final SnapshotPoint POINT = Made.point(20, 2);
+    private static final SnapshotPoint POINT = TestSnapshot.point(20, 2);
     private static final List<LogEntry> ENTRIES = LogStoreContract.entries(1, 9, 1, 100);
 
-    private final Made foreign = Made.of(POINT, Made.content(1, 160_000), 1);
+    private final TestSnapshot foreign = TestSnapshot.of(POINT, TestSnapshot.content(1, 160_000), 1);
 
     SnapshotFailureTest() throws IOException {}
 
@@ -42,10 +42,10 @@ class SnapshotFailureTest {
         return SegmentedLog.open(disk, GROUP, LogStoreContract.GROUP, options, false);
     }
 
-    private static LogStore begin(MemoryDisk disk) throws IOException {
+    private static LogStore openPopulated(MemoryDisk disk) throws IOException {
         LogStore store = open(disk);
         store.write(List.of(LogStoreContract.term(1, null), LogStoreContract.append(ENTRIES)));
-        assertThat(Made.take(store.snapshots(), Made.point(3, 1), Made.content(3, 500)))
+        assertThat(TestSnapshot.take(store.snapshots(), TestSnapshot.point(3, 1), TestSnapshot.content(3, 500)))
                 .isTrue();
         return store;
     }
@@ -54,61 +54,61 @@ class SnapshotFailureTest {
         return store.read(store.baseIndex() + 1, Long.MAX_VALUE, Integer.MAX_VALUE);
     }
 
-    private static void checkAsBegun(LogStore store) throws IOException {
-        assertThat(Objects.requireNonNull(store.snapshots().current()).point()).isEqualTo(Made.point(3, 1));
-        assertThat(Made.readCurrent(store.snapshots())).isEqualTo(Made.content(3, 500));
+    private static void assertUnchanged(LogStore store) throws IOException {
+        assertThat(Objects.requireNonNull(store.snapshots().current()).point()).isEqualTo(TestSnapshot.point(3, 1));
+        assertThat(TestSnapshot.readCurrent(store.snapshots())).isEqualTo(TestSnapshot.content(3, 500));
         assertThat(all(store)).isEqualTo(ENTRIES);
     }
 
     @Test
-    void a_full_disk_at_any_byte_ends_an_own_snapshot_and_nothing_else() throws IOException {
-        byte[] content = Made.content(2, 60_000);
+    void full_disk_at_any_byte_fails_only_the_local_snapshot() throws IOException {
+        byte[] content = TestSnapshot.content(2, 60_000);
         int full = 0;
-        for (int room = 0; room < foreign.file().length + 2000; room += Sweep.step(331)) {
+        for (int freeBytes = 0; freeBytes < foreign.file().length + 2000; freeBytes += Sweep.step(331)) {
             MemoryDisk disk = new MemoryDisk();
-            LogStore store = begin(disk);
+            LogStore store = openPopulated(disk);
             List<String> before = disk.list(SNAPSHOTS);
-            disk.setCapacity(disk.used() + room);
+            disk.setCapacity(disk.used() + freeBytes);
             try {
-                assertThat(Made.take(store.snapshots(), Made.point(5, 1), content))
+                assertThat(TestSnapshot.take(store.snapshots(), TestSnapshot.point(5, 1), content))
                         .isTrue();
             } catch (StorageFullException e) {
                 full++;
                 assertThat(disk.list(SNAPSHOTS)).isEqualTo(before);
-                checkAsBegun(store);
+                assertUnchanged(store);
                 disk.setCapacity(Long.MAX_VALUE);
-                assertThat(Made.take(store.snapshots(), Made.point(5, 1), content))
+                assertThat(TestSnapshot.take(store.snapshots(), TestSnapshot.point(5, 1), content))
                         .isTrue();
             }
-            assertThat(Made.readCurrent(store.snapshots())).isEqualTo(content);
+            assertThat(TestSnapshot.readCurrent(store.snapshots())).isEqualTo(content);
             store.close();
         }
         assertThat(full).isGreaterThan(Sweep.count(50));
     }
 
-    /** Their folder is made when the first is. */
+    /** The first snapshot also creates the snapshot directory. */
     @Test
-    void a_full_disk_has_no_room_for_the_first_snapshot_and_that_is_all() throws IOException {
+    void first_snapshot_fails_on_a_full_disk_and_succeeds_once_there_is_space() throws IOException {
         MemoryDisk disk = new MemoryDisk();
         LogStore store = open(disk);
         store.write(List.of(LogStoreContract.term(1, null), LogStoreContract.append(ENTRIES)));
         disk.setCapacity(disk.used());
-        assertThatThrownBy(() -> store.snapshots().create(Made.point(3, 1))).isInstanceOf(StorageFullException.class);
+        assertThatThrownBy(() -> store.snapshots().create(TestSnapshot.point(3, 1))).isInstanceOf(StorageFullException.class);
         assertThatThrownBy(() -> store.snapshots().receive(foreign.snapshot()))
                 .isInstanceOf(StorageFullException.class);
         disk.setCapacity(Long.MAX_VALUE);
-        assertThat(Made.take(store.snapshots(), Made.point(3, 1), Made.content(3, 500)))
+        assertThat(TestSnapshot.take(store.snapshots(), TestSnapshot.point(3, 1), TestSnapshot.content(3, 500)))
                 .isTrue();
         store.close();
     }
 
     @Test
-    void a_full_disk_at_any_byte_keeps_what_came_of_a_transfer() throws IOException {
+    void full_disk_at_any_byte_keeps_the_received_part_of_a_transfer() throws IOException {
         int full = 0;
-        for (int room = 0; room < foreign.file().length + 2000; room += Sweep.step(331)) {
+        for (int freeBytes = 0; freeBytes < foreign.file().length + 2000; freeBytes += Sweep.step(331)) {
             MemoryDisk disk = new MemoryDisk();
-            LogStore store = begin(disk);
-            disk.setCapacity(disk.used() + room);
+            LogStore store = openPopulated(disk);
+            disk.setCapacity(disk.used() + freeBytes);
             long received = 0;
             try (SnapshotStore.Transfer transfer = store.snapshots().receive(foreign.snapshot())) {
                 try {
@@ -118,7 +118,7 @@ class SnapshotFailureTest {
                 }
             } catch (StorageFullException e) {
                 full++;
-                checkAsBegun(store);
+                assertUnchanged(store);
                 disk.setCapacity(Long.MAX_VALUE);
             }
             try (SnapshotStore.Transfer transfer = store.snapshots().receive(foreign.snapshot())) {
@@ -132,21 +132,21 @@ class SnapshotFailureTest {
     }
 
     @Test
-    void a_full_disk_leaves_everything_as_it_was_when_the_log_should_begin_anew() throws IOException {
+    void full_disk_during_an_installation_leaves_log_and_snapshot_unchanged() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        LogStore store = begin(disk);
+        LogStore store = openPopulated(disk);
         foreign.giveAll(store.snapshots());
         Ready.Persist restart = new Ready.Persist(null, POINT, 0, LogStoreContract.entries(21, 80, 2, 500), 0);
         List<Ready.Persist> batch = List.of(LogStoreContract.term(2, null), restart);
         int full = 0;
-        for (int room = 0; ; room += 4096) {
-            disk.setCapacity(disk.used() + room);
+        for (int freeBytes = 0; ; freeBytes += 4096) {
+            disk.setCapacity(disk.used() + freeBytes);
             try {
                 store.write(batch);
                 break;
             } catch (StorageFullException e) {
                 full++;
-                checkAsBegun(store);
+                assertUnchanged(store);
                 assertThat(store.baseIndex()).isZero();
                 assertThat(disk.exists(PART)).isTrue();
             }
@@ -161,19 +161,19 @@ class SnapshotFailureTest {
     }
 
     @Test
-    void s23_a_failed_write_or_sync_ends_an_own_snapshot_and_leaves_the_log_alone() throws IOException {
+    void s23_failed_write_or_sync_fails_a_local_snapshot_but_not_the_log() throws IOException {
         for (int n = 1; n < 12; n++) {
             for (boolean sync : List.of(true, false)) {
                 MemoryDisk disk = new MemoryDisk();
-                LogStore store = begin(disk);
-                SnapshotStore.Writer writer = store.snapshots().create(Made.point(5, 1));
+                LogStore store = openPopulated(disk);
+                SnapshotStore.Writer writer = store.snapshots().create(TestSnapshot.point(5, 1));
                 if (sync) {
                     disk.failSync(n);
                 } else {
                     disk.failWrite(n);
                 }
                 try {
-                    writer.write(ByteBuffer.wrap(Made.content(2, 60_000)));
+                    writer.write(ByteBuffer.wrap(TestSnapshot.content(2, 60_000)));
                     boolean became = writer.finish();
                     assertThat(became && disk.failed() == null).isTrue();
                     writer.close();
@@ -183,23 +183,23 @@ class SnapshotFailureTest {
                 }
                 assertThatThrownBy(writer::finish).isInstanceOf(StorageException.class);
                 writer.close();
-                checkAsBegun(store);
+                assertUnchanged(store);
                 store.write(List.of(LogStoreContract.append(LogStoreContract.entries(10, 10, 1, 10))));
-                assertThat(Made.take(store.snapshots(), Made.point(6, 1), Made.content(4, 10)))
+                assertThat(TestSnapshot.take(store.snapshots(), TestSnapshot.point(6, 1), TestSnapshot.content(4, 10)))
                         .isTrue();
                 store.close();
-                assertThat(Made.readCurrent(open(disk).snapshots())).isEqualTo(Made.content(4, 10));
+                assertThat(TestSnapshot.readCurrent(open(disk).snapshots())).isEqualTo(TestSnapshot.content(4, 10));
             }
         }
     }
 
-    /** What a failed sync left in the cache is not on the disk: it does not count, not even when it is read back. */
+    /** Data that a failed sync left in the page cache is not durable, even though it can be read back. */
     @Test
-    void s23_what_a_failed_sync_should_have_made_durable_is_fetched_once_more() throws IOException {
+    void s23_chunks_of_a_failed_sync_are_fetched_again() throws IOException {
         for (int n = 1; n < 100; n++) {
             for (boolean killed : List.of(true, false)) {
                 MemoryDisk disk = new MemoryDisk(new SplittableRandom(n));
-                LogStore store = begin(disk);
+                LogStore store = openPopulated(disk);
                 SnapshotStore.Transfer transfer = store.snapshots().receive(foreign.snapshot());
                 disk.failSync(n);
                 try {
@@ -214,7 +214,7 @@ class SnapshotFailureTest {
                     return;
                 }
                 transfer.close();
-                checkAsBegun(store);
+                assertUnchanged(store);
                 if (killed) {
                     disk.kill();
                     store = open(disk);
@@ -233,13 +233,13 @@ class SnapshotFailureTest {
     }
 
     @Test
-    void l9_a_transfer_goes_on_after_a_crash_with_what_is_right_and_nothing_else() throws IOException {
+    void l9_transfer_resumes_after_a_crash_from_a_valid_prefix() throws IOException {
         long resumed = 0;
         for (long seed = 0; seed < Sweep.count(200); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             MemoryDisk disk = new MemoryDisk(random.split());
-            LogStore store = begin(disk);
-            for (int life = 0; life < 5; life++) {
+            LogStore store = openPopulated(disk);
+            for (int run = 0; run < 5; run++) {
                 disk.dieAtOperation(1 + random.nextInt(40));
                 try {
                     foreign.giveAll(store.snapshots());
@@ -252,7 +252,7 @@ class SnapshotFailureTest {
                     disk.crash(seed);
                 }
                 store = open(disk);
-                checkAsBegun(store);
+                assertUnchanged(store);
                 try (SnapshotStore.Transfer transfer = store.snapshots().receive(foreign.snapshot())) {
                     int length = (int) transfer.received();
                     resumed += length > 0 ? 1 : 0;
@@ -267,9 +267,9 @@ class SnapshotFailureTest {
     }
 
     @Test
-    void what_rots_of_a_transfer_is_fetched_once_more() throws IOException {
+    void corrupt_part_of_a_transfer_is_fetched_again() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        LogStore store = begin(disk);
+        LogStore store = openPopulated(disk);
         try (SnapshotStore.Transfer transfer = store.snapshots().receive(foreign.snapshot())) {
             foreign.give(transfer, foreign.file().length - 1);
         }
@@ -292,10 +292,10 @@ class SnapshotFailureTest {
     }
 
     @Test
-    void leftovers_go_at_a_start_and_what_a_transfer_can_go_on_with_stays() throws IOException {
+    void startup_deletes_leftovers_but_keeps_a_resumable_transfer() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        LogStore store = begin(disk);
-        SnapshotStore.Writer unused = store.snapshots().create(Made.point(4, 1));
+        LogStore store = openPopulated(disk);
+        SnapshotStore.Writer unused = store.snapshots().create(TestSnapshot.point(4, 1));
         try (SnapshotStore.Transfer transfer = store.snapshots().receive(foreign.snapshot())) {
             foreign.give(transfer, 30_000);
         }
@@ -305,7 +305,7 @@ class SnapshotFailureTest {
                 .containsExactly("0000000000000003-0000000000000001.snapshot", "incoming.part", "incoming.state");
         store = open(disk);
         store.write(List.of(LogStoreContract.append(LogStoreContract.entries(10, 30, 1, 10))));
-        assertThat(Made.take(store.snapshots(), Made.point(25, 1), Made.content(1, 10)))
+        assertThat(TestSnapshot.take(store.snapshots(), TestSnapshot.point(25, 1), TestSnapshot.content(1, 10)))
                 .isTrue();
         store.close();
         open(disk).close();
@@ -313,22 +313,22 @@ class SnapshotFailureTest {
     }
 
     @Test
-    void a_file_goes_when_a_newer_is_current_and_nobody_reads_it_any_more() throws IOException {
+    void obsolete_snapshot_is_deleted_when_its_last_reader_closes() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        LogStore store = begin(disk);
+        LogStore store = openPopulated(disk);
         String first = "0000000000000003-0000000000000001.snapshot";
         SnapshotStore.Reader reader = Objects.requireNonNull(store.snapshots().open());
         SnapshotStore.Reader another = Objects.requireNonNull(store.snapshots().open());
-        assertThat(Made.take(store.snapshots(), Made.point(5, 1), Made.content(5, 10)))
+        assertThat(TestSnapshot.take(store.snapshots(), TestSnapshot.point(5, 1), TestSnapshot.content(5, 10)))
                 .isTrue();
         another.close();
         assertThat(disk.list(SNAPSHOTS)).contains(first).hasSize(2);
-        assertThat(Made.readAll(reader)).isEqualTo(Made.content(3, 500));
+        assertThat(TestSnapshot.readAll(reader)).isEqualTo(TestSnapshot.content(3, 500));
         reader.close();
         assertThat(disk.list(SNAPSHOTS)).doesNotContain(first).hasSize(1);
     }
 
-    /** 256 MiB of content, and no more memory than a few chunks: the disk keeps nothing of it. */
+    /** Writes 256 MiB of content to a disk that discards it. No more than a few chunks may be buffered. */
     @Test
     void memory_does_not_grow_with_the_snapshot() throws IOException {
         CountingDisk disk = new CountingDisk();
@@ -336,7 +336,7 @@ class SnapshotFailureTest {
         FileSnapshotStore store = FileSnapshotStore.find(disk, GROUP, 7, options);
         byte[] megabyte = new byte[1 << 20];
         new SplittableRandom(1).nextBytes(megabyte);
-        try (SnapshotStore.Writer writer = store.create(Made.point(5, 1))) {
+        try (SnapshotStore.Writer writer = store.create(TestSnapshot.point(5, 1))) {
             for (int i = 0; i < Sweep.count(256); i++) {
                 writer.write(ByteBuffer.wrap(megabyte));
             }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What any {@link LogStore} keeps to. Extend it, and say how to open one. */
+/** The contract of every {@link LogStore}. A subclass implements {@link #openStore}. */
 public abstract class LogStoreContract {
     /** The group of all entries here. */
     public static final long GROUP = 7;
@@ -34,7 +34,7 @@ public abstract class LogStoreContract {
 
     private LogStore store;
 
-    /** Opens the store of {@link #GROUP}: an empty one first, and then what was stored. */
+    /** Opens the store of {@link #GROUP}. The store is empty on the first call, and later calls reopen it. */
     protected abstract LogStore openStore() throws IOException;
 
     @BeforeEach
@@ -47,7 +47,7 @@ public abstract class LogStoreContract {
         store.close();
     }
 
-    /** An entry whose payload says what it is. */
+    /** An entry with a text payload. */
     public static LogEntry entry(long index, long term, String payload) {
         return LogEntry.encode(GROUP, index, term, 10 * index, Proposal.data(payload.getBytes(StandardCharsets.UTF_8)));
     }
@@ -75,17 +75,17 @@ public abstract class LogStoreContract {
         return entries;
     }
 
-    /** To make a term durable. */
+    /** A write of term and vote. */
     public static Ready.Persist term(long term, @Nullable MemberId vote) {
         return new Ready.Persist(new HardState(term, vote), 0, List.of(), 0);
     }
 
-    /** To make entries durable. */
+    /** A write that appends entries. */
     public static Ready.Persist append(List<LogEntry> entries) {
         return new Ready.Persist(null, 0, entries, 0);
     }
 
-    /** To make entries durable in place of those from the first one's index on. */
+    /** A write that truncates the log from an index and appends entries. */
     public static Ready.Persist replace(long from, List<LogEntry> entries) {
         return new Ready.Persist(null, from, entries, 0);
     }
@@ -113,7 +113,7 @@ public abstract class LogStoreContract {
     }
 
     @Test
-    void what_was_written_is_read_at_once_and_after_a_restart() throws IOException {
+    void written_entries_are_readable_immediately_and_after_a_restart() throws IOException {
         List<LogEntry> written = entries(1, 50, 1, 100);
         write(term(1, ALICE), append(written));
 
@@ -128,7 +128,7 @@ public abstract class LogStoreContract {
     }
 
     @Test
-    void the_newest_term_and_vote_are_found() throws IOException {
+    void latest_term_and_vote_are_recovered() throws IOException {
         write(term(1, ALICE));
         write(term(2, null), term(3, BOB));
         write(term(4, null));
@@ -150,7 +150,7 @@ public abstract class LogStoreContract {
     }
 
     @Test
-    void s27_cutting_the_log_leaves_the_vote_alone() throws IOException {
+    void s27_truncation_keeps_the_vote() throws IOException {
         write(term(2, ALICE), append(entries(1, 10, 2, 10)));
         write(replace(1, List.of()));
         reopen();
@@ -159,7 +159,7 @@ public abstract class LogStoreContract {
     }
 
     @Test
-    void cut_entries_are_replaced() throws IOException {
+    void truncated_entries_are_replaced() throws IOException {
         write(term(1, null), append(entries(1, 10, 1, 20)));
         write(term(2, null), replace(6, entries(6, 8, 2, 30)));
         List<LogEntry> expected = new ArrayList<>(entries(1, 5, 1, 20));
@@ -173,7 +173,7 @@ public abstract class LogStoreContract {
     }
 
     @Test
-    void one_batch_may_append_and_cut_and_append_again() throws IOException {
+    void one_batch_may_mix_appends_and_truncations() throws IOException {
         write(term(1, null), append(entries(1, 4, 1, 20)));
         write(
                 append(entries(5, 9, 1, 20)),
@@ -191,7 +191,7 @@ public abstract class LogStoreContract {
     }
 
     @Test
-    void a_cut_without_entries_stays_cut() throws IOException {
+    void truncation_without_entries_survives_a_restart() throws IOException {
         write(term(1, null), append(entries(1, 10, 1, 20)));
         write(replace(4, List.of()));
         assertThat(all()).isEqualTo(entries(1, 3, 1, 20));
@@ -203,7 +203,7 @@ public abstract class LogStoreContract {
     }
 
     @Test
-    void a_cut_beyond_the_end_cuts_nothing() throws IOException {
+    void truncation_beyond_the_end_is_a_no_op() throws IOException {
         write(term(1, null), append(entries(1, 3, 1, 20)));
         write(replace(4, entries(4, 4, 1, 20)));
         write(replace(9, List.of()));
@@ -211,7 +211,7 @@ public abstract class LogStoreContract {
     }
 
     @Test
-    void committed_entries_are_never_cut() throws IOException {
+    void truncation_of_committed_entries_is_rejected() throws IOException {
         write(term(1, null), new Ready.Persist(null, 0, entries(1, 10, 1, 20), 5));
         assertThatThrownBy(() -> write(replace(5, List.of()))).isInstanceOf(IllegalArgumentException.class);
         write(replace(6, List.of()));
@@ -219,7 +219,7 @@ public abstract class LogStoreContract {
     }
 
     @Test
-    void entries_that_do_not_follow_are_refused_and_nothing_is_written() throws IOException {
+    void out_of_order_entries_are_rejected_and_not_written() throws IOException {
         write(term(2, null), append(entries(1, 3, 2, 20)));
         assertThatThrownBy(() -> write(append(entries(5, 5, 2, 20)))).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> write(append(entries(3, 3, 2, 20)))).isInstanceOf(IllegalArgumentException.class);
@@ -229,7 +229,7 @@ public abstract class LogStoreContract {
     }
 
     @Test
-    void s21_an_entry_of_a_term_that_is_not_durable_is_refused() throws IOException {
+    void s21_an_entry_of_a_term_that_is_not_durable_is_rejected() throws IOException {
         write(term(2, null));
         assertThatThrownBy(() -> write(append(entries(1, 1, 3, 20)))).isInstanceOf(IllegalArgumentException.class);
         write(term(3, null), append(entries(1, 1, 3, 20)));
@@ -237,7 +237,7 @@ public abstract class LogStoreContract {
     }
 
     @Test
-    void configurations_terms_time_and_commit_index_are_found() throws IOException {
+    void configurations_terms_time_and_commit_index_are_recovered() throws IOException {
         write(
                 term(1, null),
                 append(List.of(entry(1, 1, ONE), entry(2, 1, "x"))),
@@ -254,7 +254,7 @@ public abstract class LogStoreContract {
     }
 
     @Test
-    void a_cut_takes_configurations_and_terms_with_it() throws IOException {
+    void truncation_removes_configurations_and_terms() throws IOException {
         write(term(1, null), append(List.of(entry(1, 1, ONE), entry(2, 1, "x"))));
         write(term(2, null), append(List.of(entry(3, 2, TWO))));
         write(replace(3, List.of()));
@@ -306,7 +306,7 @@ public abstract class LogStoreContract {
     }
 
     @Test
-    void a_closed_store_refuses() throws IOException {
+    void closed_store_rejects_reads_and_writes() throws IOException {
         store.close();
         assertThatThrownBy(() -> write(term(1, null))).isInstanceOf(IOException.class);
         assertThatThrownBy(this::all).isInstanceOf(IOException.class);

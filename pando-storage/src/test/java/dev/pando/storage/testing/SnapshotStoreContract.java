@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What any {@link SnapshotStore} keeps to, and the {@link LogStore} that goes with it. Extend it, and say how to open one. */
+/** The contract of every {@link SnapshotStore} and its {@link LogStore}. A subclass implements {@link #openStore}. */
 public abstract class SnapshotStoreContract {
     private static final Configuration ONE = Configuration.of(new Server(new MemberId(1, 2), "a:1"));
     private static final List<MemberId> REMOVED = List.of(new MemberId(3, 4), new MemberId(5, 6));
@@ -39,7 +39,10 @@ public abstract class SnapshotStoreContract {
     private LogStore log;
     private SnapshotStore store;
 
-    /** Opens the store of group {@link LogStoreContract#GROUP} of a member, with small segments: an empty one first. */
+    /**
+     * Opens a member's store of group {@link LogStoreContract#GROUP}, with small segments. The store is empty on the
+     * first call.
+     */
     protected abstract LogStore openStore(String member) throws IOException;
 
     /** Whether entries that the snapshot covers are still served after a restart, until they are compacted. */
@@ -100,7 +103,7 @@ public abstract class SnapshotStoreContract {
         }
     }
 
-    /** A member that has a snapshot; the log here receives it. */
+    /** Takes a snapshot on another member and transfers it to this store. */
     private SnapshotStore.Snapshot receiveFromOther(SnapshotPoint point, byte[] content) throws IOException {
         try (LogStore other = openStore("b")) {
             take(other.snapshots(), point, content);
@@ -120,7 +123,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void there_is_none_at_first() throws IOException {
+    void new_store_has_no_snapshot() throws IOException {
         assertThat(store.current()).isNull();
         assertThat(store.open()).isNull();
         assertThat(log.compact(Long.MAX_VALUE)).isZero();
@@ -128,7 +131,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void content_of_any_length_is_read_as_it_was_written_also_after_a_restart() throws IOException {
+    void content_of_any_length_round_trips_and_survives_a_restart() throws IOException {
         log.write(
                 List.of(LogStoreContract.term(1, null), LogStoreContract.append(LogStoreContract.entries(1, 9, 1, 9))));
         int[] lengths = {0, 1, 65_535, 65_536, 65_537, 300_000};
@@ -147,7 +150,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void an_older_one_never_replaces_a_newer() throws IOException {
+    void older_snapshot_never_replaces_a_newer_one() throws IOException {
         try (SnapshotStore.Writer older = store.create(point(4, 1));
                 SnapshotStore.Writer same = store.create(point(5, 1))) {
             older.write(ByteBuffer.wrap(content(1, 100)));
@@ -159,7 +162,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void one_that_is_not_finished_leaves_nothing_and_takes_no_more() throws IOException {
+    void aborted_writer_leaves_no_snapshot_and_rejects_further_writes() throws IOException {
         SnapshotStore.Writer writer = store.create(point(5, 1));
         writer.write(ByteBuffer.wrap(content(1, 100_000)));
         writer.close();
@@ -169,7 +172,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void a_reader_keeps_what_it_reads_whatever_becomes_current() throws IOException {
+    void reader_keeps_its_snapshot_when_a_newer_one_becomes_current() throws IOException {
         byte[] first = content(1, 200_000);
         take(store, point(1, 1), first);
         SnapshotStore.Reader another = open(store);
@@ -190,7 +193,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void what_came_from_another_member_is_the_same_and_counts_with_a_restart() throws IOException {
+    void received_snapshot_becomes_current_when_the_log_is_reset_to_it() throws IOException {
         byte[] content = content(7, 150_000);
         log.write(
                 List.of(LogStoreContract.term(3, null), LogStoreContract.append(LogStoreContract.entries(1, 9, 2, 9))));
@@ -216,7 +219,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void a_batch_may_have_steps_before_a_restart_and_cut_after_it() throws IOException {
+    void batch_may_write_before_a_log_reset_and_truncate_after_it() throws IOException {
         log.write(
                 List.of(LogStoreContract.term(1, null), LogStoreContract.append(LogStoreContract.entries(1, 9, 1, 9))));
         SnapshotPoint point = point(20, 2);
@@ -238,7 +241,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void a_restart_needs_its_snapshot_and_drops_nothing_that_counts() throws IOException {
+    void invalid_log_reset_is_rejected_and_keeps_the_log() throws IOException {
         log.write(List.of(
                 LogStoreContract.term(3, null), new Ready.Persist(null, 0, LogStoreContract.entries(1, 9, 2, 9), 4)));
         for (SnapshotPoint wrong : List.of(point(20, 2), point(20, 9), point(4, 3), point(7, 2))) {
@@ -252,7 +255,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void a_transfer_is_gone_on_with_and_another_takes_its_place() throws IOException {
+    void transfer_resumes_unless_another_snapshot_replaces_it() throws IOException {
         byte[] file;
         SnapshotStore.Snapshot snapshot;
         try (LogStore other = openStore("b")) {
@@ -291,7 +294,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void what_is_not_what_was_announced_is_dropped() throws IOException {
+    void corrupt_or_mismatched_transfer_is_discarded() throws IOException {
         byte[] file;
         SnapshotStore.Snapshot snapshot;
         try (LogStore other = openStore("b")) {
@@ -302,10 +305,10 @@ public abstract class SnapshotStoreContract {
                 reader.piece(0, file.length).get(file);
             }
         }
-        byte[] damaged = file.clone();
-        damaged[damaged.length / 2] ^= 4;
+        byte[] corrupted = file.clone();
+        corrupted[corrupted.length / 2] ^= 4;
         try (SnapshotStore.Transfer transfer = store.receive(snapshot)) {
-            transfer.append(ByteBuffer.wrap(damaged));
+            transfer.append(ByteBuffer.wrap(corrupted));
             assertThatThrownBy(transfer::complete)
                     .isInstanceOf(CorruptLogException.class)
                     .hasMessageContaining("fetched again");
@@ -323,7 +326,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void compaction_drops_what_is_covered_and_no_more_than_was_asked_for() throws IOException {
+    void compaction_stops_at_the_snapshot_and_at_the_requested_index() throws IOException {
         log.write(List.of(LogStoreContract.term(1, null)));
         log.write(List.of(LogStoreContract.append(List.of(LogStoreContract.entry(1, 1, ONE)))));
         for (long i = 2; i <= 60; i++) {
@@ -362,7 +365,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void several_may_write_and_read_at_once() throws Exception {
+    void concurrent_writers_and_readers_see_whole_snapshots() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(4);
         try {
             List<CompletableFuture<Void>> all = IntStream.range(0, 4)
@@ -396,7 +399,7 @@ public abstract class SnapshotStoreContract {
     }
 
     @Test
-    void a_closed_store_makes_and_names_nothing() throws IOException {
+    void closed_store_rejects_new_and_unfinished_snapshots() throws IOException {
         SnapshotStore.Writer writer = store.create(point(1, 1));
         log.close();
         assertThatThrownBy(writer::finish).isInstanceOf(IOException.class);

@@ -7,11 +7,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 
-/** The system's cache has all of its files as they should be. Below it one bit of one file has rotted, until that is written once more. */
+/** A disk whose page cache is intact while one bit on the device is corrupt, until that byte is rewritten. */
 final class CachedDisk extends ForwardingDisk {
     private final Path file;
     private final long offset;
-    private boolean isRotten = true;
+    private boolean isCorrupt = true;
     private boolean isOutOfHandles;
     private long uncachedBytes;
 
@@ -21,16 +21,16 @@ final class CachedDisk extends ForwardingDisk {
         this.offset = offset;
     }
 
-    boolean isRotten() {
-        return isRotten;
+    boolean isCorrupt() {
+        return isCorrupt;
     }
 
-    /** How much was read past the cache. */
+    /** Returns the number of bytes read with direct I/O. */
     long uncachedBytes() {
         return uncachedBytes;
     }
 
-    /** No file can be opened for now. */
+    /** Makes {@link #open} fail as if the process had no file descriptors left. */
     void setOutOfHandles(boolean isOut) {
         isOutOfHandles = isOut;
     }
@@ -49,12 +49,12 @@ final class CachedDisk extends ForwardingDisk {
     }
 
     private final class Opened extends ForwardingFile {
-        private final boolean isTheOne;
+        private final boolean isAffected;
         private final boolean isUncached;
 
-        Opened(File cached, boolean isTheOne, boolean isUncached) {
+        Opened(File cached, boolean isAffected, boolean isUncached) {
             super(cached);
-            this.isTheOne = isTheOne;
+            this.isAffected = isAffected;
             this.isUncached = isUncached;
         }
 
@@ -63,7 +63,7 @@ final class CachedDisk extends ForwardingDisk {
             int start = target.position();
             int length = super.read(target, position);
             uncachedBytes += isUncached ? length : 0;
-            if (isTheOne && isUncached && isRotten && position <= offset && offset < position + length) {
+            if (isAffected && isUncached && isCorrupt && position <= offset && offset < position + length) {
                 int at = start + (int) (offset - position);
                 target.put(at, (byte) (target.get(at) ^ 1));
             }
@@ -72,7 +72,7 @@ final class CachedDisk extends ForwardingDisk {
 
         @Override
         public void write(ByteBuffer source, long position) throws IOException {
-            isRotten &= !isTheOne || offset < position || position + source.remaining() <= offset;
+            isCorrupt &= !isAffected || offset < position || position + source.remaining() <= offset;
             super.write(source, position);
         }
     }

@@ -18,13 +18,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Readers see whole, right entries while the log writer appends, cuts and rolls. */
+/** Readers see complete, correct entries while the log writer appends, truncates and rolls segments. */
 class ConcurrentReadTest {
     private static final int READERS = 3;
     private static final int ROUNDS = 400;
 
     @Test
-    void readers_see_right_entries_while_the_log_is_written_cut_and_rolled() throws Exception {
+    void readers_see_correct_entries_during_appends_truncations_and_rolls() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(READERS + 1);
         LogOptions options = LogOptions.defaults()
                 .withSegmentBytes(8 << 10)

@@ -11,7 +11,7 @@ import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.Sweep;
-import dev.pando.storage.snapshot.Made;
+import dev.pando.storage.snapshot.TestSnapshot;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.testing.Platform;
@@ -32,29 +32,29 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random batches, a crash anywhere, also while a store is opened, and again: what was acknowledged is there, what was not
- * is a legal prefix of it, what was cut doesn't come back, term and vote never go back; snapshots of this member's own and of others
- * take the place of what is dropped. Under seeds, in virtual time.
+ * Writes random batches and crashes repeatedly at random points, including during recovery. Acknowledged writes must
+ * survive, and an unacknowledged batch may leave only a prefix. Truncated entries never return, term and vote never
+ * regress, and a local or received snapshot covers every compacted entry. A seed determines each run.
  */
 class CrashTest {
     private static final Path DIRECTORY = Path.of("/group");
 
-    /** More can be asked for: {@code -Dpando.crashSeeds=100000}. */
+    /** For more seeds, use {@code -Dpando.crashSeeds=100000}. */
     private static final int SEEDS = Integer.getInteger("pando.crashSeeds", 2000);
 
-    private static final int LIVES = 8;
+    private static final int STARTS = 8;
 
     private static final LogOptions FIXED = LogOptions.defaults().withSegmentBytes(8 << 10);
     private static final LogOptions GROWING = FIXED.withSegmentBytes(64 << 10).withFirstSegmentBytes(8 << 10);
 
-    /** What must have been tried often, or the test says little. */
+    /** The cases that the seeds must cover often enough. */
     enum Tried {
         SNAPSHOT_TAKEN,
-        SEGMENTS_DROPPED,
+        SEGMENTS_COMPACTED,
         TRANSFER_RESUMED,
-        TRANSFER_RESUMED_IN_A_LATER_LIFE,
-        LOG_BEGUN_ANEW,
-        LOG_BEGUN_ANEW_AT_START,
+        TRANSFER_RESUMED_AFTER_RESTART,
+        LOG_RESET,
+        LOG_RESET_AT_START,
         FORMAT_CHANGED
     }
 
@@ -69,7 +69,7 @@ class CrashTest {
 
     @Test
     @Tag("slow")
-    void s12_s18_s27_l9_nothing_acknowledged_is_lost_and_nothing_cut_returns() {
+    void s12_s18_s27_l9_acknowledged_writes_and_truncations_survive_crashes() {
         Map<End, Integer> ends = new EnumMap<>(End.class);
         Map<Tried, Integer> tried = new EnumMap<>(Tried.class);
         for (long seed = 0; seed < SEEDS; seed++) {
@@ -84,7 +84,7 @@ class CrashTest {
     }
 
     @Test
-    void the_same_holds_on_windows() {
+    void acknowledged_writes_survive_crashes_on_windows() {
         Map<End, Integer> ends = new EnumMap<>(End.class);
         Map<Tried, Integer> tried = new EnumMap<>(Tried.class);
         for (long seed = 0; seed < Sweep.count(SEEDS / 10); seed++) {
@@ -96,7 +96,7 @@ class CrashTest {
 
     @Test
     @Tag("slow")
-    void the_same_holds_for_growing_segments() {
+    void acknowledged_writes_survive_crashes_with_growing_segments() {
         Map<End, Integer> ends = new EnumMap<>(End.class);
         Map<Tried, Integer> tried = new EnumMap<>(Tried.class);
         for (long seed = 0; seed < SEEDS / 20; seed++) {
@@ -113,13 +113,13 @@ class CrashTest {
         LogModel model = new LogModel(seed, random.nextBoolean() ? 200 : 1500);
         SnapshotDriver snapshots =
                 new SnapshotDriver(model, disk, DIRECTORY, LogStore::write, random.nextInt(3) > 0, tried);
-        for (int life = 0; life < LIVES; life++) {
-            String when = "seed " + seed + ", life " + life;
-            if (life == seed % LIVES / 2) { // so a log starts in format 1, and changes to format 2 sooner or later
+        for (int start = 0; start < STARTS; start++) {
+            String when = "seed " + seed + ", start " + start;
+            if (start == seed % STARTS / 2) { // so a log starts in format 1, and changes to format 2 sooner or later
                 model.raiseLevel();
             }
             try {
-                End end = live(disk, sizes, model, snapshots, random, when);
+                End end = runProcess(disk, sizes, model, snapshots, random, when);
                 ends.merge(end, 1, Integer::sum);
             } catch (IOException | RuntimeException | AssertionError e) {
                 fail(when, e);
@@ -130,7 +130,7 @@ class CrashTest {
         }
     }
 
-    private static End live(
+    private static End runProcess(
             MemoryDisk disk,
             LogOptions sizes,
             LogModel model,
@@ -168,7 +168,7 @@ class CrashTest {
             failed = true;
         }
         if (failed && store != null) {
-            assertRefuses(store, when);
+            assertRejectsWrites(store, when);
         }
         if (end != End.CLOSED || random.nextBoolean()) {
             endProcess(disk, end, random);
@@ -200,7 +200,7 @@ class CrashTest {
                 .isTrue();
     }
 
-    private static void assertRefuses(LogStore store, String when) {
+    private static void assertRejectsWrites(LogStore store, String when) {
         try {
             store.write(List.of(LogStoreContract.term(1_000_000, null)));
             fail("%s: a store that failed took another batch", when);
@@ -209,7 +209,7 @@ class CrashTest {
         }
     }
 
-    /** Takes snapshots, receives others, drops what they cover; in some runs only. */
+    /** Takes and receives snapshots, and compacts the log. Only some runs activate the driver. */
     static final class SnapshotDriver {
         private final LogModel model;
         private final MemoryDisk disk;
@@ -218,11 +218,11 @@ class CrashTest {
         private final boolean active;
         private final Map<Tried, Integer> tried;
         private final Map<SnapshotPoint, byte[]> contents = new HashMap<>();
-        private @Nullable Made foreign;
+        private @Nullable TestSnapshot foreign;
         private long receivedBefore;
-        private boolean inThisLife;
+        private boolean inThisProcess;
 
-        /** A snapshot that fails leaves the log alone, and is the last of its life. */
+        /** Whether a snapshot has failed. The log stays usable, but the driver pauses until the next start. */
         private boolean failed;
 
         /** Makes a batch durable. */
@@ -250,12 +250,12 @@ class CrashTest {
         }
 
         void recovered(LogStore store, String when) throws IOException {
-            inThisLife = false;
+            inThisProcess = false;
             failed = false;
-            Made last = foreign;
+            TestSnapshot last = foreign;
             if (last != null
                     && last.snapshot().point().equals(store.recoveredLog().snapshot())) {
-                tried(Tried.LOG_BEGUN_ANEW_AT_START); // or right before the crash
+                tried(Tried.LOG_RESET_AT_START); // or right before the crash
                 foreign = null;
             }
             checkCurrent(store, when);
@@ -264,7 +264,7 @@ class CrashTest {
         private void checkCurrent(LogStore store, String when) throws IOException {
             byte[] content = contents.get(model.snapshot());
             if (content != null) {
-                assertThat(Made.readCurrent(store.snapshots())).as(when).isEqualTo(content);
+                assertThat(TestSnapshot.readCurrent(store.snapshots())).as(when).isEqualTo(content);
             } else {
                 assertThat(store.snapshots().current()).as(when).isNull();
             }
@@ -274,7 +274,7 @@ class CrashTest {
             if (!active || failed || random.nextInt(3) > 0) {
                 return;
             }
-            @Nullable Made complete = null;
+            @Nullable TestSnapshot complete = null;
             try {
                 switch (random.nextInt(6)) {
                     case 0, 1 -> takeOne(store, random);
@@ -288,13 +288,13 @@ class CrashTest {
                 writer.write(store, model.nextRestart(complete.snapshot().point()));
                 model.acknowledged();
                 foreign = null;
-                tried(Tried.LOG_BEGUN_ANEW);
+                tried(Tried.LOG_RESET);
                 checkCurrent(store, when);
             }
         }
 
         private static byte[] content(SplittableRandom random) {
-            return Made.content(random.nextLong(), random.nextInt(random.nextInt(4) == 0 ? 60_000 : 3000));
+            return TestSnapshot.content(random.nextLong(), random.nextInt(random.nextInt(4) == 0 ? 60_000 : 3000));
         }
 
         private void takeOne(LogStore store, SplittableRandom random) throws IOException {
@@ -311,7 +311,7 @@ class CrashTest {
             }
             contents.put(point, content);
             model.snapshotInFlight(point);
-            assertThat(Made.take(store.snapshots(), point, content)).isTrue();
+            assertThat(TestSnapshot.take(store.snapshots(), point, content)).isTrue();
             model.snapshotTaken();
             tried(Tried.SNAPSHOT_TAKEN);
         }
@@ -328,53 +328,53 @@ class CrashTest {
             assertThat(store.baseIndex()).as(when).isEqualTo(base);
             assertThat(store.read(base, base, 1000)).as(when).isEmpty();
             if (base > before) {
-                tried(Tried.SEGMENTS_DROPPED);
+                tried(Tried.SEGMENTS_COMPACTED);
             }
         }
 
-        private @Nullable Made receive(LogStore store, SplittableRandom random, String when) throws IOException {
-            Made made = foreign;
-            if (made == null || !model.mayRestart(made.snapshot().point())) {
+        private @Nullable TestSnapshot receive(LogStore store, SplittableRandom random, String when) throws IOException {
+            TestSnapshot incoming = foreign;
+            if (incoming == null || !model.mayRestart(incoming.snapshot().point())) {
                 SnapshotPoint point = model.nextForeign();
                 if (!model.mayRestart(point)) {
                     return null;
                 }
-                made = Made.of(point, content(random), random.nextLong());
-                contents.put(point, made.content());
-                foreign = made;
+                incoming = TestSnapshot.of(point, content(random), random.nextLong());
+                contents.put(point, incoming.content());
+                foreign = incoming;
                 receivedBefore = 0;
             }
             boolean complete;
-            try (SnapshotStore.Transfer transfer = store.snapshots().receive(made.snapshot())) {
+            try (SnapshotStore.Transfer transfer = store.snapshots().receive(incoming.snapshot())) {
                 long received = transfer.received();
-                if (inThisLife) {
+                if (inThisProcess) {
                     assertThat(received).as(when).isEqualTo(receivedBefore);
                 } else if (receivedBefore > 0) {
                     assertThat(received).as(when).isLessThanOrEqualTo(receivedBefore);
                 }
                 byte[] here = disk.bytes(directory.resolve("snapshots/incoming.part"));
-                assertThat(Arrays.equals(here, 0, (int) received, made.file(), 0, (int) received))
+                assertThat(Arrays.equals(here, 0, (int) received, incoming.file(), 0, (int) received))
                         .as(when)
                         .isTrue();
                 if (received > 0) {
-                    tried(inThisLife ? Tried.TRANSFER_RESUMED : Tried.TRANSFER_RESUMED_IN_A_LATER_LIFE);
+                    tried(inThisProcess ? Tried.TRANSFER_RESUMED : Tried.TRANSFER_RESUMED_AFTER_RESTART);
                 }
-                inThisLife = true;
-                receivedBefore = Long.MAX_VALUE; // as far as a failing append has come
-                made.give(transfer, 1 + random.nextInt(40_000));
+                inThisProcess = true;
+                receivedBefore = Long.MAX_VALUE; // unknown if the append fails
+                incoming.give(transfer, 1 + random.nextInt(40_000));
                 receivedBefore = transfer.received();
-                complete = receivedBefore == made.snapshot().fileBytes();
+                complete = receivedBefore == incoming.snapshot().fileBytes();
                 if (complete) {
                     assertThat(transfer.complete())
                             .as(when)
-                            .isEqualTo(made.snapshot().point());
+                            .isEqualTo(incoming.snapshot().point());
                 }
             }
-            return complete ? made : null;
+            return complete ? incoming : null;
         }
     }
 
-    /** Runs what it is given later, or never before the process has ended. */
+    /** Delays tasks, possibly until the simulated process has ended. */
     private static final class LateExecutor implements Executor {
         private final Deque<Runnable> tasks = new ArrayDeque<>();
 

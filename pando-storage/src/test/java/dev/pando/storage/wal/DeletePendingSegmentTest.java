@@ -9,7 +9,7 @@ import dev.pando.storage.LiveRepair;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.Scrub;
-import dev.pando.storage.snapshot.Made;
+import dev.pando.storage.snapshot.TestSnapshot;
 import dev.pando.storage.testing.ForwardingDisk;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
@@ -58,7 +58,7 @@ class DeletePendingSegmentTest {
         for (int from = 1; from < 300; from += 10) {
             store.write(List.of(LogStoreContract.append(LogStoreContract.entries(from, from + 9, 1, 60))));
         }
-        Made.take(store.snapshots(), Made.point(200, 1), Made.content(1, 100));
+        TestSnapshot.take(store.snapshots(), TestSnapshot.point(200, 1), TestSnapshot.content(1, 100));
         compactsAtNextOpen = true;
     }
 

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** A disk that fails ends the store; one that is full doesn't. */
+/** A disk failure stops the store permanently, but a full disk does not. */
 class FailStopTest {
     private static final int SEGMENT_BYTES = 16 << 10;
     private static final Path DIRECTORY = Path.of("/group");
@@ -71,12 +71,12 @@ class FailStopTest {
         assertThat(store.lastIndex()).isEqualTo(5);
     }
 
-    /** The cache has what the disk doesn't: a process that starts anew must not build on it. */
+    /** The page cache holds data that the disk lacks. A restarted process must not treat that data as durable. */
     @Test
-    void s23_what_a_failed_sync_left_in_the_cache_is_made_durable_before_it_counts() throws IOException {
+    void s23_restart_makes_the_cached_data_of_a_failed_sync_durable() throws IOException {
         for (long seed = 0; seed < 50; seed++) {
             MemoryDisk each = new MemoryDisk();
-            LogOptions options = Damage.options();
+            LogOptions options = TestLog.options();
             LogStore store = SegmentedLog.open(each, DIRECTORY, LogModel.GROUP, options, false);
             write(store, term(1, null), append(entries(1, 5, 1, 10)));
             each.failSync(1);
@@ -90,7 +90,7 @@ class FailStopTest {
     }
 
     @Test
-    void s23_a_failed_write_ends_the_store() throws IOException {
+    void s23_failed_write_stops_the_store() throws IOException {
         LogStore store = open();
         write(store, term(1, null));
         disk.failWrite(1);
@@ -101,7 +101,7 @@ class FailStopTest {
     }
 
     @Test
-    void s12_a_failed_sync_of_the_vote_ends_the_store_and_writes_no_entry() throws IOException {
+    void s12_failed_vote_sync_stops_the_store_and_writes_no_entry() throws IOException {
         LogStore store = open();
         write(store, term(1, null));
         int writes = disk.writes(FIRST);
@@ -137,7 +137,7 @@ class FailStopTest {
     }
 
     @Test
-    void a_segment_is_filled_and_synced_before_anything_is_put_into_it() throws IOException {
+    void segment_is_preallocated_and_synced_before_use() throws IOException {
         LogStore store = open();
         write(store, term(1, null), append(entries(1, 20, 1, 1000)));
         Path second = LOG.resolve("0000000000000002.log");
@@ -146,7 +146,7 @@ class FailStopTest {
     }
 
     @Test
-    void a_full_disk_is_said_before_anything_is_written_and_it_goes_on_when_there_is_room() throws IOException {
+    void full_disk_rejects_a_batch_unwritten_and_a_later_retry_succeeds() throws IOException {
         LogStore store = open();
         write(store, term(1, null), append(entries(1, 8, 1, 1000)));
         disk.setCapacity(disk.used());
@@ -163,7 +163,8 @@ class FailStopTest {
         }
         assertThat(disk.writes(FIRST)).isEqualTo(writes);
         assertThat(disk.writes(VOTE)).isEqualTo(voteWrites);
-        assertThat(disk.operations()).isGreaterThan(operations); // it tried to fill a new file, and took it away again
+        // the store tried to preallocate a segment, and deleted it
+        assertThat(disk.operations()).isGreaterThan(operations);
         assertThat(disk.list(LOG)).isEqualTo(names);
         assertThat(LogModel.readAll(store)).isEqualTo(entries(1, 8, 1, 1000));
 
@@ -179,7 +180,7 @@ class FailStopTest {
     }
 
     @Test
-    void s21_a_full_disk_takes_votes_and_what_a_cluster_needs_but_no_users_entries() throws IOException {
+    void s21_full_disk_accepts_votes_and_configurations_but_no_data_entries() throws IOException {
         LogStore store = open();
         write(store, term(1, null));
         disk.setCapacity(disk.used());

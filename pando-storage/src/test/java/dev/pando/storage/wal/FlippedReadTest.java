@@ -15,21 +15,21 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** A bit that flips on the way from the disk does no harm to what is on it, though a start writes some of that once more. */
+/** A bit that flips during a read must not corrupt the disk, although recovery rewrites some of the data it reads. */
 class FlippedReadTest {
     private static final int SEEDS = 60;
     private static final List<LogEntry> DURABLE = entries(1, 20, 1, 100);
 
-    /** All of it is in one segment. */
-    private static final LogOptions OPTIONS = Damage.options().withSegmentBytes(64 << 10);
+    /** The whole log fits in one segment. */
+    private static final LogOptions OPTIONS = TestLog.options().withSegmentBytes(64 << 10);
 
-    /** More than a block. Of the last write before a crash nothing says that it was synced: it may be taken for torn. */
+    /** The last write, larger than a block. No sync mark covers it, so recovery may treat it as torn. */
     private static final List<LogEntry> LAST = entries(21, 50, 1, 100);
 
     private static final List<LogEntry> NEXT = entries(51, 51, 1, 100);
 
     @Test
-    void s25_whichever_read_of_a_start_is_wrong_the_log_is_right_on_disk() throws IOException {
+    void s25_bit_flipped_in_any_recovery_read_leaves_the_log_intact() throws IOException {
         int refused = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
             for (int read = 1; read <= readsOfStart(); read++) {
@@ -44,13 +44,13 @@ class FlippedReadTest {
                 }
             }
         }
-        assertThat(refused).as("starts that have noticed").isPositive();
+        assertThat(refused).as("starts that detected the flipped bit").isPositive();
     }
 
-    /** A member was killed, so that nothing says of its last write that it was synced. */
+    /** Returns the disk of a killed member, whose last write has no sync mark. */
     private static MemoryDisk killed(int seed) throws IOException {
         MemoryDisk disk = new MemoryDisk(new SplittableRandom(seed));
-        LogStore store = SegmentedLog.open(disk, Damage.DIRECTORY, LogModel.GROUP, OPTIONS, false);
+        LogStore store = SegmentedLog.open(disk, TestLog.DIRECTORY, LogModel.GROUP, OPTIONS, false);
         store.write(List.of(term(1, null), append(DURABLE)));
         store.write(List.of(append(LAST)));
         disk.kill();
@@ -58,7 +58,7 @@ class FlippedReadTest {
     }
 
     private static LogStore open(MemoryDisk disk) throws IOException {
-        return SegmentedLog.open(disk, Damage.DIRECTORY, LogModel.GROUP, OPTIONS, true);
+        return SegmentedLog.open(disk, TestLog.DIRECTORY, LogModel.GROUP, OPTIONS, true);
     }
 
     private static int readsOfStart() throws IOException {
@@ -68,7 +68,7 @@ class FlippedReadTest {
         return (int) (disk.reads() - before);
     }
 
-    /** Up to where the log goes by what the start found, and one more entry where that is all; 0 if it was refused. */
+    /** Opens the log and, if it is complete, appends one entry. Returns the last index, or 0 if the log is rejected. */
     private static long start(MemoryDisk disk) throws IOException {
         try {
             LogStore store = open(disk);

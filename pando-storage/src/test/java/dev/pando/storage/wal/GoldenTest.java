@@ -35,8 +35,8 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
 /**
- * The format stays what it is: a data directory of format 1 is in the tree, resumes, and would be written the same today.
- * A change that makes this fail needs a new format with a number of its own, and must still read this one.
+ * Pins format 1: the checked-in data directory must open, and the current code must write the same bytes. A change that
+ * fails this test needs a new format number, and must still read format 1.
  */
 class GoldenTest {
     private static final Path DIRECTORY = Path.of("/data");
@@ -49,7 +49,7 @@ class GoldenTest {
             "groups/0000000000000007/log/0000000000000001.idx",
             "groups/0000000000000007/log/0000000000000002.log",
             "groups/0000000000000007/log/0000000000000002.idx",
-            "groups/0000000000000007/log/0000000000000004.log", // 3 was cut away
+            "groups/0000000000000007/log/0000000000000004.log", // segment 3 was deleted by a truncation
             "groups/0000000000000007/log/0000000000000004.idx",
             "groups/0000000000000007/log/0000000000000005.log");
 
@@ -73,7 +73,7 @@ class GoldenTest {
         return entries;
     }
 
-    /** Writes, with what is in the code today, what the files in the tree hold. */
+    /** Writes the content of the golden files with the current code. */
     private static MemoryDisk write() throws IOException {
         MemoryDisk disk = new MemoryDisk();
         List<LogEntry> all = expected();
@@ -124,7 +124,7 @@ class GoldenTest {
     }
 
     @Test
-    void the_same_bytes_are_written_today() throws IOException {
+    void written_bytes_match_the_golden_files() throws IOException {
         MemoryDisk today = write();
         MemoryDisk golden = golden();
         for (String name : NAMES) {
@@ -134,7 +134,7 @@ class GoldenTest {
     }
 
     @Test
-    void a_newer_format_of_a_segment_is_refused_by_name() throws IOException {
+    void newer_segment_format_is_rejected_naming_the_file() throws IOException {
         MemoryDisk disk = golden();
         Path segment = GROUP.resolve("log/0000000000000005.log");
         raiseFormat(disk, segment, 8, 16, SegmentHeader.BLOCK_BYTES);
@@ -145,7 +145,7 @@ class GoldenTest {
     }
 
     @Test
-    void a_newer_format_of_term_and_vote_is_refused_by_name() throws IOException {
+    void newer_vote_format_is_rejected_naming_the_file() throws IOException {
         MemoryDisk disk = golden();
         raiseFormat(disk, GROUP.resolve("vote"), 8, 12, SegmentHeader.BLOCK_BYTES);
         assertThatThrownBy(() -> SegmentedLog.open(disk, GROUP, LogStoreContract.GROUP, options(), true))
@@ -154,9 +154,9 @@ class GoldenTest {
                 .hasMessageContaining("newer version of Pando");
     }
 
-    /** It is derived: nothing is lost with it. */
+    /** A sidecar is derived from its segment, so no data is lost. */
     @Test
-    void a_sidecar_of_a_newer_format_is_made_anew() throws IOException {
+    void sidecar_of_a_newer_format_is_rebuilt() throws IOException {
         MemoryDisk disk = golden();
         Path sidecar = GROUP.resolve("log/0000000000000002.idx");
         byte[] known = disk.bytes(sidecar);
@@ -179,7 +179,7 @@ class GoldenTest {
         }
     }
 
-    /** Writes the files anew, into the folder given: only for a new format. */
+    /** Writes the golden files into the given directory. Run this only for a new format. */
     public static void main(String[] arguments) throws IOException {
         MemoryDisk disk = write();
         for (String name : NAMES) {

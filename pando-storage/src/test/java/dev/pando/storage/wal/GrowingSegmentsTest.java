@@ -54,7 +54,7 @@ class GrowingSegmentsTest {
     }
 
     private LogStore open(Disk on) throws IOException {
-        return Damage.create(on, options, SegmentFormat.PACKED);
+        return TestLog.create(on, options, SegmentFormat.PACKED);
     }
 
     /** Appends one batch. */
@@ -72,22 +72,22 @@ class GrowingSegmentsTest {
     }
 
     /** Returns a closed log with segments of 16, 32 and 64 KiB. The last is three quarters full. */
-    private Damage.Stored threeSegments() throws IOException {
+    private TestLog.Stored threeSegments() throws IOException {
         try (LogStore store = open(disk)) {
             for (int i = 0; i < 80; i++) {
                 write(store, 1, 900);
             }
         }
         assertThat(kibOf(".log")).containsExactly(16, 32, 64);
-        return new Damage.Stored(disk.files(), entries);
+        return new TestLog.Stored(disk.files(), entries);
     }
 
-    private LogRepair examine(MemoryDisk corrupt) throws IOException {
-        return OfflineLogRepair.scan(corrupt, Damage.DIRECTORY, LogModel.GROUP, options);
+    private LogRepair scan(MemoryDisk corrupt) throws IOException {
+        return OfflineLogRepair.scan(corrupt, TestLog.DIRECTORY, LogModel.GROUP, options);
     }
 
     private void assertRepairable(MemoryDisk corrupt, String what) throws IOException {
-        repair(examine(corrupt), having(entries));
+        repair(scan(corrupt), having(entries));
         try (LogStore store = open(corrupt)) {
             List<LogEntry> found = LogModel.readAll(store);
             assertThat(found).as(what).isEqualTo(entries);
@@ -115,7 +115,7 @@ class GrowingSegmentsTest {
             MemoryDisk large = new MemoryDisk();
             entries.clear();
             try (LogStore store = open(large)) {
-                while (!large.exists(Damage.LOG.resolve("0000000000000002.log"))) {
+                while (!large.exists(TestLog.LOG.resolve("0000000000000002.log"))) {
                     write(store, 1, 900);
                 }
                 assertThat(LogModel.readAll(store)).isEqualTo(entries);
@@ -242,7 +242,7 @@ class GrowingSegmentsTest {
 
     @Test
     void a_segment_of_any_size_is_repaired_when_it_is_missing_truncated_or_corrupt() throws IOException {
-        Damage.Stored stored = threeSegments();
+        TestLog.Stored stored = threeSegments();
         for (Path segment : stored.segments()) {
             MemoryDisk missing = stored.disk();
             missing.delete(segment);
@@ -265,7 +265,7 @@ class GrowingSegmentsTest {
             write(store, 1, 900);
         }
         disk.crash(1);
-        Path newest = Damage.LOG.resolve("0000000000000003.log");
+        Path newest = TestLog.LOG.resolve("0000000000000003.log");
         disk.cutFile(newest, 32 * KIB);
         try (Disk.File file = disk.open(newest)) {
             file.write(ByteBuffer.allocate(32), 0);
@@ -275,7 +275,7 @@ class GrowingSegmentsTest {
 
     @Test
     void a_scrub_finds_corruption_in_a_segment_of_any_size_and_it_is_repaired_live() throws IOException {
-        Damage.Stored stored = threeSegments();
+        TestLog.Stored stored = threeSegments();
         for (Path segment : stored.segments().subList(0, 2)) {
             MemoryDisk corrupt = stored.disk();
             LogStore store = open(corrupt);

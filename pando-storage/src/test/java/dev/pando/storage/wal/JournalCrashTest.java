@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  * and deletions, and a crash anywhere, also during a replay. Each log must keep what a log on a disk of its own would.
  */
 class JournalCrashTest {
-    /** More can be asked for: {@code -Dpando.journalSeeds=10000}. */
+    /** For more seeds, use {@code -Dpando.journalSeeds=10000}. */
     private static final int SEEDS = Integer.getInteger("pando.journalSeeds", 60);
 
     private static final int LIVES = 6;

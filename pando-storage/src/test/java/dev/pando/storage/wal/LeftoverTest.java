@@ -18,12 +18,15 @@ import java.util.List;
 import java.util.NavigableMap;
 import org.junit.jupiter.api.Test;
 
-/** What a crash left behind the log's end doesn't come back, not even where what is written next ends right before it. */
+/**
+ * A frame that a crash left after the log's end never returns, even if the next write ends exactly where that frame
+ * starts.
+ */
 class LeftoverTest {
-    private static final Path SEGMENT = Damage.LOG.resolve("0000000000000001.log");
+    private static final Path SEGMENT = TestLog.LOG.resolve("0000000000000001.log");
     private static final int PAYLOAD_BYTES = 100;
 
-    /** Of a frame with one such entry: a multiple of 8. */
+    /** The size of a frame with one entry, which is a multiple of 8. */
     private static final int FRAME_BYTES =
             FrameHeader.BYTES + FrameHeader.plainBytes(LogEntry.HEADER_BYTES + PAYLOAD_BYTES);
 
@@ -36,7 +39,7 @@ class LeftoverTest {
     /** Entries 4 and 5, of two terms and so in two frames, are written at once; the crash loses the first of them. */
     LeftoverTest() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        LogStore store = SegmentedLog.open(disk, Damage.DIRECTORY, LogModel.GROUP, Damage.options(), false);
+        LogStore store = SegmentedLog.open(disk, TestLog.DIRECTORY, LogModel.GROUP, TestLog.options(), false);
         store.write(List.of(term(2, null), append(durable)));
         files = disk.files();
         byte[] before = disk.bytes(SEGMENT);
@@ -51,7 +54,7 @@ class LeftoverTest {
 
     private MemoryDisk diskWithEntry4Replaced() throws IOException {
         MemoryDisk disk = MemoryDisk.holding(files);
-        try (LogStore store = Damage.open(disk)) {
+        try (LogStore store = TestLog.open(disk)) {
             assertThat(LogModel.readAll(store)).isEqualTo(durable);
             store.write(List.of(append(replaced.subList(3, 4))));
         }
@@ -63,7 +66,7 @@ class LeftoverTest {
         MemoryDisk disk = diskWithEntry4Replaced();
         byte[] behind = Arrays.copyOfRange(disk.bytes(SEGMENT), tornAt + FRAME_BYTES, tornAt + 2 * FRAME_BYTES);
         assertThat(behind).isEqualTo(new byte[FRAME_BYTES]);
-        try (LogStore store = Damage.open(disk)) {
+        try (LogStore store = TestLog.open(disk)) {
             assertThat(LogModel.readAll(store)).isEqualTo(replaced);
         }
     }
@@ -75,7 +78,7 @@ class LeftoverTest {
         System.arraycopy(whole, tornAt + FRAME_BYTES, bytes, tornAt + FRAME_BYTES, FRAME_BYTES);
         NavigableMap<Path, byte[]> withLeftover = disk.files();
         withLeftover.put(SEGMENT, bytes);
-        try (LogStore store = Damage.open(MemoryDisk.holding(withLeftover))) {
+        try (LogStore store = TestLog.open(MemoryDisk.holding(withLeftover))) {
             assertThat(LogModel.readAll(store)).isEqualTo(replaced);
         }
     }

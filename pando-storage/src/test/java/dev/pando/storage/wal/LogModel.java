@@ -25,8 +25,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a log store must hold, in the simplest words: a list of entries, a snapshot that they may begin after, a term and a vote.
- * After a batch that was not acknowledged, several states are legal: whatever the batch, carried out step by step, went through.
+ * A reference model of a log store: entries, a snapshot, a term and a vote. After an unacknowledged batch, every state
+ * that the batch passes through is legal.
  */
 public final class LogModel {
     public static final long GROUP = 7;
@@ -36,19 +36,19 @@ public final class LogModel {
     private State current = new State(HardState.INITIAL, SnapshotPoint.NONE, List.of());
     private List<State> legal = List.of(current);
     private long commitIndex;
-    private int made;
+    private int generated;
     private int level = ProtocolLevel.LOWEST;
 
-    /** The newest that is durable, and one that may be. */
+    /** The latest durable snapshot. The snapshot in flight may be durable too. */
     private SnapshotPoint snapshot = SnapshotPoint.NONE;
 
     private @Nullable SnapshotPoint snapshotInFlight;
 
     /**
-     * A state.
+     * One state of the store.
      *
-     * @param start where the log began when it was last begun anew
-     * @param entries all since then, be they stored or dropped
+     * @param start the snapshot to which the log was last reset
+     * @param entries all entries since the reset, including compacted ones
      */
     record State(HardState hardState, SnapshotPoint start, List<LogEntry> entries) {
         State {
@@ -59,7 +59,7 @@ public final class LogModel {
             return start.index() + entries.size();
         }
 
-        /** Entries up to this index are left out. */
+        /** Returns the entries after this index. */
         List<LogEntry> after(long index) {
             return entries.subList((int) (index - start.index()), entries.size());
         }
@@ -109,7 +109,7 @@ public final class LogModel {
         return snapshot;
     }
 
-    /** What a snapshot of this member's own would stand for; null if there is nothing new that is committed. */
+    /** Returns a point for a local snapshot, or null if no entry was committed since the last one. */
     @Nullable SnapshotPoint nextOwn() {
         long lowest = Math.max(snapshot.index(), current.start().index());
         if (commitIndex <= lowest) {
@@ -120,7 +120,7 @@ public final class LogModel {
         return new SnapshotPoint(index, end.term(), end.timeMs(), current.configurationAt(index), List.of());
     }
 
-    /** What a snapshot of another member's might stand for, which has what this one lacks. */
+    /** Returns a point for a peer's snapshot, whose last entry this log lacks. */
     SnapshotPoint nextForeign() {
         long term = Math.max(1, current.hardState().term());
         long index = commitIndex + 1 + random.nextLong(current.last() - commitIndex + 20);
@@ -129,11 +129,11 @@ public final class LogModel {
         }
         ConfigurationAt configuration = new ConfigurationAt(
                 Math.max(1, index - random.nextInt(5)),
-                Configuration.of(new Server(new MemberId(1, ++made), "foreign:1")));
-        return new SnapshotPoint(index, term, ++made, configuration, List.of(new MemberId(9, made)));
+                Configuration.of(new Server(new MemberId(1, ++generated), "foreign:1")));
+        return new SnapshotPoint(index, term, ++generated, configuration, List.of(new MemberId(9, generated)));
     }
 
-    /** Whether the log may begin anew there. */
+    /** Returns whether the log may be reset to this point. */
     boolean mayRestart(SnapshotPoint point) {
         return point.index() > commitIndex
                 && point.index() > snapshot.index()
@@ -146,14 +146,14 @@ public final class LogModel {
         snapshotInFlight = point;
     }
 
-    /** It has. */
+    /** The snapshot in flight has become current. */
     void snapshotTaken() {
         snapshot = snapshotInFlight == null ? snapshot : snapshotInFlight;
         snapshotInFlight = null;
         commitIndex = Math.max(commitIndex, snapshot.index());
     }
 
-    /** A batch with a restart in it, which is from now on in flight. */
+    /** Returns a batch that resets the log, and marks it as in flight. */
     List<Ready.Persist> nextRestart(SnapshotPoint point) {
         List<Ready.Persist> batch = new ArrayList<>();
         long from = current.last() + 1;
@@ -176,7 +176,7 @@ public final class LogModel {
         return batch;
     }
 
-    /** A batch that follows on the current state, and is from now on in flight. */
+    /** Returns a random batch that continues the current state, and marks it as in flight. */
     List<Ready.Persist> nextBatch() {
         List<Ready.Persist> batch = new ArrayList<>();
         State state = current;
@@ -191,7 +191,7 @@ public final class LogModel {
         return batch;
     }
 
-    /** Term and vote are durable before the rest: all of the batch's, since it has one sync for them. */
+    /** The batch's final term and vote become durable first, with one sync. */
     private void inFlight(List<State> reached, State end) {
         HardState last = end.hardState();
         List<State> withVote = reached.stream()
@@ -227,14 +227,14 @@ public final class LogModel {
         HardState hardState = state.hardState();
         HardState next = random.nextInt(4) == 0 || hardState.term() == 0 ? nextHardState(hardState) : hardState;
         long last = state.last();
-        long cut = 0;
+        long truncateFrom = 0;
         if (random.nextInt(4) == 0 && last > commitIndex) {
             long lowest = random.nextInt(3) == 0 ? commitIndex + 1 : Math.max(commitIndex + 1, last - 8);
-            cut = lowest + random.nextLong(last - lowest + 1);
-            last = cut - 1;
+            truncateFrom = lowest + random.nextLong(last - lowest + 1);
+            last = truncateFrom - 1;
             next = next.term() == hardState.term()
                     ? new HardState(next.term() + 1, null)
-                    : next; // only a new leader has it cut
+                    : next; // only a new leader causes a truncation
         }
         List<LogEntry> entries = new ArrayList<>();
         int count = random.nextInt(6);
@@ -244,7 +244,7 @@ public final class LogModel {
         if (random.nextInt(4) == 0 && last > commitIndex) {
             commitIndex += random.nextLong(last - commitIndex + 1) / 2;
         }
-        return new Ready.Persist(next.equals(hardState) ? null : next, cut, entries, commitIndex);
+        return new Ready.Persist(next.equals(hardState) ? null : next, truncateFrom, entries, commitIndex);
     }
 
     private HardState nextHardState(HardState now) {
@@ -255,11 +255,11 @@ public final class LogModel {
     }
 
     private LogEntry nextEntry(long index, long term) {
-        made++;
+        generated++;
         if (random.nextInt(12) == 0) {
-            Server server = new Server(new MemberId(1, made), "host-" + made + ":1");
+            Server server = new Server(new MemberId(1, generated), "host-" + generated + ":1");
             byte[] encoded = Configuration.of(server).atLevel(level).encode();
-            return LogEntry.encode(GROUP, index, term, made, Proposal.configuration(encoded));
+            return LogEntry.encode(GROUP, index, term, generated, Proposal.configuration(encoded));
         }
         int size = random.nextInt(40) == 0 ? 12 * maxPayloadBytes : random.nextInt(maxPayloadBytes);
         byte[] payload = new byte[size];
@@ -268,12 +268,12 @@ public final class LogModel {
             Arrays.fill(payload, (byte) 0); // looks like space that was never used
         }
         long session =
-                made / 3 % 3 * 0x7123456789abcdefL; // each field changes between some entries, and not between others
-        Proposal proposal = new Proposal(EntryKind.DATA, session, session == 0 ? 0 : made, made / 5 % 2, payload);
-        return LogEntry.encode(GROUP, index, term, made / 2, proposal);
+                generated / 3 % 3 * 0x7123456789abcdefL; // each field changes between only some entries
+        Proposal proposal = new Proposal(EntryKind.DATA, session, session == 0 ? 0 : generated, generated / 5 % 2, payload);
+        return LogEntry.encode(GROUP, index, term, generated / 2, proposal);
     }
 
-    /** The batch in flight returned. */
+    /** Marks the batch in flight as durable. */
     void acknowledged() {
         current = inFlight;
         legal = List.of(current);
@@ -282,7 +282,7 @@ public final class LogModel {
         }
     }
 
-    /** A store was opened after a crash: what it found must be legal, and is from now on what has to stay. */
+    /** Asserts that a store recovered a legal state, which then becomes the current state. */
     void recovered(LogStore store, String when) throws IOException {
         StoredLog log = store.recoveredLog();
         SnapshotPoint point = log.snapshot();

@@ -16,7 +16,7 @@ import dev.pando.storage.LogStore;
 import dev.pando.storage.Notices;
 import dev.pando.storage.UnknownFormatException;
 import dev.pando.storage.checksum.Checksum;
-import dev.pando.storage.snapshot.Made;
+import dev.pando.storage.snapshot.TestSnapshot;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.format.BadFrameException;
@@ -36,7 +36,7 @@ import java.util.SplittableRandom;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** A log that a newer version has gone on with: an older one refuses it by name, and leaves every byte as it was. */
+/** An older version rejects a log that a newer version has written to, and leaves every byte unchanged. */
 class NewerLogTest {
     private static final Path GROUP = Path.of("/group");
     private static final Configuration LEVEL_2 =
@@ -46,19 +46,19 @@ class NewerLogTest {
                     + " level 1. Nothing was changed. Run a version of Pando that supports level 2, and do not set"
                     + " maxProtocolLevel below that level.";
 
-    private static LogOptions knowing(int level) {
+    private static LogOptions supporting(int level) {
         return new LogOptions(
                 8 << 10, Runnable::run, new SplittableRandom(42), level, LogOptions.UNFILLED_FROM, Notices.LOGGED);
     }
 
     private static LogStore open(MemoryDisk disk, int highestLevel) throws IOException {
-        return SegmentedLog.open(disk, GROUP, LogModel.GROUP, knowing(highestLevel), true);
+        return SegmentedLog.open(disk, GROUP, LogModel.GROUP, supporting(highestLevel), true);
     }
 
-    /** Entries of level 1, the configuration that raises it, and so many more. */
+    /** Writes entries at level 1, a configuration at level 2, and {@code more} further entries. */
     private static MemoryDisk raised(int more) throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        try (LogStore store = SegmentedLog.open(disk, GROUP, LogModel.GROUP, knowing(2), false)) {
+        try (LogStore store = SegmentedLog.open(disk, GROUP, LogModel.GROUP, supporting(2), false)) {
             store.write(List.of(LogStoreContract.term(1, null)));
             store.write(List.of(LogStoreContract.append(LogStoreContract.entries(1, 3, 1, 100))));
             store.write(List.of(LogStoreContract.append(List.of(LogStoreContract.entry(4, 1, LEVEL_2)))));
@@ -70,8 +70,8 @@ class NewerLogTest {
     }
 
     @Test
-    void whoDoesNotKnowItsLevelRefusesIt() throws IOException {
-        for (int more : new int[] {0, 30}) { // in the newest segment, and before that
+    void logOfAnUnsupportedLevelIsRejectedUnchanged() throws IOException {
+        for (int more : new int[] {0, 30}) { // the configuration is in the newest segment, or in an earlier one
             MemoryDisk disk = raised(more);
             assertUnchanged(disk, TOO_NEW, () -> open(disk, 1));
             try (LogStore store = open(disk, 2)) {
@@ -80,9 +80,9 @@ class NewerLogTest {
         }
     }
 
-    /** What a crash has left is not cut either. */
+    /** The torn tail is not truncated. */
     @Test
-    void aTornLogIsRefusedBeforeItIsMended() throws IOException {
+    void tornLogOfAnUnsupportedLevelIsRejectedUnchanged() throws IOException {
         MemoryDisk disk = raised(1);
         Path segment = GROUP.resolve("log/0000000000000001.log");
         byte[] garbage = {1, 2, 3};
@@ -94,43 +94,43 @@ class NewerLogTest {
     }
 
     @Test
-    void soIsOneWhoseSnapshotIsOfThatLevel() throws IOException {
+    void snapshotOfAnUnsupportedLevelIsRejectedUnchanged() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        try (LogStore store = SegmentedLog.open(disk, GROUP, LogModel.GROUP, knowing(2), false)) {
+        try (LogStore store = SegmentedLog.open(disk, GROUP, LogModel.GROUP, supporting(2), false)) {
             store.write(List.of(LogStoreContract.term(1, null)));
             store.write(List.of(LogStoreContract.append(LogStoreContract.entries(1, 9, 1, 100))));
             SnapshotPoint point = new SnapshotPoint(9, 1, 90, new ConfigurationAt(7, LEVEL_2), List.of());
-            assertThat(Made.take(store.snapshots(), point, new byte[10])).isTrue();
+            assertThat(TestSnapshot.take(store.snapshots(), point, new byte[10])).isTrue();
         }
         assertUnchanged(disk, TOO_NEW, () -> open(disk, 1));
         open(disk, 2).close();
     }
 
     @Test
-    void itIsNotMendedEither() throws IOException {
+    void repairRejectsALogOfAnUnsupportedLevel() throws IOException {
         MemoryDisk disk = raised(30);
         disk.flip(GROUP.resolve("log/0000000000000002.log"), 5000, 1);
-        assertUnchanged(disk, TOO_NEW, () -> OfflineLogRepair.scan(disk, GROUP, LogModel.GROUP, knowing(1)));
-        assertThat(OfflineLogRepair.scan(disk, GROUP, LogModel.GROUP, knowing(2))
+        assertUnchanged(disk, TOO_NEW, () -> OfflineLogRepair.scan(disk, GROUP, LogModel.GROUP, supporting(1)));
+        assertThat(OfflineLogRepair.scan(disk, GROUP, LogModel.GROUP, supporting(2))
                         .next())
                 .isNotNull();
     }
 
-    /** Its checksum is right: it is not what a crash has left of a write, and no damage. */
+    /** The entry's checksum is valid, so the entry is neither torn nor corrupt. */
     @Test
-    void anEntryOfAnUnknownKindIsNeitherCutNorMended() throws IOException {
+    void entryOfAnUnknownKindIsNeitherTruncatedNorRepaired() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        LogStore store = SegmentedLog.open(disk, GROUP, LogModel.GROUP, knowing(1), false);
+        LogStore store = SegmentedLog.open(disk, GROUP, LogModel.GROUP, supporting(1), false);
         store.write(List.of(LogStoreContract.term(1, null)));
         store.write(List.of(LogStoreContract.append(LogStoreContract.entries(1, 3, 1, 100))));
         store.write(List.of(LogStoreContract.append(LogStoreContract.entries(4, 4, 1, 100))));
-        disk.kill(); // nothing says that the last write was synced
+        disk.kill(); // no sync mark covers the last write
         Path segment = GROUP.resolve("log/0000000000000001.log");
         makeKindUnknown(disk, segment, 4);
-        String refusal = "Entry 4 of the log cannot be read. The record has the unknown kind 9: a newer version of "
+        String message = "Entry 4 of the log cannot be read. The record has the unknown kind 9: a newer version of "
                 + "Pando wrote it. Run the version of Pando that wrote it, or a newer one.";
-        assertUnchanged(disk, refusal, () -> open(disk, 1));
-        assertUnchanged(disk, refusal, () -> OfflineLogRepair.scan(disk, GROUP, LogModel.GROUP, knowing(1)));
+        assertUnchanged(disk, message, () -> open(disk, 1));
+        assertUnchanged(disk, message, () -> OfflineLogRepair.scan(disk, GROUP, LogModel.GROUP, supporting(1)));
         assertThat(SegmentVerifier.of(disk, GROUP.resolve("log"), LogModel.GROUP, 1)
                         .findings())
                 .singleElement()
@@ -140,11 +140,11 @@ class NewerLogTest {
                 });
     }
 
-    /** Its leader lost its place before others had it. */
+    /** The entry's leader was deposed before it replicated the entry. */
     @Test
-    void oneThatWasCutBarsNothing() throws IOException {
+    void truncatedEntryOfAnUnknownKindIsIgnored() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        try (LogStore store = SegmentedLog.open(disk, GROUP, LogModel.GROUP, knowing(1), false)) {
+        try (LogStore store = SegmentedLog.open(disk, GROUP, LogModel.GROUP, supporting(1), false)) {
             store.write(List.of(LogStoreContract.term(1, null)));
             store.write(List.of(LogStoreContract.append(LogStoreContract.entries(1, 3, 1, 100))));
             store.write(List.of(LogStoreContract.append(LogStoreContract.entries(4, 4, 1, 100))));
@@ -160,7 +160,7 @@ class NewerLogTest {
         }
     }
 
-    /** Of the first entry that was written at this index; frames that follow are chained to it anew. */
+    /** Changes the kind of the first entry written at this index, and recomputes the checksum chain of later frames. */
     private static void makeKindUnknown(MemoryDisk disk, Path segment, long index) throws IOException {
         try (var file = disk.open(segment)) {
             SegmentHeader.Found found = SegmentHeader.read(file, segment, LogModel.GROUP, 1);
@@ -212,9 +212,9 @@ class NewerLogTest {
         return crc;
     }
 
-    private static void assertUnchanged(MemoryDisk disk, String refusal, ThrowingCallable attempt) {
+    private static void assertUnchanged(MemoryDisk disk, String message, ThrowingCallable attempt) {
         Map<Path, byte[]> before = disk.files();
-        assertThatThrownBy(attempt).isInstanceOf(UnknownFormatException.class).hasMessage(refusal);
+        assertThatThrownBy(attempt).isInstanceOf(UnknownFormatException.class).hasMessage(message);
         Map<Path, byte[]> after = disk.files();
         assertThat(after.keySet()).isEqualTo(before.keySet());
         before.forEach(

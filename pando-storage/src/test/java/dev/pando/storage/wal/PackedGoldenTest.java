@@ -59,7 +59,7 @@ class PackedGoldenTest {
 
     private static MemoryDisk write() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        try (LogStore store = Damage.create(disk, Damage.options(), SegmentFormat.PACKED)) {
+        try (LogStore store = TestLog.create(disk, TestLog.options(), SegmentFormat.PACKED)) {
             store.write(List.of(term(1, null), append(firstFrame())));
             store.write(List.of(append(expected().subList(4, 5)), append(entries(6, 9, 1, 100))));
             store.write(List.of(term(2, null), replace(6, expected().subList(5, 60))));
@@ -72,7 +72,7 @@ class PackedGoldenTest {
         for (String name : NAMES) {
             try (InputStream in = PackedGoldenTest.class.getResourceAsStream(RESOURCES + name)) {
                 assertThat(in).as(name).isNotNull();
-                files.put(Damage.DIRECTORY.resolve(name), in.readAllBytes());
+                files.put(TestLog.DIRECTORY.resolve(name), in.readAllBytes());
             }
         }
         return MemoryDisk.holding(files);
@@ -83,7 +83,7 @@ class PackedGoldenTest {
         MemoryDisk disk = golden();
         List<LogEntry> all = expected();
         all.addAll(entries(61, 200, 2, 100));
-        try (LogStore store = Damage.open(disk)) {
+        try (LogStore store = TestLog.open(disk)) {
             assertThat(LogModel.readAll(store)).isEqualTo(expected());
             store.write(List.of(append(all.subList(60, 200))));
         }
@@ -92,12 +92,12 @@ class PackedGoldenTest {
     }
 
     @Test
-    void the_same_bytes_are_written_today() throws IOException {
+    void written_bytes_match_the_golden_files() throws IOException {
         MemoryDisk today = write();
         MemoryDisk golden = golden();
 
         for (String name : NAMES) {
-            Path path = Damage.DIRECTORY.resolve(name);
+            Path path = TestLog.DIRECTORY.resolve(name);
             assertThat(today.bytes(path)).as(name).isEqualTo(golden.bytes(path));
         }
     }
@@ -118,7 +118,7 @@ class PackedGoldenTest {
         String payloads = hex.formatHex("a12345678".getBytes(UTF_8));
 
         Frame frame =
-                Damage.frames(golden(), Damage.DIRECTORY.resolve(NAMES.get(1))).get(0);
+                TestLog.frames(golden(), TestLog.DIRECTORY.resolve(NAMES.get(1))).get(0);
 
         byte[] bytes = new byte[frame.header().length()];
         frame.window().get(frame.at(), bytes);
@@ -134,7 +134,7 @@ class PackedGoldenTest {
         for (String name : NAMES) {
             Path target = Path.of(arguments[0]).resolve(name);
             Files.createDirectories(target.resolveSibling("."));
-            Files.write(target, disk.bytes(Damage.DIRECTORY.resolve(name)));
+            Files.write(target, disk.bytes(TestLog.DIRECTORY.resolve(name)));
         }
     }
 }

@@ -2,11 +2,11 @@ package dev.pando.storage.wal;
 
 import static dev.pando.storage.testing.LogStoreContract.append;
 import static dev.pando.storage.testing.LogStoreContract.term;
-import static dev.pando.storage.wal.OfflineLogRepairTest.examine;
 import static dev.pando.storage.wal.OfflineLogRepairTest.having;
 import static dev.pando.storage.wal.OfflineLogRepairTest.overwritten;
 import static dev.pando.storage.wal.OfflineLogRepairTest.readAll;
 import static dev.pando.storage.wal.OfflineLogRepairTest.repair;
+import static dev.pando.storage.wal.OfflineLogRepairTest.scan;
 import static dev.pando.storage.wal.format.SegmentFormat.PACKED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -42,12 +42,12 @@ class PackedLogTest {
     private static final long SESSION = 0x8123456789abcdefL;
     private static final int FIRST_FRAME = SegmentHeader.BLOCK_BYTES;
 
-    private static Damage.Stored written(List<LogEntry> entries, int segmentBytes) throws IOException {
+    private static TestLog.Stored written(List<LogEntry> entries, int segmentBytes) throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        try (LogStore store = Damage.create(disk, Damage.options().withSegmentBytes(segmentBytes), PACKED)) {
+        try (LogStore store = TestLog.create(disk, TestLog.options().withSegmentBytes(segmentBytes), PACKED)) {
             store.write(List.of(term(entries.get(entries.size() - 1).term(), null), append(entries)));
         }
-        return new Damage.Stored(disk.files(), entries);
+        return new TestLog.Stored(disk.files(), entries);
     }
 
     private static List<LogEntry> empty(int count) {
@@ -70,7 +70,7 @@ class PackedLogTest {
             int payloadBytes, int perSync, int perSession, double most) throws IOException {
         MemoryDisk disk = new MemoryDisk();
         List<byte[]> payloads = Collections.nCopies(perSession, new byte[payloadBytes]);
-        try (LogStore store = Damage.create(disk, Damage.options().withSegmentBytes(1 << 20), PACKED)) {
+        try (LogStore store = TestLog.create(disk, TestLog.options().withSegmentBytes(1 << 20), PACKED)) {
             store.write(List.of(term(1, null)));
             while (store.lastIndex() * payloadBytes < 2 << 20) {
                 Entries.Builder batch = new Entries.Builder();
@@ -128,7 +128,7 @@ class PackedLogTest {
     void records_are_read_back_byte_for_byte() throws IOException {
         for (long seed = 0; seed < 20; seed++) {
             List<LogEntry> entries = varied(seed);
-            try (LogStore store = Damage.open(written(entries, 64 << 10).disk())) {
+            try (LogStore store = TestLog.open(written(entries, 64 << 10).disk())) {
                 assertThat(LogModel.readAll(store)).as("seed %s", seed).isEqualTo(entries);
                 for (int index = 1; index <= entries.size(); index += 13) {
                     assertThat(store.read(index, index, 1)).containsExactly(entries.get(index - 1));
@@ -148,7 +148,7 @@ class PackedLogTest {
             }
             assertThat(Entries.runsOf(inRuns).length).isLessThan(Entries.runsOf(apart).length);
 
-            Damage.Stored stored = written(inRuns, 1 << 20);
+            TestLog.Stored stored = written(inRuns, 1 << 20);
 
             assertThat(written(apart, 1 << 20).bytes(stored.active())).isEqualTo(stored.bytes(stored.active()));
         }
@@ -166,12 +166,12 @@ class PackedLogTest {
 
     @Test
     void a_lost_frame_header_is_rebuilt_without_peers() throws IOException {
-        Damage.Stored stored = written(varied(1), 1 << 20);
-        for (Frame frame : Damage.frames(stored.disk(), stored.active())) {
+        TestLog.Stored stored = written(varied(1), 1 << 20);
+        for (Frame frame : TestLog.frames(stored.disk(), stored.active())) {
             int at = (int) frame.offset();
             MemoryDisk disk = overwritten(stored, stored.active(), at, at + FrameHeader.BYTES);
 
-            assertThat(examine(disk).next()).isNull();
+            assertThat(scan(disk).next()).isNull();
 
             assertThat(readAll(disk)).isEqualTo(stored.entries());
         }
@@ -181,14 +181,14 @@ class PackedLogTest {
     @Test
     void a_corrupt_directory_of_the_last_frame_loses_no_entries() throws IOException {
         for (int count = 2; count < 12; count++) {
-            Damage.Stored stored = written(empty(count), Damage.SEGMENT_BYTES);
+            TestLog.Stored stored = written(empty(count), TestLog.SEGMENT_BYTES);
             byte[] frame = stored.bytes(stored.active());
             for (int fewer = 1; fewer < count; fewer++) {
                 MemoryDisk disk = stored.disk();
                 int countAt = FIRST_FRAME + FrameHeader.BYTES + 1;
                 disk.flip(stored.active(), countAt, frame[countAt] ^ fewer);
 
-                repair(examine(disk), having(stored.entries()));
+                repair(scan(disk), having(stored.entries()));
 
                 assertThat(readAll(disk)).as("%s of %s", fewer, count).isEqualTo(stored.entries());
             }
@@ -198,11 +198,11 @@ class PackedLogTest {
     /** A fetch from the leader stops at this bound, so it must cover every entry that the member acknowledged. */
     @Test
     void the_bound_on_lost_bytes_counts_records_and_not_bytes_on_disk() throws IOException {
-        Damage.Stored stored = written(empty(650), Damage.SEGMENT_BYTES);
+        TestLog.Stored stored = written(empty(650), TestLog.SEGMENT_BYTES);
         assertThat(stored.segments()).hasSize(1);
 
         LogRepair.Missing missing =
-                Objects.requireNonNull(examine(overwritten(stored, stored.active(), FIRST_FRAME, Damage.SEGMENT_BYTES))
+                Objects.requireNonNull(scan(overwritten(stored, stored.active(), FIRST_FRAME, TestLog.SEGMENT_BYTES))
                         .next());
 
         assertThat(missing.isForLeader()).isTrue();

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What is read past the system's cache is what any other read gives. */
+/** A read with direct I/O returns the same entries as a buffered read. */
 @ParameterizedClass
 @EnumSource(SegmentFormat.class)
 class ReadOnceTest {
@@ -37,13 +37,13 @@ class ReadOnceTest {
 
     private static final int SEGMENT_BYTES = 1 << 20;
 
-    /** Several segments of many spans each, with cuts, and with entries that are larger than one read. */
+    /** Writes several segments of many spans each, with truncations and with entries larger than one read. */
     private LogStore written(Disk disk, Path directory) throws IOException {
         LogStore store = SegmentedLog.open(
                 disk,
                 directory,
                 LogModel.GROUP,
-                Damage.options().withSegmentBytes(SEGMENT_BYTES),
+                TestLog.options().withSegmentBytes(SEGMENT_BYTES),
                 false,
                 format,
                 opened -> {});
@@ -56,8 +56,8 @@ class ReadOnceTest {
         return store;
     }
 
-    /** Until the log ends, or something is damaged. */
-    private static List<LogEntry> readOn(LogStore store, long from, int maxBytes) throws IOException {
+    /** Reads up to the end of the log or the first corruption. */
+    private static List<LogEntry> readFrom(LogStore store, long from, int maxBytes) throws IOException {
         List<LogEntry> all = new ArrayList<>();
         try {
             while (from + all.size() <= store.lastIndex()) {
@@ -90,13 +90,13 @@ class ReadOnceTest {
     }
 
     @Test
-    void real_files_give_the_log_from_anywhere_within_the_bound(@TempDir Path directory) throws IOException {
+    void direct_reads_of_real_files_return_the_log_within_the_byte_limit(@TempDir Path directory) throws IOException {
         try (LogStore store = written(new FileDisk(), directory)) {
             List<LogEntry> log = LogModel.readAll(store);
 
             for (int maxBytes : List.of(10_000, 100_000, 600_000, Integer.MAX_VALUE)) {
                 for (int from = 1; from <= log.size(); from += 97) {
-                    assertThat(readOn(store, from, maxBytes)).isEqualTo(log.subList(from - 1, log.size()));
+                    assertThat(readFrom(store, from, maxBytes)).isEqualTo(log.subList(from - 1, log.size()));
                 }
             }
             assertThat(store.readOnce(log.size() + 1L, Long.MAX_VALUE, SEGMENT_BYTES))
@@ -108,55 +108,55 @@ class ReadOnceTest {
     @Test
     void the_bound_counts_records_and_not_bytes_on_disk() throws IOException {
         List<LogEntry> log = entries(1, 20_000, 1, 0);
-        try (LogStore store = Damage.create(new MemoryDisk(), Damage.options().withSegmentBytes(64 << 10), format)) {
+        try (LogStore store = TestLog.create(new MemoryDisk(), TestLog.options().withSegmentBytes(64 << 10), format)) {
             store.write(List.of(term(1, null), append(log)));
 
-            assertThat(readOn(store, 1, 100_000)).isEqualTo(log);
-            assertThat(readOn(store, 1, 300_000)).isEqualTo(log);
+            assertThat(readFrom(store, 1, 100_000)).isEqualTo(log);
+            assertThat(readFrom(store, 1, 300_000)).isEqualTo(log);
         }
     }
 
     @Test
-    void damage_ends_it_where_it_ends_any_read() throws IOException {
+    void direct_read_stops_at_the_same_corruption_as_a_buffered_read() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        try (LogStore store = written(disk, Damage.DIRECTORY)) {
+        try (LogStore store = written(disk, TestLog.DIRECTORY)) {
             List<LogEntry> log = LogModel.readAll(store);
-            disk.flip(SegmentNames.log(Damage.LOG, 1), 110_000, 1);
+            disk.flip(SegmentNames.log(TestLog.LOG, 1), 110_000, 1);
 
-            List<LogEntry> read = readOn(store, 1, SEGMENT_BYTES);
+            List<LogEntry> read = readFrom(store, 1, SEGMENT_BYTES);
 
             assertThat(read).hasSizeBetween(30, 53).isEqualTo(log.subList(0, read.size()));
         }
     }
 
     @Test
-    void what_has_rotted_below_the_cache_is_taken_from_the_cache() throws IOException {
+    void corruption_below_the_page_cache_falls_back_to_a_buffered_read() throws IOException {
         MemoryDisk cache = new MemoryDisk();
-        written(cache, Damage.DIRECTORY).close();
+        written(cache, TestLog.DIRECTORY).close();
 
-        try (LogStore store = Damage.open(new CachedDisk(cache, SegmentNames.log(Damage.LOG, 1), 110_000))) {
-            assertThat(readOn(store, 1, SEGMENT_BYTES)).isEqualTo(LogModel.readAll(store));
+        try (LogStore store = TestLog.open(new CachedDisk(cache, SegmentNames.log(TestLog.LOG, 1), 110_000))) {
+            assertThat(readFrom(store, 1, SEGMENT_BYTES)).isEqualTo(LogModel.readAll(store));
         }
     }
 
     @Test
-    void a_sealed_segment_is_read_past_the_cache() throws IOException {
+    void sealed_segment_is_read_with_direct_io() throws IOException {
         MemoryDisk cache = new MemoryDisk();
-        written(cache, Damage.DIRECTORY).close();
-        CachedDisk disk = new CachedDisk(cache, SegmentNames.log(Damage.LOG, 2), 110_000);
-        try (LogStore store = Damage.open(disk)) {
+        written(cache, TestLog.DIRECTORY).close();
+        CachedDisk disk = new CachedDisk(cache, SegmentNames.log(TestLog.LOG, 2), 110_000);
+        try (LogStore store = TestLog.open(disk)) {
             long before = disk.uncachedBytes();
 
-            long given = Entries.bytesOf(store.readOnce(1, Long.MAX_VALUE, 150_000));
+            long returned = Entries.bytesOf(store.readOnce(1, Long.MAX_VALUE, 150_000));
 
-            assertThat(given).isPositive();
-            assertThat(disk.uncachedBytes() - before).isBetween(given * 9 / 10, 150_000L);
+            assertThat(returned).isPositive();
+            assertThat(disk.uncachedBytes() - before).isBetween(returned * 9 / 10, 150_000L);
         }
     }
 
     @Test
-    void nothing_comes_after_the_last_that_is_wanted() throws IOException {
-        try (LogStore store = written(new MemoryDisk(), Damage.DIRECTORY)) {
+    void direct_read_ends_at_the_requested_index() throws IOException {
+        try (LogStore store = written(new MemoryDisk(), TestLog.DIRECTORY)) {
             List<LogEntry> log = LogModel.readAll(store);
 
             for (int to = 4; to <= 200; to++) {
@@ -168,11 +168,11 @@ class ReadOnceTest {
     @Test
     void directReadOfSmallEntriesReadsNoSpanThatItMustDiscard() throws IOException {
         MemoryDisk cache = new MemoryDisk();
-        try (LogStore store = Damage.create(cache, Damage.options().withSegmentBytes(SEGMENT_BYTES), format)) {
+        try (LogStore store = TestLog.create(cache, TestLog.options().withSegmentBytes(SEGMENT_BYTES), format)) {
             store.write(List.of(term(1, null), append(entries(1, 30_000, 1, 50))));
         }
-        CachedDisk disk = new CachedDisk(cache, SegmentNames.log(Damage.LOG, 2), 110_000);
-        try (LogStore store = Damage.open(disk)) {
+        CachedDisk disk = new CachedDisk(cache, SegmentNames.log(TestLog.LOG, 2), 110_000);
+        try (LogStore store = TestLog.open(disk)) {
             long before = disk.uncachedBytes();
 
             List<LogEntry> read = store.readOnce(1, Long.MAX_VALUE, 512 << 10);

@@ -5,12 +5,12 @@ import static dev.pando.storage.testing.LogStoreContract.entries;
 import static dev.pando.storage.testing.LogStoreContract.entry;
 import static dev.pando.storage.testing.LogStoreContract.replace;
 import static dev.pando.storage.testing.LogStoreContract.term;
-import static dev.pando.storage.wal.OfflineLogRepairTest.examine;
 import static dev.pando.storage.wal.OfflineLogRepairTest.findings;
 import static dev.pando.storage.wal.OfflineLogRepairTest.having;
 import static dev.pando.storage.wal.OfflineLogRepairTest.overwritten;
 import static dev.pando.storage.wal.OfflineLogRepairTest.readAll;
 import static dev.pando.storage.wal.OfflineLogRepairTest.repair;
+import static dev.pando.storage.wal.OfflineLogRepairTest.scan;
 import static dev.pando.storage.wal.format.SegmentFormat.PACKED;
 import static dev.pando.storage.wal.format.SegmentFormat.PLAIN;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,7 +25,7 @@ import dev.pando.core.membership.Server;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.Sweep;
-import dev.pando.storage.snapshot.Made;
+import dev.pando.storage.snapshot.TestSnapshot;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentHeader;
@@ -50,14 +50,14 @@ class SegmentFormatTest {
 
     private static List<SegmentFormat> formats(MemoryDisk disk) throws IOException {
         List<SegmentFormat> formats = new ArrayList<>();
-        for (Path segment : new Damage.Stored(disk.files(), List.of()).segments()) {
-            formats.add(Damage.header(disk, segment).header().key().format());
+        for (Path segment : new TestLog.Stored(disk.files(), List.of()).segments()) {
+            formats.add(TestLog.header(disk, segment).header().key().format());
         }
         return formats;
     }
 
     private LogStore createWith(Configuration configuration) throws IOException {
-        LogStore store = Damage.create(disk, Damage.options(), PLAIN);
+        LogStore store = TestLog.create(disk, TestLog.options(), PLAIN);
         store.write(List.of(term(1, null), append(List.of(entry(1, 1, configuration)))));
         return store;
     }
@@ -92,7 +92,7 @@ class SegmentFormatTest {
         }
 
         assertThat(formats(disk)).containsExactly(PLAIN, PLAIN, PLAIN);
-        Damage.create(disk, Damage.options().withHighestLevel(1), PLAIN).close();
+        TestLog.create(disk, TestLog.options().withHighestLevel(1), PLAIN).close();
     }
 
     @Test
@@ -100,7 +100,7 @@ class SegmentFormatTest {
         try (LogStore store = createWith(LEVEL_2)) {
             appendLarge(store, 1, 1);
         }
-        try (LogStore store = Damage.open(disk)) {
+        try (LogStore store = TestLog.open(disk)) {
             appendLarge(store, 1, 0);
         }
 
@@ -112,7 +112,7 @@ class SegmentFormatTest {
     void a_log_that_is_reset_has_the_format_of_the_snapshots_level(int level, SegmentFormat expected)
             throws IOException {
         SnapshotPoint point = new SnapshotPoint(9, 1, 90, new ConfigurationAt(7, LEVEL_1.atLevel(level)), List.of());
-        Made made = Made.of(point, Made.content(1, 10), 1);
+        TestSnapshot made = TestSnapshot.of(point, TestSnapshot.content(1, 10), 1);
         try (LogStore store = createWith(LEVEL_1)) {
             try (SnapshotStore.Transfer transfer = store.snapshots().receive(made.snapshot())) {
                 transfer.append(ByteBuffer.wrap(made.file()));
@@ -127,39 +127,39 @@ class SegmentFormatTest {
 
     @Test
     void an_empty_log_returns_to_format_1_if_the_level_is_capped() throws IOException {
-        Damage.create(disk, Damage.options(), PACKED).close();
-        Damage.open(disk).close();
+        TestLog.create(disk, TestLog.options(), PACKED).close();
+        TestLog.open(disk).close();
         assertThat(formats(disk)).containsExactly(PACKED);
 
-        Damage.create(disk, Damage.options().withHighestLevel(1), PLAIN).close();
+        TestLog.create(disk, TestLog.options().withHighestLevel(1), PLAIN).close();
 
         assertThat(formats(disk)).containsExactly(PLAIN);
         assertThat(readAll(disk)).isEmpty();
     }
 
     /** Two segments of each format. One batch crosses from the one format to the other. */
-    private Damage.Stored mixed() throws IOException {
+    private TestLog.Stored mixed() throws IOException {
         List<LogEntry> entries = new ArrayList<>(entries(1, 112, 1, 60));
         entries.set(39, entry(40, 1, LEVEL_2));
-        try (LogStore store = Damage.create(disk, Damage.options(), PLAIN)) {
+        try (LogStore store = TestLog.create(disk, TestLog.options(), PLAIN)) {
             store.write(List.of(term(1, null)));
             for (int i = 0; i < entries.size(); i += 7) {
                 store.write(List.of(new Ready.Persist(null, 0, entries.subList(i, i + 7), i + 7L)));
             }
         }
         assertThat(formats(disk)).containsExactly(PLAIN, PLAIN, PACKED, PACKED);
-        return new Damage.Stored(disk.files(), entries);
+        return new TestLog.Stored(disk.files(), entries);
     }
 
     @Test
-    void any_lost_sectors_of_a_log_with_both_formats_are_put_back() throws IOException {
-        Damage.Stored stored = mixed();
+    void any_lost_sectors_of_a_log_with_both_formats_are_repaired() throws IOException {
+        TestLog.Stored stored = mixed();
         for (Path path : stored.segments()) {
-            for (int at = 0; at < Damage.SEGMENT_BYTES; at += Sweep.step(512)) {
-                for (int end : new int[] {at + 512, Damage.SEGMENT_BYTES}) {
+            for (int at = 0; at < TestLog.SEGMENT_BYTES; at += Sweep.step(512)) {
+                for (int end : new int[] {at + 512, TestLog.SEGMENT_BYTES}) {
                     MemoryDisk corrupt = overwritten(stored, path, at, end);
 
-                    repair(examine(corrupt), having(stored.entries()));
+                    repair(scan(corrupt), having(stored.entries()));
 
                     assertThat(readAll(corrupt))
                             .as("%s from %s to %s", path, at, end)
@@ -174,11 +174,11 @@ class SegmentFormatTest {
 
     @Test
     void a_lost_header_gets_the_format_of_its_frames() throws IOException {
-        Damage.Stored stored = mixed();
+        TestLog.Stored stored = mixed();
         for (Path path : stored.segments()) {
             MemoryDisk corrupt = overwritten(stored, path, 0, SegmentHeader.BLOCK_BYTES);
 
-            assertThat(examine(corrupt).next()).isNull();
+            assertThat(scan(corrupt).next()).isNull();
 
             assertThat(formats(corrupt)).containsExactly(PLAIN, PLAIN, PACKED, PACKED);
             assertThat(readAll(corrupt)).isEqualTo(stored.entries());
@@ -187,13 +187,13 @@ class SegmentFormatTest {
 
     @Test
     void any_value_of_a_corrupt_format_field_is_corrected() throws IOException {
-        Damage.Stored stored = mixed();
+        TestLog.Stored stored = mixed();
         for (Path path : stored.segments()) {
             for (int mask = 1; mask < 8; mask++) {
                 MemoryDisk corrupt = stored.disk();
                 corrupt.flip(path, 11, mask);
 
-                assertThat(examine(corrupt).next()).isNull();
+                assertThat(scan(corrupt).next()).isNull();
 
                 assertThat(formats(corrupt)).containsExactly(PLAIN, PLAIN, PACKED, PACKED);
             }
@@ -202,12 +202,12 @@ class SegmentFormatTest {
 
     @Test
     void repair_writes_only_format_1_into_a_log_of_format_1() throws IOException {
-        Damage.Stored stored = Damage.log(PLAIN, true);
+        TestLog.Stored stored = TestLog.log(PLAIN, true);
         for (Path path : stored.segments()) {
             MemoryDisk corrupt = stored.disk();
             corrupt.delete(path);
 
-            repair(examine(corrupt), having(stored.entries()));
+            repair(scan(corrupt), having(stored.entries()));
 
             assertThat(formats(corrupt)).containsOnly(PLAIN);
         }

@@ -10,7 +10,7 @@ import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.UnknownFormatException;
-import dev.pando.storage.snapshot.Made;
+import dev.pando.storage.snapshot.TestSnapshot;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
@@ -26,7 +26,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** As {@link GoldenTest}: a group with a snapshot, a log that lost its beginning, and a transfer that was broken off. */
+/** Like {@link GoldenTest}, for a group with a snapshot, a compacted log and an interrupted transfer. */
 class SnapshotGoldenTest {
     private static final Path GROUP = Path.of("/group");
     private static final String RESOURCES = "/golden/format-1-snapshot/";
@@ -42,8 +42,8 @@ class SnapshotGoldenTest {
             "snapshots/incoming.part",
             "snapshots/incoming.state");
 
-    /** A header, and a chunk that is as long as its content. What follows is deflated, by whatever the JDK has for it. */
-    private static final int SURE_BYTES = 124 + 20 + (64 << 10);
+    /** The header and one uncompressed chunk. The rest is deflated, so its bytes depend on the JDK. */
+    private static final int STABLE_BYTES = 124 + 20 + (64 << 10);
 
     private static final List<LogEntry> ENTRIES = LogStoreContract.entries(1, 36, 1, 1000);
 
@@ -58,13 +58,13 @@ class SnapshotGoldenTest {
         return content;
     }
 
-    private static Made foreign() throws IOException {
+    private static TestSnapshot foreign() throws IOException {
         byte[] content = new byte[20_000];
         new SplittableRandom(7).nextBytes(content);
-        return Made.of(Made.point(50, 1), content, 5);
+        return TestSnapshot.of(TestSnapshot.point(50, 1), content, 5);
     }
 
-    /** Writes, with what is in the code today, what the files in the tree hold. */
+    /** Writes the content of the golden files with the current code. */
     private static MemoryDisk write() throws IOException {
         MemoryDisk disk = new MemoryDisk();
         try (LogStore store = SegmentedLog.open(disk, GROUP, LogModel.GROUP, options(), false)) {
@@ -72,10 +72,10 @@ class SnapshotGoldenTest {
             for (LogEntry entry : ENTRIES) {
                 store.write(List.of(LogStoreContract.append(List.of(entry))));
             }
-            assertThat(Made.take(store.snapshots(), Made.point(29, 1), content()))
+            assertThat(TestSnapshot.take(store.snapshots(), TestSnapshot.point(29, 1), content()))
                     .isTrue();
             assertThat(store.compact(Long.MAX_VALUE)).isEqualTo(27);
-            Made foreign = foreign();
+            TestSnapshot foreign = foreign();
             try (SnapshotStore.Transfer transfer = store.snapshots().receive(foreign.snapshot())) {
                 foreign.give(transfer, 18_000);
             }
@@ -99,27 +99,27 @@ class SnapshotGoldenTest {
         try (LogStore store = SegmentedLog.open(golden(), GROUP, LogModel.GROUP, options(), true)) {
             assertThat(store.recoveredLog())
                     .isEqualTo(new StoredLog(
-                            Made.point(29, 1),
+                            TestSnapshot.point(29, 1),
                             27,
                             1,
                             List.of(new TermRun(28, 1)),
                             36,
                             360,
-                            List.of(Made.point(29, 1).configuration()),
+                            List.of(TestSnapshot.point(29, 1).configuration()),
                             29));
             assertThat(LogModel.readAll(store)).isEqualTo(ENTRIES.subList(27, 36));
-            assertThat(Made.readCurrent(store.snapshots())).isEqualTo(content());
-            Made foreign = foreign();
+            assertThat(TestSnapshot.readCurrent(store.snapshots())).isEqualTo(content());
+            TestSnapshot foreign = foreign();
             try (SnapshotStore.Transfer transfer = store.snapshots().receive(foreign.snapshot())) {
                 assertThat(transfer.received()).isEqualTo(124);
                 foreign.give(transfer, Long.MAX_VALUE >> 1);
-                assertThat(transfer.complete()).isEqualTo(Made.point(50, 1));
+                assertThat(transfer.complete()).isEqualTo(TestSnapshot.point(50, 1));
             }
         }
     }
 
     @Test
-    void a_transfer_of_a_newer_format_is_refused_by_name() throws IOException {
+    void newer_transfer_format_is_rejected_naming_the_file() throws IOException {
         MemoryDisk disk = golden();
         Path state = GROUP.resolve("snapshots/incoming.state");
         int length = ByteBuffer.wrap(disk.bytes(state)).getInt(12);
@@ -133,20 +133,20 @@ class SnapshotGoldenTest {
     }
 
     @Test
-    void the_same_bytes_are_written_today() throws IOException {
+    void written_bytes_match_the_golden_files() throws IOException {
         MemoryDisk today = write();
         MemoryDisk golden = golden();
         for (String name : NAMES) {
             byte[] written = today.bytes(GROUP.resolve(name));
             byte[] expected = golden.bytes(GROUP.resolve(name));
-            int length = name.equals(SNAPSHOT) ? SURE_BYTES : Integer.MAX_VALUE;
+            int length = name.equals(SNAPSHOT) ? STABLE_BYTES : Integer.MAX_VALUE;
             assertThat(Arrays.copyOf(written, Math.min(length, written.length)))
                     .as(name)
                     .isEqualTo(Arrays.copyOf(expected, Math.min(length, expected.length)));
         }
     }
 
-    /** Writes the files anew, into the folder given: only for a new format. */
+    /** Writes the golden files into the given directory. Run this only for a new format. */
     public static void main(String[] arguments) throws IOException {
         MemoryDisk disk = write();
         for (String name : NAMES) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.testing.ForwardingDisk;
 import dev.pando.storage.testing.MemoryDisk;
-import dev.pando.storage.wal.Damage;
+import dev.pando.storage.wal.TestLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
@@ -16,10 +16,10 @@ class FrameCursorTest {
     private static final long WRITTEN = 0x0102030405060708L;
 
     @Test
-    void what_a_failed_read_has_left_in_the_window_is_read_again() throws IOException {
+    void window_is_reloaded_after_a_failed_read() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        disk.createDirectories(Damage.LOG);
-        Disk.File stored = disk.create(SegmentNames.log(Damage.LOG, 1));
+        disk.createDirectories(TestLog.LOG);
+        Disk.File stored = disk.create(SegmentNames.log(TestLog.LOG, 1));
         stored.write(ByteBuffer.allocate(2 * WINDOW_BYTES).putLong(WINDOW_BYTES - 4, WRITTEN), 0);
         Disk.File failing = new ForwardingDisk.ForwardingFile(stored) {
             private int reads;

@@ -12,8 +12,8 @@ import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
-import dev.pando.storage.wal.Damage;
 import dev.pando.storage.wal.SegmentedLog;
+import dev.pando.storage.wal.TestLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -37,15 +37,15 @@ class VoteFileTest {
         return disk;
     }
 
-    private static void damage(MemoryDisk disk, int block) throws IOException {
+    private static void corrupt(MemoryDisk disk, int block) throws IOException {
         disk.flip(VOTE, (long) block * BLOCK_BYTES + 41, 0xff);
     }
 
     @Test
-    void s12_no_single_damaged_block_brings_an_older_vote_back() throws IOException {
+    void s12_single_corrupt_block_never_restores_an_older_vote() throws IOException {
         for (int block = 0; block < 4; block++) {
             MemoryDisk disk = disk();
-            damage(disk, block);
+            corrupt(disk, block);
             try (VoteFile file = VoteFile.open(disk, VOTE, 7, Notices.LOGGED)) {
                 assertThat(file.state()).isEqualTo(NEWER);
                 assertThat(file.log()).isEqualTo(new LogPosition(1, 4096));
@@ -54,7 +54,7 @@ class VoteFileTest {
     }
 
     @Test
-    void a_block_that_the_disk_can_not_read_is_damaged_and_written_again() throws IOException {
+    void unreadable_block_counts_as_corrupt_and_is_rewritten() throws IOException {
         for (int block = 0; block < 4; block++) {
             MemoryDisk disk = disk();
             disk.loseBlock(VOTE, (long) block * BLOCK_BYTES);
@@ -76,16 +76,16 @@ class VoteFileTest {
     }
 
     @Test
-    void renewing_replaces_what_was_damaged() throws IOException {
+    void renewing_rewrites_corrupt_blocks() throws IOException {
         for (int block = 0; block < 4; block++) {
             MemoryDisk disk = disk();
-            damage(disk, block);
+            corrupt(disk, block);
             try (VoteFile file = VoteFile.open(disk, VOTE, 7, Notices.LOGGED)) {
                 file.renew(LogPosition.NONE);
                 file.renew(LogPosition.NONE);
             }
-            damage(disk, (block + 1) % 4);
-            damage(disk, (block + 2) % 4);
+            corrupt(disk, (block + 1) % 4);
+            corrupt(disk, (block + 2) % 4);
             try (VoteFile file = VoteFile.open(disk, VOTE, 7, Notices.LOGGED)) {
                 assertThat(file.state()).isEqualTo(NEWER);
             }
@@ -94,11 +94,11 @@ class VoteFileTest {
 
     /** The other state may be an older one: the member could vote twice in a term. */
     @Test
-    void where_both_copies_of_a_state_are_damaged_nobody_knows_which_was_the_newest() throws IOException {
+    void vote_is_lost_if_both_copies_of_either_state_are_corrupt() throws IOException {
         for (int state = 0; state < 2; state++) {
             MemoryDisk disk = disk();
-            damage(disk, state);
-            damage(disk, state + 2);
+            corrupt(disk, state);
+            corrupt(disk, state + 2);
             assertThatThrownBy(() -> VoteFile.open(disk, VOTE, 7, Notices.LOGGED))
                     .isInstanceOf(LostVoteException.class)
                     .hasMessageContaining("may have held the latest term and vote");
@@ -106,7 +106,7 @@ class VoteFileTest {
     }
 
     @Test
-    void no_crash_damages_both_copies_of_a_state() throws IOException {
+    void no_crash_corrupts_both_copies_of_a_state() throws IOException {
         int older = 0;
         int torn = 0;
         for (int seed = 0; seed < 3000; seed++) {
@@ -133,10 +133,10 @@ class VoteFileTest {
     }
 
     @Test
-    void a_file_without_an_intact_block_is_refused_by_name() throws IOException {
+    void vote_file_without_an_intact_block_is_rejected() throws IOException {
         MemoryDisk disk = disk();
         for (int block = 0; block < 4; block++) {
-            damage(disk, block);
+            corrupt(disk, block);
         }
         assertThatThrownBy(() -> VoteFile.open(disk, VOTE, 7, Notices.LOGGED))
                 .isInstanceOf(CorruptLogException.class)
@@ -145,7 +145,7 @@ class VoteFileTest {
     }
 
     @Test
-    void another_groups_file_is_refused_by_name() throws IOException {
+    void vote_file_of_another_group_is_rejected() throws IOException {
         MemoryDisk disk = disk();
         assertThatThrownBy(() -> VoteFile.open(disk, VOTE, 8, Notices.LOGGED))
                 .isInstanceOf(StorageException.class)
@@ -153,18 +153,18 @@ class VoteFileTest {
     }
 
     @Test
-    void s21_a_log_that_is_ahead_of_term_and_vote_is_refused_by_name() throws IOException {
+    void s21_log_ahead_of_the_vote_file_is_rejected() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        SegmentedLog.open(disk, DIRECTORY, 7, Damage.options(), false).close();
+        SegmentedLog.open(disk, DIRECTORY, 7, TestLog.options(), false).close();
         byte[] old = disk.bytes(VOTE);
-        try (SegmentedLog log = SegmentedLog.open(disk, DIRECTORY, 7, Damage.options(), true)) {
+        try (SegmentedLog log = SegmentedLog.open(disk, DIRECTORY, 7, TestLog.options(), true)) {
             log.write(List.of(LogStoreContract.term(2, null)));
             log.write(List.of(LogStoreContract.append(LogStoreContract.entries(1, 3, 2, 10))));
         }
         try (var file = disk.open(VOTE)) {
             file.write(ByteBuffer.wrap(old), 0); // an old copy of the file, put back
         }
-        assertThatThrownBy(() -> SegmentedLog.open(disk, DIRECTORY, 7, Damage.options(), true))
+        assertThatThrownBy(() -> SegmentedLog.open(disk, DIRECTORY, 7, TestLog.options(), true))
                 .isInstanceOf(CorruptLogException.class)
                 .hasMessageContaining("/group/vote")
                 .hasMessageContaining("the latest term and vote are lost");

@@ -1,11 +1,11 @@
 package dev.pando.storage.wal.repair;
 
-import static dev.pando.storage.wal.OfflineLogRepairTest.examine;
 import static dev.pando.storage.wal.OfflineLogRepairTest.findings;
 import static dev.pando.storage.wal.OfflineLogRepairTest.having;
 import static dev.pando.storage.wal.OfflineLogRepairTest.overwritten;
 import static dev.pando.storage.wal.OfflineLogRepairTest.readAll;
 import static dev.pando.storage.wal.OfflineLogRepairTest.repair;
+import static dev.pando.storage.wal.OfflineLogRepairTest.scan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,12 +16,12 @@ import dev.pando.storage.LogRepair;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.Sweep;
 import dev.pando.storage.UnknownFormatException;
-import dev.pando.storage.snapshot.Made;
+import dev.pando.storage.snapshot.TestSnapshot;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
-import dev.pando.storage.wal.Damage;
 import dev.pando.storage.wal.LogModel;
 import dev.pando.storage.wal.SegmentedLog;
+import dev.pando.storage.wal.TestLog;
 import dev.pando.storage.wal.format.FrameHeader;
 import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentHeader;
@@ -42,7 +42,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Segments whose header is damaged, or that are cut off or missing, are put together again like any other damage. */
+/** Repairs of segments that are missing, are truncated or have a corrupt header. */
 @ParameterizedClass
 @EnumSource(SegmentFormat.class)
 @Tag("slow")
@@ -52,7 +52,7 @@ class ChainReconstructorTest {
 
     private static final int SECTOR_BYTES = 512;
 
-    private static MemoryDisk without(Damage.Stored stored, Path... segments) {
+    private static MemoryDisk without(TestLog.Stored stored, Path... segments) {
         NavigableMap<Path, byte[]> files = new TreeMap<>(stored.files());
         for (Path segment : segments) {
             files.remove(segment);
@@ -60,21 +60,21 @@ class ChainReconstructorTest {
         return MemoryDisk.holding(files);
     }
 
-    private static MemoryDisk cut(Damage.Stored stored, Path segment, int bytes) {
+    private static MemoryDisk truncated(TestLog.Stored stored, Path segment, int bytes) {
         NavigableMap<Path, byte[]> files = new TreeMap<>(stored.files());
         files.put(segment, Arrays.copyOf(stored.bytes(segment), bytes));
         return MemoryDisk.holding(files);
     }
 
-    /** Each kind of damage that this is about, to each segment. */
-    private static List<MemoryDisk> damaged(Damage.Stored stored) {
+    /** Returns one disk for each segment and kind of corruption. */
+    private static List<MemoryDisk> corrupted(TestLog.Stored stored) {
         List<MemoryDisk> disks = new ArrayList<>();
         for (Path path : stored.segments()) {
             disks.add(without(stored, path));
-            for (int bytes : new int[] {0, 100, 4096, 4500, 6000, Damage.SEGMENT_BYTES - 1}) {
-                disks.add(cut(stored, path, bytes));
+            for (int bytes : new int[] {0, 100, 4096, 4500, 6000, TestLog.SEGMENT_BYTES - 1}) {
+                disks.add(truncated(stored, path, bytes));
             }
-            for (int end : new int[] {1, SegmentHeader.BLOCK_BYTES, 4100, 5000, 7000, Damage.SEGMENT_BYTES}) {
+            for (int end : new int[] {1, SegmentHeader.BLOCK_BYTES, 4100, 5000, 7000, TestLog.SEGMENT_BYTES}) {
                 disks.add(overwritten(stored, path, 0, end));
             }
         }
@@ -88,170 +88,173 @@ class ChainReconstructorTest {
         return contents;
     }
 
-    private static void isWhole(MemoryDisk disk, List<LogEntry> entries, String what) throws IOException {
+    private static void assertIntact(MemoryDisk disk, List<LogEntry> entries, String what) throws IOException {
         assertThat(readAll(disk)).as(what).isEqualTo(entries);
         assertThat(findings(disk)).as(what).isEmpty();
     }
 
-    private static void isRefused(MemoryDisk disk) {
-        assertThatThrownBy(() -> Damage.open(disk)).isInstanceOf(CorruptLogException.class);
+    private static void assertRejected(MemoryDisk disk) {
+        assertThatThrownBy(() -> TestLog.open(disk)).isInstanceOf(CorruptLogException.class);
     }
 
-    /** So that a file can be put back, or the directory be copied or read. */
+    /** An operator can then still restore a file, or copy or read the directory. */
     @Test
-    void nothing_is_changed_before_others_have_helped() throws IOException {
-        int helpless = 0;
-        Damage.Stored stored = Damage.log(format, true);
-        for (MemoryDisk disk : damaged(stored)) {
+    void repair_changes_nothing_while_it_waits_for_a_peer() throws IOException {
+        int needingPeers = 0;
+        TestLog.Stored stored = TestLog.log(format, true);
+        for (MemoryDisk disk : corrupted(stored)) {
             Map<Path, ByteBuffer> before = contents(disk);
-            LogRepair repair = examine(disk);
+            LogRepair repair = scan(disk);
             assertThat(contents(disk)).isEqualTo(before);
             if (repair.next() != null) {
                 assertThat(contents(disk)).isEqualTo(before);
-                helpless++;
+                needingPeers++;
             }
-            repair(examine(disk), having(stored.entries()));
-            isWhole(disk, stored.entries(), "mended after all");
+            repair(scan(disk), having(stored.entries()));
+            assertIntact(disk, stored.entries(), "repaired from a peer");
         }
-        assertThat(helpless).isGreaterThan(25);
+        assertThat(needingPeers).isGreaterThan(25);
     }
 
-    /** It may have had entries that were acknowledged. */
+    /** The segment may have held acknowledged entries. */
     @Test
-    void the_newest_segment_is_missed_after_a_crash_too() throws IOException {
+    void missing_newest_segment_is_detected_and_repaired_after_a_crash() throws IOException {
         for (int segments = 2; segments < 6; segments++) {
             MemoryDisk disk = new MemoryDisk();
             List<LogEntry> entries = new ArrayList<>();
-            LogStore store = Damage.create(disk, Damage.options(), format);
+            LogStore store = TestLog.create(disk, TestLog.options(), format);
             store.write(List.of(LogStoreContract.term(1, null)));
-            while (SegmentNames.sequences(disk.list(Damage.LOG)).size() < segments) {
+            while (SegmentNames.sequences(disk.list(TestLog.LOG)).size() < segments) {
                 LogEntry entry = LogStoreContract.entry(entries.size() + 1L, 1, 500);
                 store.write(List.of(LogStoreContract.append(List.of(entry))));
                 entries.add(entry);
             }
             disk.crash(segments);
-            Damage.Stored stored = new Damage.Stored(disk.files(), entries);
-            MemoryDisk damaged = without(stored, stored.active());
-            isRefused(damaged);
-            repair(examine(damaged), having(entries));
-            isWhole(damaged, entries, segments + " segments");
+            TestLog.Stored stored = new TestLog.Stored(disk.files(), entries);
+            MemoryDisk corrupted = without(stored, stored.active());
+            assertRejected(corrupted);
+            repair(scan(corrupted), having(entries));
+            assertIntact(corrupted, entries, segments + " segments");
         }
     }
 
     @Test
-    void a_folder_that_was_away_is_as_good_as_before() throws IOException {
-        Damage.Stored stored = Damage.log(format, true);
+    void log_is_intact_once_its_missing_files_are_restored() throws IOException {
+        TestLog.Stored stored = TestLog.log(format, true);
         MemoryDisk disk = without(stored, stored.segments().toArray(Path[]::new));
-        assertThat(Objects.requireNonNull(examine(disk).next()).isForLeader()).isTrue();
+        assertThat(Objects.requireNonNull(scan(disk).next()).isForLeader()).isTrue();
         NavigableMap<Path, byte[]> files = disk.files();
         stored.segments().forEach(path -> files.put(path, stored.bytes(path)));
-        isWhole(MemoryDisk.holding(files), stored.entries(), "put back");
+        assertIntact(MemoryDisk.holding(files), stored.entries(), "files restored");
     }
 
-    /** Also where there are no frames yet, and for a member that has no others. */
+    /** This works even for a segment without frames and a member without peers. */
     @Test
-    void a_flipped_bit_in_a_header_is_flipped_back() throws IOException {
+    void flipped_header_bit_is_corrected_without_peers() throws IOException {
         MemoryDisk written = new MemoryDisk();
-        Damage.create(written, Damage.options(), format).close();
-        Damage.Stored stored = new Damage.Stored(written.files(), List.of());
+        TestLog.create(written, TestLog.options(), format).close();
+        TestLog.Stored stored = new TestLog.Stored(written.files(), List.of());
         for (int bit = 0; bit < SegmentHeader.BLOCK_BYTES * 8; bit += Sweep.step(97)) {
             MemoryDisk disk = stored.disk();
             disk.flip(stored.active(), bit / 8, 1 << (bit % 8));
-            isRefused(disk);
-            assertThat(examine(disk).next()).isNull();
+            assertRejected(disk);
+            assertThat(scan(disk).next()).isNull();
             assertThat(contents(disk)).isEqualTo(contents(stored.disk()));
         }
     }
 
-    /** The salt is still there, in the header or the sidecar, and says whether it is right. */
+    /** The salt survives in the header or the sidecar, and validates the frame. */
     @Test
-    void a_single_frame_is_enough_for_a_header() throws IOException {
+    void header_is_rebuilt_from_a_single_frame_if_the_salt_survives() throws IOException {
         List<LogEntry> entries = LogStoreContract.entries(1, 3, 1, 100);
         MemoryDisk written = new MemoryDisk();
-        try (LogStore store = Damage.create(written, Damage.options(), format)) {
+        try (LogStore store = TestLog.create(written, TestLog.options(), format)) {
             store.write(List.of(LogStoreContract.term(1, null), LogStoreContract.append(entries)));
         }
-        Damage.Stored stored = new Damage.Stored(written.files(), entries);
+        TestLog.Stored stored = new TestLog.Stored(written.files(), entries);
         for (int at = 0; at < 112; at += Sweep.step(1)) {
             boolean isSalt = at >= 40 && at < 48;
             MemoryDisk disk = stored.disk();
             disk.flip(stored.active(), at, 3);
-            isRefused(disk);
-            LogRepair.Missing missing = examine(disk).next();
+            assertRejected(disk);
+            LogRepair.Missing missing = scan(disk).next();
             assertThat(missing == null).as("byte %s", at).isEqualTo(!isSalt);
-            repair(examine(disk), having(entries));
-            isWhole(disk, entries, "byte " + at);
+            repair(scan(disk), having(entries));
+            assertIntact(disk, entries, "byte " + at);
         }
     }
 
     @Test
-    void larger_segments_from_now_on_make_no_difference() throws IOException {
-        Damage.Stored stored = Damage.log(format, true);
+    void header_is_rebuilt_after_the_segment_size_was_increased() throws IOException {
+        TestLog.Stored stored = TestLog.log(format, true);
         for (Path path : stored.segments()) {
             MemoryDisk disk = overwritten(stored, path, 0, 1);
-            LogOptions larger = Damage.options().withSegmentBytes(4 * Damage.SEGMENT_BYTES);
-            assertThat(OfflineLogRepair.scan(disk, Damage.DIRECTORY, LogModel.GROUP, larger)
+            LogOptions larger = TestLog.options().withSegmentBytes(4 * TestLog.SEGMENT_BYTES);
+            assertThat(OfflineLogRepair.scan(disk, TestLog.DIRECTORY, LogModel.GROUP, larger)
                             .next())
                     .isNull();
-            isWhole(disk, stored.entries(), path.toString());
+            assertIntact(disk, stored.entries(), path.toString());
         }
     }
 
-    /** Of the newest one nobody knows then how long it was, nor where the log ended, unless zeros are left that it ended with. */
+    /** For the newest segment, both its size and the log's end are then unknown, unless trailing zeros remain. */
     @Test
-    void what_has_lost_its_header_and_its_end_is_fetched() throws IOException {
+    void truncated_segment_with_a_corrupt_header_is_repaired() throws IOException {
         for (boolean closed : new boolean[] {true, false}) {
-            Damage.Stored stored = Damage.log(format, closed);
+            TestLog.Stored stored = TestLog.log(format, closed);
             for (Path path : stored.segments()) {
-                for (int bytes = SegmentHeader.BLOCK_BYTES; bytes < Damage.SEGMENT_BYTES; bytes += Sweep.step(300)) {
+                for (int bytes = SegmentHeader.BLOCK_BYTES; bytes < TestLog.SEGMENT_BYTES; bytes += Sweep.step(300)) {
                     NavigableMap<Path, byte[]> files = new TreeMap<>(stored.files());
                     byte[] left = Arrays.copyOf(stored.bytes(path), bytes);
                     left[60] ^= 3;
                     files.put(path, left);
                     MemoryDisk disk = MemoryDisk.holding(files);
-                    isRefused(disk);
-                    repair(examine(disk), having(stored.entries()));
-                    isWhole(disk, stored.entries(), path + " after " + bytes);
+                    assertRejected(disk);
+                    repair(scan(disk), having(stored.entries()));
+                    assertIntact(disk, stored.entries(), path + " after " + bytes);
                 }
             }
         }
     }
 
-    /** Others may have more than fits where it was: the damaged end of the segment before it belongs to it now. */
+    /**
+     * The fetched entries may exceed the missing segment's size, because they include the corrupt end of its
+     * predecessor.
+     */
     @Test
-    void what_is_missing_behind_a_damaged_end_is_fetched() throws IOException {
-        Damage.Stored stored = Damage.log(format, true);
+    void missing_segment_after_a_corrupt_segment_end_is_fetched() throws IOException {
+        TestLog.Stored stored = TestLog.log(format, true);
         List<Path> segments = stored.segments();
         for (int i = 1; i < segments.size(); i++) {
-            for (int at = SegmentHeader.BLOCK_BYTES; at < Damage.SEGMENT_BYTES; at += SECTOR_BYTES) {
+            for (int at = SegmentHeader.BLOCK_BYTES; at < TestLog.SEGMENT_BYTES; at += SECTOR_BYTES) {
                 NavigableMap<Path, byte[]> files = new TreeMap<>(stored.files());
                 files.remove(segments.get(i));
                 byte[] former = stored.bytes(segments.get(i - 1)).clone();
                 Arrays.fill(former, at, former.length, (byte) 7);
                 files.put(segments.get(i - 1), former);
                 MemoryDisk disk = MemoryDisk.holding(files);
-                repair(examine(disk), having(stored.entries()));
-                isWhole(disk, stored.entries(), segments.get(i) + ", and before it from " + at);
+                repair(scan(disk), having(stored.entries()));
+                assertIntact(disk, stored.entries(), segments.get(i) + ", and before it from " + at);
             }
         }
     }
 
-    /** All of it may be more than fits into memory. Until it is there the member does not start, however often it is tried. */
+    /** The entries may not fit in memory. Every start fails until all of them have arrived. */
     @Test
-    void what_a_leader_has_in_the_place_of_the_newest_may_come_in_parts() throws IOException {
-        Damage.Stored stored = Damage.log(format, true);
+    void missing_newest_segment_can_be_fetched_from_the_leader_in_parts() throws IOException {
+        TestLog.Stored stored = TestLog.log(format, true);
         List<LogEntry> entries = stored.entries();
         MemoryDisk disk = without(stored, stored.active());
         int parts = 0;
-        for (LogRepair.Missing missing = examine(disk).next();
+        for (LogRepair.Missing missing = scan(disk).next();
                 missing != null;
-                missing = examine(disk).next()) {
+                missing = scan(disk).next()) {
             assertThat(missing.mayComeInParts()).isTrue();
-            isRefused(disk);
+            assertRejected(disk);
             int before = (int) missing.firstIndex() - 1;
             int end = Math.min(before + 4, entries.size());
             long termBefore = before == 0 ? 0 : entries.get(before - 1).term();
-            LogRepair repair = examine(disk);
+            LogRepair repair = scan(disk);
             assertThat(
                             end < entries.size()
                                     ? repair.replaceInPart(before + 1L, termBefore, entries.subList(before, end))
@@ -260,64 +263,64 @@ class ChainReconstructorTest {
             parts++;
         }
         assertThat(parts).isGreaterThan(format == SegmentFormat.PLAIN ? 3 : 2);
-        isWhole(disk, entries, "in parts");
+        assertIntact(disk, entries, "in parts");
     }
 
     @Test
-    void a_newer_format_is_left_alone_even_if_it_is_damaged() throws IOException {
-        Damage.Stored stored = Damage.log(format, true);
+    void corrupt_header_of_a_newer_format_is_rejected_unchanged() throws IOException {
+        TestLog.Stored stored = TestLog.log(format, true);
         for (Path path : stored.segments()) {
             MemoryDisk disk = stored.disk();
             disk.flip(path, 11, format.number() ^ 3); // format 3
             disk.flip(path, 100, 1);
             Map<Path, ByteBuffer> before = contents(disk);
-            assertThatThrownBy(() -> examine(disk))
+            assertThatThrownBy(() -> scan(disk))
                     .isInstanceOf(UnknownFormatException.class)
                     .hasMessageContaining("has format version 3 (and a corrupt header)");
             assertThat(contents(disk)).isEqualTo(before);
         }
     }
 
-    /** A piece of something else was written over its header. What says the format is damaged too, and so is the length behind it. */
+    /** Garbage overwrote the header, including the format field and the length after it. */
     @Test
-    void a_format_that_nobody_has_written_is_damage() throws IOException {
-        Damage.Stored stored = Damage.log(format, true);
+    void garbage_format_number_counts_as_corruption() throws IOException {
+        TestLog.Stored stored = TestLog.log(format, true);
         for (Path path : stored.segments()) {
             for (int from = 8; from < 12; from++) {
                 MemoryDisk disk = stored.disk();
                 for (int at = from; at < from + SECTOR_BYTES; at++) {
                     disk.flip(path, at, 0x55);
                 }
-                repair(examine(disk), having(stored.entries()));
-                isWhole(disk, stored.entries(), path + " from " + from);
+                repair(scan(disk), having(stored.entries()));
+                assertIntact(disk, stored.entries(), path + " from " + from);
             }
         }
     }
 
-    /** All that was in it follows from what is behind it. */
+    /** Every field of the header can be derived from the data after it. */
     @Test
-    void a_damaged_header_is_made_anew_and_nobody_is_asked() throws IOException {
+    void corrupt_header_is_rebuilt_without_peers() throws IOException {
         for (boolean closed : new boolean[] {true, false}) {
-            Damage.Stored stored = Damage.log(format, closed);
+            TestLog.Stored stored = TestLog.log(format, closed);
             for (Path path : stored.segments()) {
                 for (int at = 0; at < SegmentHeader.BLOCK_BYTES; at += Sweep.step(SECTOR_BYTES)) {
                     MemoryDisk disk = overwritten(stored, path, at, at + SECTOR_BYTES);
-                    isRefused(disk);
-                    assertThat(repair(examine(disk), having(stored.entries()))).isZero();
-                    isWhole(disk, stored.entries(), path + " at " + at);
+                    assertRejected(disk);
+                    assertThat(repair(scan(disk), having(stored.entries()))).isZero();
+                    assertIntact(disk, stored.entries(), path + " at " + at);
                 }
                 MemoryDisk disk = stored.disk();
                 disk.loseBlock(path, 0);
-                isRefused(disk);
-                assertThat(repair(examine(disk), having(stored.entries()))).isZero();
-                isWhole(disk, stored.entries(), path + " can't be read");
+                assertRejected(disk);
+                assertThat(repair(scan(disk), having(stored.entries()))).isZero();
+                assertIntact(disk, stored.entries(), path + " can't be read");
             }
         }
     }
 
     @Test
-    void the_headers_of_all_segments_are_made_anew() throws IOException {
-        Damage.Stored stored = Damage.log(format, true);
+    void headers_of_all_segments_are_rebuilt_without_peers() throws IOException {
+        TestLog.Stored stored = TestLog.log(format, true);
         NavigableMap<Path, byte[]> files = new TreeMap<>(stored.files());
         for (Path path : stored.segments()) {
             byte[] bytes = stored.bytes(path).clone();
@@ -325,90 +328,90 @@ class ChainReconstructorTest {
             files.put(path, bytes);
         }
         MemoryDisk disk = MemoryDisk.holding(files);
-        assertThat(repair(examine(disk), having(stored.entries()))).isZero();
-        isWhole(disk, stored.entries(), "all of them");
+        assertThat(repair(scan(disk), having(stored.entries()))).isZero();
+        assertIntact(disk, stored.entries(), "all of them");
     }
 
     @Test
-    void what_a_header_lost_together_with_frames_had_is_fetched() throws IOException {
-        Damage.Stored stored = Damage.log(format, true);
+    void frames_lost_with_their_header_are_fetched() throws IOException {
+        TestLog.Stored stored = TestLog.log(format, true);
         for (Path path : stored.segments()) {
             for (int end = SegmentHeader.BLOCK_BYTES + SECTOR_BYTES;
-                    end <= Damage.SEGMENT_BYTES;
+                    end <= TestLog.SEGMENT_BYTES;
                     end += Sweep.step(SECTOR_BYTES)) {
                 MemoryDisk disk = overwritten(stored, path, 0, end);
-                isRefused(disk);
-                assertThat(repair(examine(disk), having(stored.entries()))).isPositive();
-                isWhole(disk, stored.entries(), path + " up to " + end);
+                assertRejected(disk);
+                assertThat(repair(scan(disk), having(stored.entries()))).isPositive();
+                assertIntact(disk, stored.entries(), path + " up to " + end);
             }
         }
     }
 
-    /** All of a segment was durable when the next one was begun, though no frame of it says so: it was written at once. */
+    /** A segment is durable before the next one is created, even if it was written at once and has no sync mark. */
     @Test
-    void a_segment_before_a_lost_header_is_damaged_and_not_torn() throws IOException {
-        LogOptions larger = Damage.options().withSegmentBytes(4 * Damage.SEGMENT_BYTES);
+    void invalid_frame_before_a_lost_header_counts_as_corrupt_and_not_torn() throws IOException {
+        LogOptions larger = TestLog.options().withSegmentBytes(4 * TestLog.SEGMENT_BYTES);
         MemoryDisk disk = new MemoryDisk();
         List<LogEntry> entries = LogStoreContract.entries(1, 140, 1, 250);
-        LogStore store = Damage.create(disk, larger, format);
+        LogStore store = TestLog.create(disk, larger, format);
         store.write(List.of(LogStoreContract.term(1, null)));
         for (int from = 0; from < entries.size(); from += 70) {
             store.write(List.of(LogStoreContract.append(entries.subList(from, from + 70))));
         }
         disk.crash(1);
-        disk.flip(Damage.LOG.resolve("0000000000000001.log"), 6_000, 1);
+        disk.flip(TestLog.LOG.resolve("0000000000000001.log"), 6_000, 1);
         for (int at = 0; at < SegmentHeader.BLOCK_BYTES; at += 7) {
-            disk.flip(Damage.LOG.resolve("0000000000000002.log"), at, 0x55);
+            disk.flip(TestLog.LOG.resolve("0000000000000002.log"), at, 0x55);
         }
-        repair(examine(disk), having(entries));
-        isWhole(disk, entries, "both");
+        repair(scan(disk), having(entries));
+        assertIntact(disk, entries, "both");
     }
 
-    /** Headers end with a block, and so may the frame after them. */
+    /** A header ends at a block boundary, and so may the frame after it. */
     @Test
-    void a_frame_at_the_beginning_of_a_later_block_is_not_the_first() throws IOException {
-        LogOptions large = Damage.options().withSegmentBytes(64 << 10);
+    void block_aligned_later_frame_is_not_mistaken_for_the_first() throws IOException {
+        LogOptions large = TestLog.options().withSegmentBytes(64 << 10);
         boolean beginsBlock = false;
         for (int length = 3800; length < SegmentHeader.BLOCK_BYTES; length += 8) {
             List<LogEntry> entries = new ArrayList<>(List.of(LogStoreContract.entry(1, 1, length)));
             entries.addAll(LogStoreContract.entries(2, 5, 1, 100));
             MemoryDisk written = new MemoryDisk();
-            try (LogStore store = Damage.create(written, large, format)) {
+            try (LogStore store = TestLog.create(written, large, format)) {
                 store.write(List.of(LogStoreContract.term(1, null)));
                 for (LogEntry entry : entries) {
                     store.write(List.of(LogStoreContract.append(List.of(entry))));
                 }
             }
-            Damage.Stored stored = new Damage.Stored(written.files(), entries);
+            TestLog.Stored stored = new TestLog.Stored(written.files(), entries);
             ByteBuffer block = ByteBuffer.wrap(stored.bytes(stored.active()), 2 * SegmentHeader.BLOCK_BYTES, 64);
             beginsBlock |= FrameHeader.unverifiedHeadLength(block.slice(), 0, format, 64 << 10) > 0;
             MemoryDisk disk = overwritten(stored, stored.active(), 0, SegmentHeader.BLOCK_BYTES + 100);
-            repair(OfflineLogRepair.scan(disk, Damage.DIRECTORY, LogModel.GROUP, large), having(entries));
-            isWhole(disk, entries, "a first frame with " + length + " bytes");
+            repair(OfflineLogRepair.scan(disk, TestLog.DIRECTORY, LogModel.GROUP, large), having(entries));
+            assertIntact(disk, entries, "a first frame with " + length + " bytes");
         }
         assertThat(beginsBlock).isTrue();
     }
 
-    /** Nobody needs what was in the frames that are lost with the header; but the segment begins later now, and its sidecar knows nothing of that. */
+    /** The frames lost with the header are not needed, but the sidecar still has the segment's old first index. */
     @Test
-    void a_segment_may_begin_with_a_later_frame_where_a_snapshot_stands_for_the_others() throws IOException {
+    void segment_may_start_at_a_later_frame_if_a_snapshot_covers_the_lost_ones() throws IOException {
         int begunLater = 0;
         for (int length = 3800; length < SegmentHeader.BLOCK_BYTES; length += 8) {
             List<LogEntry> entries = new ArrayList<>(List.of(LogStoreContract.entry(1, 1, length)));
             entries.addAll(LogStoreContract.entries(2, 30, 1, 1000));
             MemoryDisk written = new MemoryDisk();
-            LogOptions options = Damage.options().withSegmentBytes(16 << 10);
-            try (LogStore store = Damage.create(written, options, format)) {
+            LogOptions options = TestLog.options().withSegmentBytes(16 << 10);
+            try (LogStore store = TestLog.create(written, options, format)) {
                 store.write(List.of(LogStoreContract.term(1, null)));
                 for (LogEntry entry : entries) {
                     store.write(List.of(LogStoreContract.append(List.of(entry))));
                 }
-                Made.take(store.snapshots(), Made.point(1, 1), Made.content(1, 100));
+                TestSnapshot.take(store.snapshots(), TestSnapshot.point(1, 1), TestSnapshot.content(1, 100));
             }
-            Damage.Stored stored = new Damage.Stored(written.files(), entries);
+            TestLog.Stored stored = new TestLog.Stored(written.files(), entries);
             MemoryDisk disk = overwritten(stored, stored.segments().get(0), 0, SegmentHeader.BLOCK_BYTES + 100);
-            repair(OfflineLogRepair.scan(disk, Damage.DIRECTORY, LogModel.GROUP, options), having(entries));
-            try (LogStore store = SegmentedLog.open(disk, Damage.DIRECTORY, LogModel.GROUP, options, true)) {
+            repair(OfflineLogRepair.scan(disk, TestLog.DIRECTORY, LogModel.GROUP, options), having(entries));
+            try (LogStore store = SegmentedLog.open(disk, TestLog.DIRECTORY, LogModel.GROUP, options, true)) {
                 int base = (int) store.baseIndex();
                 begunLater += base;
                 assertThat(store.recoveredLog().runs().get(0).firstIndex()).isGreaterThan(base);
@@ -421,96 +424,96 @@ class ChainReconstructorTest {
 
     @Test
     void any_segment_that_is_missing_is_fetched() throws IOException {
-        Damage.Stored stored = Damage.log(format, true);
+        TestLog.Stored stored = TestLog.log(format, true);
         for (Path path : stored.segments()) {
             MemoryDisk disk = without(stored, path);
-            isRefused(disk);
-            assertThat(Objects.requireNonNull(examine(disk).next()).isForLeader())
+            assertRejected(disk);
+            assertThat(Objects.requireNonNull(scan(disk).next()).isForLeader())
                     .isEqualTo(path.equals(stored.active()));
-            repair(examine(disk), having(stored.entries()));
-            isWhole(disk, stored.entries(), path.toString());
+            repair(scan(disk), having(stored.entries()));
+            assertIntact(disk, stored.entries(), path.toString());
         }
     }
 
     @Test
     void several_segments_that_are_missing_are_fetched() throws IOException {
         for (boolean closed : new boolean[] {true, false}) {
-            severalAreFetched(Damage.log(format, closed));
+            assertMissingSegmentsAreFetched(TestLog.log(format, closed));
         }
     }
 
-    private static void severalAreFetched(Damage.Stored stored) throws IOException {
+    private static void assertMissingSegmentsAreFetched(TestLog.Stored stored) throws IOException {
         List<Path> segments = stored.segments();
         for (int from = 0; from < segments.size(); from++) {
             for (int to = from + 2; to <= segments.size(); to++) {
                 MemoryDisk disk = without(stored, segments.subList(from, to).toArray(Path[]::new));
-                isRefused(disk);
-                repair(examine(disk), having(stored.entries()));
-                isWhole(disk, stored.entries(), from + " to " + to);
+                assertRejected(disk);
+                repair(scan(disk), having(stored.entries()));
+                assertIntact(disk, stored.entries(), from + " to " + to);
             }
         }
         MemoryDisk disk = without(stored, segments.get(0), segments.get(2));
-        repair(examine(disk), having(stored.entries()));
-        isWhole(disk, stored.entries(), "every other one");
+        repair(scan(disk), having(stored.entries()));
+        assertIntact(disk, stored.entries(), "every other one");
     }
 
     @Test
-    void what_was_cut_off_a_file_is_fetched() throws IOException {
+    void truncated_segment_is_repaired_at_any_length() throws IOException {
         for (boolean closed : new boolean[] {true, false}) {
-            Damage.Stored stored = Damage.log(format, closed);
+            TestLog.Stored stored = TestLog.log(format, closed);
             for (Path path : stored.segments()) {
-                for (int bytes = 0; bytes < Damage.SEGMENT_BYTES; bytes += Sweep.step(300)) {
-                    MemoryDisk disk = cut(stored, path, bytes);
-                    isRefused(disk);
-                    repair(examine(disk), having(stored.entries()));
-                    isWhole(disk, stored.entries(), path + " after " + bytes);
+                for (int bytes = 0; bytes < TestLog.SEGMENT_BYTES; bytes += Sweep.step(300)) {
+                    MemoryDisk disk = truncated(stored, path, bytes);
+                    assertRejected(disk);
+                    repair(scan(disk), having(stored.entries()));
+                    assertIntact(disk, stored.entries(), path + " after " + bytes);
                 }
             }
         }
     }
 
-    /** But for the newest of both, of which only a leader knows where it ended. */
+    /** Excludes the newest segment, whose end only a leader knows. */
     @Test
-    void two_members_that_have_lost_different_segments_help_each_other() throws IOException {
-        Damage.Stored stored = Damage.log(format, true);
+    void two_members_that_lost_different_segments_repair_each_other() throws IOException {
+        TestLog.Stored stored = TestLog.log(format, true);
         List<Path> sealed = stored.segments().subList(0, stored.segments().size() - 1);
         for (Path here : sealed) {
             for (Path there : sealed) {
                 if (!here.equals(there)) {
                     MemoryDisk one = without(stored, here);
                     MemoryDisk other = without(stored, there);
-                    LogRepair oneRepair = examine(one);
-                    LogRepair otherRepair = examine(other);
+                    LogRepair oneRepair = scan(one);
+                    LogRepair otherRepair = scan(other);
                     repair(oneRepair, having(otherRepair));
                     repair(otherRepair, having(oneRepair));
-                    isWhole(one, stored.entries(), here + ", and there " + there);
-                    isWhole(other, stored.entries(), there + ", and here " + here);
+                    assertIntact(one, stored.entries(), here + ", and there " + there);
+                    assertIntact(other, stored.entries(), there + ", and here " + here);
                 }
             }
         }
     }
 
     @Test
-    void a_crash_in_the_middle_leaves_what_can_be_repaired() throws IOException {
-        Damage.Stored stored = Damage.log(format, true);
+    void crash_during_a_repair_leaves_a_repairable_log() throws IOException {
+        TestLog.Stored stored = TestLog.log(format, true);
         int crashes = 0;
         for (int seed = 0; seed < 400; seed++) {
             Path path = stored.segments().get(seed % 4);
             MemoryDisk disk =
                     switch (seed / 4 % 3) {
                         case 0 -> without(stored, path);
-                        case 1 -> cut(stored, path, 5000);
+                        case 1 -> truncated(stored, path, 5000);
                         default -> overwritten(stored, path, 0, 1);
                     };
             disk.dieAtOperation(1 + seed / 12 % 20);
             try {
-                repair(examine(disk), having(stored.entries()));
+                repair(scan(disk), having(stored.entries()));
             } catch (IOException e) {
                 assertThat(disk.isDead()).isTrue();
                 crashes++;
             }
             disk.crash(seed);
-            repair(examine(disk), having(stored.entries()));
+            repair(scan(disk), having(stored.entries()));
             assertThat(readAll(disk)).as("seed %s", seed).isEqualTo(stored.entries());
         }
         assertThat(crashes).isGreaterThanOrEqualTo(150);

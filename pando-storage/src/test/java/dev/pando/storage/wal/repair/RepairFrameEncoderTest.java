@@ -20,7 +20,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Frames that take just the room that there is. */
+/** Repair frames fill exactly the space of the lost frames. */
 @ParameterizedClass
 @EnumSource(SegmentFormat.class)
 class RepairFrameEncoderTest {
@@ -30,12 +30,12 @@ class RepairFrameEncoderTest {
     private static final LogEnd BEFORE = new LogEnd(7, 1, 0);
     private static final List<LogEntry> ENTRIES = LogStoreContract.entries(8, 9, 1, 100);
 
-    /** How many entries each has, as a reader finds them. */
+    /** Encodes frames of this total length, and returns the number of entries in each. */
     private List<Integer> counts(int length) {
         SegmentKey key = new SegmentKey(1, 2, format);
-        CorruptRange.LostFrames room =
+        CorruptRange.LostFrames gap =
                 new CorruptRange.LostFrames(4096, 4096L + length, 3, 4, BEFORE, List.of(), BEFORE);
-        ByteBuffer frames = Objects.requireNonNull(RepairFrameEncoder.encode(key, room, BEFORE, ENTRIES));
+        ByteBuffer frames = Objects.requireNonNull(RepairFrameEncoder.encode(key, gap, BEFORE, ENTRIES));
         assertThat(frames.remaining()).isEqualTo(length);
         List<Integer> counts = new ArrayList<>();
         int at = 0;
@@ -50,7 +50,7 @@ class RepairFrameEncoderTest {
     }
 
     @Test
-    void more_room_than_a_frame_may_take_is_for_several() {
+    void excess_space_is_padded_with_empty_frames() {
         int needed = RepairFrameEncoder.lengthOfAll(format.encoding(), ENTRIES);
         assertThat(counts(needed)).containsExactly(2);
         assertThat(counts(needed + FrameHeader.BYTES - 8)).containsExactly(2);

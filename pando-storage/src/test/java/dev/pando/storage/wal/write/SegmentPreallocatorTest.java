@@ -18,9 +18,9 @@ import dev.pando.storage.LogStore;
 import dev.pando.storage.StorageFullException;
 import dev.pando.storage.testing.ForwardingDisk;
 import dev.pando.storage.testing.MemoryDisk;
-import dev.pando.storage.wal.Damage;
 import dev.pando.storage.wal.LogModel;
 import dev.pando.storage.wal.SegmentedLog;
+import dev.pando.storage.wal.TestLog;
 import dev.pando.storage.wal.format.SegmentNames;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** When the next segment is made, where there is little room or an entry is large. */
+/** Preallocation of the next segment, including with little disk space and with large entries. */
 class SegmentPreallocatorTest {
     private static final int SEGMENT_BYTES = 64 << 10;
     private static final Path DIRECTORY = Path.of("/group");
@@ -43,7 +43,7 @@ class SegmentPreallocatorTest {
     private final MemoryDisk disk = new MemoryDisk();
     private final List<LogEntry> written = new ArrayList<>();
 
-    /** How often the next segment was to be prepared. */
+    /** The number of background preallocations requested. */
     private int preparations;
 
     private LogStore open(int segmentBytes) throws IOException {
@@ -68,13 +68,13 @@ class SegmentPreallocatorTest {
     }
 
     @Test
-    void where_there_is_no_room_the_next_segment_is_tried_once_and_again_when_one_was_taken() throws IOException {
+    void failed_preallocation_is_retried_only_after_the_next_roll() throws IOException {
         LogStore store = open(SEGMENT_BYTES);
         disk.setCapacity(disk.used() + SEGMENT_BYTES / 2);
         write(store, 30, 1000);
         assertThat(preparations).isEqualTo(1);
 
-        disk.setCapacity(disk.used() + SEGMENT_BYTES + SEGMENT_BYTES / 2); // for one, and not for two
+        disk.setCapacity(disk.used() + SEGMENT_BYTES + SEGMENT_BYTES / 2); // space for one segment, but not for two
         write(store, 1, SEGMENT_BYTES / 2);
         assertThat(disk.exists(SECOND)).isTrue();
         assertThat(preparations).isEqualTo(2);
@@ -83,29 +83,29 @@ class SegmentPreallocatorTest {
         assertThat(LogModel.readAll(store)).isEqualTo(written);
     }
 
-    /** Each attempt would take for a moment what is left, and be in the way of others. */
+    /** Each attempt briefly takes all remaining space, which can fail other writers. */
     @Test
-    void a_full_disk_is_filled_again_only_where_it_has_more_room() throws IOException {
+    void preallocation_on_a_full_disk_backs_off_until_there_is_more_space() throws IOException {
         LogStore store = open(SEGMENT_BYTES);
-        long room = disk.used() + SEGMENT_BYTES / 2;
-        disk.setCapacity(room);
+        long capacity = disk.used() + SEGMENT_BYTES / 2;
+        disk.setCapacity(capacity);
         List<Integer> tried = new ArrayList<>();
         LogEntry large = entry(1, 1, SEGMENT_BYTES);
         for (int i = 0; i < 100; i++) {
-            StorageFullException refusal = catchThrowableOfType(
+            StorageFullException rejection = catchThrowableOfType(
                     StorageFullException.class, () -> store.write(List.of(append(List.of(large)))));
-            if (!String.valueOf(refusal.getCause()).contains("bytes of disk space are left")) {
+            if (!String.valueOf(rejection.getCause()).contains("bytes of disk space are left")) {
                 tried.add(i);
             }
         }
         assertThat(tried).containsExactly(0, 1, 2, 4, 8, 16, 32, 64, 96);
-        disk.setCapacity(room + 2 * SEGMENT_BYTES);
+        disk.setCapacity(capacity + 2 * SEGMENT_BYTES);
         store.write(List.of(append(List.of(large))));
         assertThat(LogModel.readAll(store)).containsExactly(large);
     }
 
     @Test
-    void a_large_entry_gets_the_room_that_a_prepared_segment_takes() throws IOException {
+    void large_entry_reclaims_the_space_of_the_spare_segment() throws IOException {
         LogStore store = open(SEGMENT_BYTES);
         disk.setCapacity(disk.used() + SEGMENT_BYTES + SEGMENT_BYTES / 2);
         write(store, 1, SEGMENT_BYTES / 2);
@@ -118,17 +118,17 @@ class SegmentPreallocatorTest {
     void a_large_entry_is_written_with_a_handful_of_writes() throws IOException {
         LogStore store = open(17 << 20);
         write(store, 1, 16 << 20);
-        write(store, 1, 1 << 20); // in the next segment, which is known to be filled
+        write(store, 1, 1 << 20); // goes to the next segment, which is preallocated
         int before = disk.writes(SECOND);
         write(store, 1, 15 << 20);
         assertThat(disk.writes(SECOND) - before).isLessThanOrEqualTo(6);
     }
 
-    private LogStore openInHurry(boolean isNew) throws IOException {
-        return openInHurry(SEGMENT_BYTES, isNew);
+    private LogStore openWithLowSparseThreshold(boolean isNew) throws IOException {
+        return openWithLowSparseThreshold(SEGMENT_BYTES, isNew);
     }
 
-    private LogStore openInHurry(int segmentBytes, boolean isNew) throws IOException {
+    private LogStore openWithLowSparseThreshold(int segmentBytes, boolean isNew) throws IOException {
         LogOptions options = LogOptions.defaults()
                 .withSegmentBytes(segmentBytes)
                 .withRandom(new SplittableRandom(1))
@@ -140,43 +140,43 @@ class SegmentPreallocatorTest {
         return store;
     }
 
-    /** Each byte would be written twice. */
+    /** Preallocation would write each byte twice. */
     @Test
-    void a_log_that_gets_much_with_each_sync_does_not_fill_its_segments_before() throws IOException {
-        LogStore store = openInHurry(true);
+    void log_with_large_syncs_skips_preallocation() throws IOException {
+        LogStore store = openWithLowSparseThreshold(true);
         write(store, 170, 2_000);
         long size =
                 disk.files().values().stream().mapToLong(bytes -> bytes.length).sum();
         assertThat(disk.used()).isLessThan(size - SEGMENT_BYTES);
         assertThat(LogModel.readAll(store)).isEqualTo(written);
         store.close();
-        write(openInHurry(false), 10, 2_000);
+        write(openWithLowSparseThreshold(false), 10, 2_000);
     }
 
-    /** There is room for much less than it would take to be sure of it; but it is there. */
+    /** The free space is far below the safety margin, but suffices for the segment. */
     @Test
-    void what_is_not_filled_is_as_soon_as_room_is_scarce() throws IOException {
-        LogStore store = openInHurry(true);
+    void sparse_segment_is_preallocated_when_space_gets_scarce() throws IOException {
+        LogStore store = openWithLowSparseThreshold(true);
         write(store, 140, 2_000);
         disk.setCapacity(disk.used() + 2 * SEGMENT_BYTES);
         write(store, 1, 100);
         disk.setCapacity(disk.used());
         int before = written.size();
-        write(store, 5, 2_000); // the rest of the segment is this log's
+        write(store, 5, 2_000); // the rest of the segment is now allocated
         assertThat(written).hasSize(before + 5);
         assertThat(LogModel.readAll(store)).isEqualTo(written);
     }
 
-    /** Somebody else has taken all of it at once. */
+    /** Another process has suddenly taken all free space. */
     @Test
-    void where_all_room_is_gone_nothing_is_begun() throws IOException {
+    void write_to_a_sparse_segment_on_a_full_disk_is_rejected_and_can_be_retried() throws IOException {
         for (boolean isStartedAgain : new boolean[] {false, true}) {
-            LogStore store = openInHurry(written.isEmpty());
+            LogStore store = openWithLowSparseThreshold(written.isEmpty());
             write(store, 140, 2_000);
             disk.setCapacity(disk.used());
             if (isStartedAgain) {
                 store.close();
-                store = openInHurry(false);
+                store = openWithLowSparseThreshold(false);
             }
             LogStore open = store;
             assertThat(catchThrowableOfType(StorageFullException.class, () -> write(open, 1, 100)))
@@ -188,10 +188,10 @@ class SegmentPreallocatorTest {
         }
     }
 
-    /** Small syncs take longer there. What is left of it takes no room. */
+    /** Small syncs are slower in a sparse segment. Its unused remainder takes no space. */
     @Test
-    void a_log_that_is_in_a_hurry_no_more_leaves_a_segment_that_was_not_filled() throws IOException {
-        LogStore store = openInHurry(true);
+    void log_rolls_out_of_a_sparse_segment_when_syncs_become_small() throws IOException {
+        LogStore store = openWithLowSparseThreshold(true);
         write(store, 140, 2_000);
         int segments =
                 SegmentNames.sequences(disk.list(DIRECTORY.resolve("log"))).size();
@@ -202,26 +202,26 @@ class SegmentPreallocatorTest {
         assertThat(LogModel.readAll(store)).isEqualTo(written);
     }
 
-    /** Others may fill the disk while nothing is written. What a cluster needs to get out of trouble goes in all the same. */
+    /** Other processes may fill the disk while the log is idle. A membership change must still fit. */
     @Test
-    void a_log_that_is_left_alone_keeps_a_reserve() throws IOException {
+    void idle_log_reserves_space_for_a_configuration() throws IOException {
         Server[] many = IntStream.range(0, 60)
                 .mapToObj(i -> new Server(new MemberId(1, i), "a".repeat(60) + i + ":1"))
                 .toArray(Server[]::new); // more than what is left of a block
         for (boolean isSettled : new boolean[] {true, false}) {
-            LogStore store = openInHurry(4 * SEGMENT_BYTES, written.isEmpty());
+            LogStore store = openWithLowSparseThreshold(4 * SEGMENT_BYTES, written.isEmpty());
             write(store, 400, 2_000);
             if (isSettled) {
                 store.settle();
             }
             disk.setCapacity(disk.used());
             LogEntry configuration = entry(written.size() + 1, 1, Configuration.of(many));
-            StorageFullException refusal = catchThrowableOfType(
+            StorageFullException rejection = catchThrowableOfType(
                     StorageFullException.class, () -> store.write(List.of(append(List.of(configuration)))));
-            if (refusal == null) {
+            if (rejection == null) {
                 written.add(configuration);
             }
-            assertThat(refusal == null).isEqualTo(isSettled);
+            assertThat(rejection == null).isEqualTo(isSettled);
             disk.setCapacity(Long.MAX_VALUE);
             assertThat(LogModel.readAll(store)).isEqualTo(written);
             store.close();
@@ -229,18 +229,18 @@ class SegmentPreallocatorTest {
     }
 
     private LogStore open(Disk on, Executor background) throws IOException {
-        LogOptions options = Damage.options().withSegmentBytes(SEGMENT_BYTES).withBackground(background);
+        LogOptions options = TestLog.options().withSegmentBytes(SEGMENT_BYTES).withBackground(background);
         LogStore store = SegmentedLog.open(on, DIRECTORY, LogModel.GROUP, options, false);
         store.write(List.of(term(1, null)));
         return store;
     }
 
-    /** Its folder may be copied, deleted or somebody else's by then. */
+    /** After closing, the directory may be copied, deleted or used by another member. */
     @Test
-    void nothing_is_begun_for_a_log_that_is_closed() throws IOException {
+    void pending_preallocation_creates_no_file_after_close() throws IOException {
         List<Runnable> waiting = new ArrayList<>();
         List<Path> created = new ArrayList<>();
-        try (LogStore store = open(tellingOfNewFiles(created::add), waiting::add)) {
+        try (LogStore store = open(reportingNewFiles(created::add), waiting::add)) {
             write(store, 1, SEGMENT_BYTES / 2);
         }
         created.clear();
@@ -251,11 +251,11 @@ class SegmentPreallocatorTest {
     }
 
     @Test
-    void closing_waits_until_what_was_begun_is_cleared_away() throws IOException {
+    void close_waits_until_the_spare_being_preallocated_is_deleted() throws IOException {
         Thread closer = Thread.currentThread();
         CompletableFuture<Path> begun = new CompletableFuture<>();
         AtomicBoolean isClosing = new AtomicBoolean();
-        Disk slow = tellingOfNewFiles(file -> {
+        Disk slow = reportingNewFiles(file -> {
             if (Thread.currentThread() != closer) {
                 begun.complete(file);
                 while (!isClosing.get() || closer.getState() != Thread.State.WAITING) {
@@ -278,9 +278,9 @@ class SegmentPreallocatorTest {
     }
 
     @Test
-    void an_error_while_a_segment_is_prepared_is_told_and_keeps_nobody_waiting() throws IOException {
+    void error_during_preallocation_fails_the_next_write() throws IOException {
         Error error = new OutOfMemoryError("Direct buffer memory");
-        Disk failing = tellingOfNewFiles(file -> {
+        Disk failing = reportingNewFiles(file -> {
             if (preparations > 0) {
                 throw error;
             }
@@ -298,7 +298,7 @@ class SegmentPreallocatorTest {
         }
     }
 
-    private Disk tellingOfNewFiles(Consumer<Path> created) {
+    private Disk reportingNewFiles(Consumer<Path> created) {
         return new ForwardingDisk(disk) {
             @Override
             public File create(Path path) throws IOException {

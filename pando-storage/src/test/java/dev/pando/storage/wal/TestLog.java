@@ -21,17 +21,17 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SplittableRandom;
 
-/** A small log with all that a log can have, to be damaged in tests. */
-public final class Damage {
+/** Builds a small log with several segments, terms and truncations, for tests to corrupt. */
+public final class TestLog {
     public static final Path DIRECTORY = Path.of("/group");
     public static final Path LOG = DIRECTORY.resolve("log");
     public static final int SEGMENT_BYTES = 8 << 10;
 
     private static final int SEGMENTS = 4;
 
-    private Damage() {}
+    private TestLog() {}
 
-    /** What is on the disk, and what it means. */
+    /** A log's files and the entries that they hold. */
     public record Stored(NavigableMap<Path, byte[]> files, List<LogEntry> entries) {
         public MemoryDisk disk() {
             return MemoryDisk.holding(files);
@@ -109,7 +109,10 @@ public final class Damage {
         }
     }
 
-    /** Three segments and more, with cuts within them and across them; closed in order, or cut off by a power loss. */
+    /**
+     * Writes at least four segments, with truncations within and across them. The log is closed gracefully or ends in a
+     * power loss.
+     */
     public static Stored log(SegmentFormat format, boolean closed) throws IOException {
         MemoryDisk disk = new MemoryDisk();
         LogStore store = create(disk, options(), format);

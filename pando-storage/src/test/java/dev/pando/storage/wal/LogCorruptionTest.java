@@ -29,20 +29,20 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Bits that flip, and files that are cut off, lost or misplaced: never wrong data, and a refusal says where. */
+/** Corrupt, truncated, missing or misplaced log files never yield wrong entries, and the error gives the location. */
 @ParameterizedClass
 @EnumSource(SegmentFormat.class)
 @Tag("slow")
-class RotTest {
+class LogCorruptionTest {
     @Parameter
     private SegmentFormat format = SegmentFormat.PLAIN;
 
-    /** What came of opening a damaged log and reading all of it. */
+    /** The result of opening a corrupt log and reading all of it. */
     private record Outcome(
-            @Nullable List<LogEntry> entries, @Nullable StorageException refusal) {}
+            @Nullable List<LogEntry> entries, @Nullable StorageException rejection) {}
 
     private static Outcome openAndRead(MemoryDisk disk, HardState hardState) {
-        try (LogStore store = Damage.open(disk)) {
+        try (LogStore store = TestLog.open(disk)) {
             assertThat(store.recoveredHardState()).isEqualTo(hardState);
             return new Outcome(LogModel.readAll(store), null);
         } catch (StorageException e) {
@@ -52,24 +52,24 @@ class RotTest {
         }
     }
 
-    private static HardState hardStateOf(Damage.Stored stored) throws IOException {
-        try (LogStore store = Damage.open(stored.disk())) {
+    private static HardState hardStateOf(TestLog.Stored stored) throws IOException {
+        try (LogStore store = TestLog.open(stored.disk())) {
             return store.recoveredHardState();
         }
     }
 
-    private static Map<Path, byte[]> with(Damage.Stored stored, Path path, byte[] bytes) {
+    private static Map<Path, byte[]> with(TestLog.Stored stored, Path path, byte[] bytes) {
         NavigableMap<Path, byte[]> files = new TreeMap<>(stored.files());
         files.put(path, bytes);
         return files;
     }
 
     @Test
-    void s25_any_flipped_bit_in_a_log_that_was_closed_is_refused_or_does_no_harm() throws IOException {
-        Damage.Stored stored = Damage.log(format, true);
+    void s25_any_flipped_bit_in_a_closed_log_is_rejected_or_harmless() throws IOException {
+        TestLog.Stored stored = TestLog.log(format, true);
         HardState hardState = hardStateOf(stored);
         assertThat(stored.segments()).hasSizeGreaterThanOrEqualTo(3);
-        int refused = 0;
+        int rejected = 0;
         for (Path path : stored.files().keySet()) {
             int length = stored.bytes(path).length;
             for (int at = 0; at < length; at++) {
@@ -77,31 +77,28 @@ class RotTest {
                 disk.flip(path, at, 1 << (at % 8));
                 Outcome outcome = openAndRead(disk, hardState);
                 String where = path + " at " + at;
-                if (outcome.refusal() instanceof CorruptLogException refusal) {
-                    refused++;
-                    assertThat(refusal.file()).as(where).isEqualTo(path);
-                    assertThat(refusal.offset()).as(where).isLessThanOrEqualTo(at);
-                } else if (outcome.refusal() != null) {
-                    fail(where, outcome.refusal());
+                if (outcome.rejection() instanceof CorruptLogException rejection) {
+                    rejected++;
+                    assertThat(rejection.file()).as(where).isEqualTo(path);
+                    assertThat(rejection.offset()).as(where).isLessThanOrEqualTo(at);
+                } else if (outcome.rejection() != null) {
+                    fail(where, outcome.rejection());
                 } else {
                     assertThat(outcome.entries()).as(where).isEqualTo(stored.entries());
                 }
             }
         }
-        assertThat(refused).isGreaterThan(20_000);
+        assertThat(rejected).isGreaterThan(20_000);
     }
 
-    /**
-     * Where nothing was written after it, the last write looks, when damaged, just like one that a crash tore. That is what sync
-     * marks can't tell, and all that they can't.
-     */
+    /** A corrupt last write looks exactly like a torn one. Sync marks distinguish the two for every other write. */
     @Test
     void s25_after_a_crash_only_the_last_write_can_be_taken_for_a_torn_tail() throws IOException {
-        Damage.Stored stored = Damage.log(format, false);
+        TestLog.Stored stored = TestLog.log(format, false);
         HardState hardState = hardStateOf(stored);
         Path active = stored.active();
         byte[] bytes = stored.bytes(active);
-        List<Frame> frames = Damage.frames(stored.disk(), active);
+        List<Frame> frames = TestLog.frames(stored.disk(), active);
         Frame last = frames.get(frames.size() - 1);
         long lastWrite = last.offset();
         int frameBytes = last.header().length();
@@ -121,13 +118,13 @@ class RotTest {
     }
 
     @Test
-    void s25_a_corrupt_record_in_the_middle_is_refused_by_name_and_nothing_is_changed() throws IOException {
-        Damage.Stored stored = Damage.log(format, false);
+    void s25_corrupt_record_is_rejected_with_file_and_offset_and_left_unchanged() throws IOException {
+        TestLog.Stored stored = TestLog.log(format, false);
         MemoryDisk disk = stored.disk();
         disk.flip(stored.active(), SegmentHeader.BLOCK_BYTES + 200, 0x10);
         Map<Path, ByteBuffer> before = contents(disk);
 
-        assertThatThrownBy(() -> Damage.open(disk))
+        assertThatThrownBy(() -> TestLog.open(disk))
                 .isInstanceOf(CorruptLogException.class)
                 .hasMessageContaining(stored.active().toString())
                 .hasMessageContaining("offset 4");
@@ -141,15 +138,15 @@ class RotTest {
     }
 
     @Test
-    void a_segment_that_was_cut_off_is_refused_at_any_length() throws IOException {
-        Damage.Stored stored = Damage.log(format, true);
+    void truncated_segment_is_rejected_at_any_length() throws IOException {
+        TestLog.Stored stored = TestLog.log(format, true);
         HardState hardState = hardStateOf(stored);
         for (Path segment : stored.segments()) {
             byte[] whole = stored.bytes(segment);
             for (int length = 0; length < whole.length; length += 97) {
                 MemoryDisk disk = MemoryDisk.holding(with(stored, segment, Arrays.copyOf(whole, length)));
                 Outcome outcome = openAndRead(disk, hardState);
-                assertThat(outcome.refusal())
+                assertThat(outcome.rejection())
                         .isInstanceOf(CorruptLogException.class)
                         .hasMessageContaining(segment.toString());
             }
@@ -157,12 +154,12 @@ class RotTest {
     }
 
     @Test
-    void a_missing_segment_is_refused_by_name() throws IOException {
-        Damage.Stored stored = Damage.log(format, true);
+    void missing_segment_is_rejected_naming_the_file() throws IOException {
+        TestLog.Stored stored = TestLog.log(format, true);
         for (Path segment : stored.segments()) {
             NavigableMap<Path, byte[]> files = new TreeMap<>(stored.files());
             files.remove(segment);
-            assertThatThrownBy(() -> Damage.open(MemoryDisk.holding(files)))
+            assertThatThrownBy(() -> TestLog.open(MemoryDisk.holding(files)))
                     .isInstanceOf(CorruptLogException.class)
                     .hasMessageContaining(segment.toString())
                     .hasMessageContaining("missing");
@@ -170,22 +167,22 @@ class RotTest {
     }
 
     @Test
-    void segments_in_a_wrong_order_are_refused_by_name() throws IOException {
-        Damage.Stored stored = Damage.log(format, true);
+    void swapped_segments_are_rejected() throws IOException {
+        TestLog.Stored stored = TestLog.log(format, true);
         Path first = stored.segments().get(0);
         Path second = stored.segments().get(1);
         NavigableMap<Path, byte[]> files = new TreeMap<>(stored.files());
         files.put(first, stored.bytes(second));
         files.put(second, stored.bytes(first));
-        assertThatThrownBy(() -> Damage.open(MemoryDisk.holding(files)))
+        assertThatThrownBy(() -> TestLog.open(MemoryDisk.holding(files)))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("contains segment");
     }
 
     @Test
-    void another_groups_log_is_refused_by_name() throws IOException {
-        MemoryDisk disk = Damage.log(format, true).disk();
-        assertThatThrownBy(() -> SegmentedLog.open(disk, Damage.DIRECTORY, 99, Damage.options(), true))
+    void log_of_another_group_is_rejected() throws IOException {
+        MemoryDisk disk = TestLog.log(format, true).disk();
+        assertThatThrownBy(() -> SegmentedLog.open(disk, TestLog.DIRECTORY, 99, TestLog.options(), true))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("belongs to group 0000000000000007, not to group 0000000000000063");
     }
@@ -193,16 +190,16 @@ class RotTest {
     /** A write that the disk put into the wrong place, or a stale copy of a block. */
     @Test
     void a_misplaced_or_stale_block_is_never_taken_for_entries() throws IOException {
-        Damage.Stored stored = Damage.log(format, true);
+        TestLog.Stored stored = TestLog.log(format, true);
         HardState hardState = hardStateOf(stored);
         for (Path to : stored.segments()) {
             for (Path from : stored.segments()) {
-                for (int block = 4096; block < Damage.SEGMENT_BYTES; block += 512) {
-                    for (int source = 4096; source < Damage.SEGMENT_BYTES; source += 512) {
+                for (int block = 4096; block < TestLog.SEGMENT_BYTES; block += 512) {
+                    for (int source = 4096; source < TestLog.SEGMENT_BYTES; source += 512) {
                         byte[] bytes = stored.bytes(to).clone();
                         System.arraycopy(stored.bytes(from), source, bytes, block, 512);
                         Outcome outcome = openAndRead(MemoryDisk.holding(with(stored, to, bytes)), hardState);
-                        if (outcome.refusal() == null) {
+                        if (outcome.rejection() == null) {
                             assertThat(outcome.entries()).isEqualTo(stored.entries());
                         }
                     }
@@ -212,10 +209,10 @@ class RotTest {
     }
 
     @Test
-    void a_damaged_or_missing_sidecar_is_made_anew() throws IOException {
-        MemoryDisk sound = Damage.log(format, true).disk();
-        Damage.open(sound).close();
-        Damage.Stored stored = new Damage.Stored(sound.files(), LogModel.readAll(Damage.open(sound)));
+    void corrupt_or_missing_sidecar_is_rebuilt() throws IOException {
+        MemoryDisk intact = TestLog.log(format, true).disk();
+        TestLog.open(intact).close();
+        TestLog.Stored stored = new TestLog.Stored(intact.files(), LogModel.readAll(TestLog.open(intact)));
         HardState hardState = hardStateOf(stored);
         List<Path> sidecars = stored.files().keySet().stream()
                 .filter(path -> path.toString().endsWith(".idx"))

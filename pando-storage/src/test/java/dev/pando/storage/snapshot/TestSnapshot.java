@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 
-/** A snapshot that another member has taken, in memory. */
-public final class Made {
+/** An in-memory snapshot file as another member would serve it, and helpers that take and read snapshots. */
+public final class TestSnapshot {
     private static final long GROUP = 7;
 
     private static final MemberId ALICE = new MemberId(1, 2);
@@ -28,7 +28,7 @@ public final class Made {
     private final byte[] file;
     private final byte[] content;
 
-    private Made(SnapshotStore.Snapshot snapshot, byte[] file, byte[] content) {
+    private TestSnapshot(SnapshotStore.Snapshot snapshot, byte[] file, byte[] content) {
         this.snapshot = snapshot;
         this.file = file;
         this.content = content;
@@ -46,14 +46,14 @@ public final class Made {
         return content.clone();
     }
 
-    /** A point with a configuration at half of its index, and one who was removed. */
+    /** Returns a snapshot point with one removed member and a configuration at half its index. */
     public static SnapshotPoint point(long index, long term) {
         Configuration configuration = Configuration.of(new Server(ALICE, "a:1"));
         ConfigurationAt at = new ConfigurationAt((index + 1) / 2, configuration);
         return new SnapshotPoint(index, term, 10 * index, at, List.of(BOB));
     }
 
-    /** Bytes of which every other 10,000 can be made smaller. */
+    /** Returns content in which compressible and random runs of 10,000 bytes alternate. */
     public static byte[] content(long seed, int length) {
         byte[] content = new byte[length];
         new SplittableRandom(seed).nextBytes(content);
@@ -63,7 +63,7 @@ public final class Made {
         return content;
     }
 
-    public static Made of(SnapshotPoint point, byte[] content, long seed) throws IOException {
+    public static TestSnapshot of(SnapshotPoint point, byte[] content, long seed) throws IOException {
         LogOptions options = LogOptions.defaults().withRandom(new SplittableRandom(seed));
         SnapshotStore store = FileSnapshotStore.find(new MemoryDisk(), Path.of("/other"), GROUP, options);
         take(store, point, content);
@@ -71,11 +71,11 @@ public final class Made {
             SnapshotStore.Snapshot snapshot = reader.snapshot();
             byte[] file = new byte[(int) snapshot.fileBytes()];
             reader.piece(0, file.length).get(file);
-            return new Made(snapshot, file, content);
+            return new TestSnapshot(snapshot, file, content);
         }
     }
 
-    /** Takes a snapshot as a member does of its own. */
+    /** Takes a local snapshot. */
     public static boolean take(SnapshotStore store, SnapshotPoint point, byte[] content) throws IOException {
         try (SnapshotStore.Writer writer = store.create(point)) {
             for (int from = 0; from < content.length; from += 3000) {
@@ -85,7 +85,7 @@ public final class Made {
         }
     }
 
-    /** All that a reader still has. */
+    /** Reads the remaining content. */
     public static byte[] readAll(SnapshotStore.Reader reader) throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         ByteBuffer piece = ByteBuffer.allocate(5000);
@@ -102,7 +102,7 @@ public final class Made {
         }
     }
 
-    /** Hands over what is lacking, at most so many bytes, in pieces. */
+    /** Appends up to {@code bytes} of the missing part to a transfer, in chunks. */
     public void give(SnapshotStore.Transfer transfer, long bytes) throws IOException {
         long end = Math.min(file.length, transfer.received() + bytes);
         while (transfer.received() < end) {
@@ -111,7 +111,7 @@ public final class Made {
         }
     }
 
-    /** Hands over all that is lacking, and has it completed. */
+    /** Transfers the missing part to a store, and completes the transfer. */
     public void giveAll(SnapshotStore store) throws IOException {
         try (SnapshotStore.Transfer transfer = store.receive(snapshot)) {
             give(transfer, file.length);
