@@ -11,6 +11,7 @@ nav:
   - Home: README.md
   - Guide:
       - guide/getting-started.md
+      - guide/tutorial.md
       - guide/concepts.md
       - guide/log.md
       - guide/state-machines.md
@@ -30,6 +31,7 @@ nav:
       - operations/groups.md
       - operations/security.md
       - operations/monitoring.md
+      - operations/backup.md
       - operations/recovery.md
   - Reference:
       - reference/cli.md
@@ -45,6 +47,8 @@ nav:
       - internals/snapshots.md
       - internals/repair.md
       - internals/hosts.md
+      - internals/channels.md
+      - internals/journal.md
       - internals/fleet.md
       - internals/testing.md
       - internals/decisions.md

@@ -98,7 +98,7 @@
                     <exclude>**/CrashTest</exclude>
                     <exclude>**/ChainReconstructorTest</exclude>
                     <exclude>**/FlippedReadTest</exclude>
-                    <exclude>**/RotTest</exclude>
+                    <exclude>**/LogCorruptionTest</exclude>
                   </excludes>
                   <reportNameSuffix>windows</reportNameSuffix>
                   <systemPropertyVariables>

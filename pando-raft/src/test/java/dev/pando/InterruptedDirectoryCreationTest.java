@@ -11,7 +11,7 @@ import dev.pando.storage.LogStore;
 import dev.pando.storage.directory.Admission;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
-import dev.pando.storage.snapshot.Made;
+import dev.pando.storage.snapshot.TestSnapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +79,7 @@ final class InterruptedDirectoryCreationTest {
         List<String> fsyncs = Fsyncs.during(root, () -> {
             try (DataDirectory directory = open()) {
                 LogStore store = directory.openGroup(GROUP);
-                Made.take(store.snapshots(), Made.point(1, 1), Made.content(1, 100));
+                TestSnapshot.take(store.snapshots(), TestSnapshot.point(1, 1), TestSnapshot.content(1, 100));
             }
         });
 

@@ -25,7 +25,7 @@ import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.directory.Admission;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
-import dev.pando.storage.snapshot.Made;
+import dev.pando.storage.snapshot.TestSnapshot;
 import dev.pando.storage.testing.LogStoreContract;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -137,7 +137,7 @@ final class StorageFsyncTest {
 
     @Test
     void takingASnapshotSyncsTheFileAndThenItsDirectory() throws IOException {
-        List<String> fsyncs = fsyncsOf(() -> Made.take(store.snapshots(), Made.point(1, 1), Made.content(1, 100)));
+        List<String> fsyncs = fsyncsOf(() -> TestSnapshot.take(store.snapshots(), TestSnapshot.point(1, 1), TestSnapshot.content(1, 100)));
 
         assertThat(fsyncs).contains(GROUP_DIR).endsWith(SNAPSHOT_DIR);
         assertThat(fsyncs.get(fsyncs.size() - 2)).startsWith(SNAPSHOT_DIR).endsWith(".new");
@@ -145,7 +145,7 @@ final class StorageFsyncTest {
 
     @Test
     void receivedSnapshotIsSyncedBeforeTheLogDirectory() throws IOException {
-        Made sent = Made.of(Made.point(10, 1), Made.content(1, 100), 1);
+        TestSnapshot sent = TestSnapshot.of(TestSnapshot.point(10, 1), TestSnapshot.content(1, 100), 1);
 
         List<String> fsyncs = fsyncsOf(() -> {
             sent.giveAll(store.snapshots());
@@ -158,13 +158,13 @@ final class StorageFsyncTest {
     @Test
     void replacingACorruptSnapshotSyncsTheFileAndThenItsDirectory() throws IOException {
         SnapshotStore snapshots = store.snapshots();
-        Made.take(snapshots, Made.point(1, 1), Made.content(1, 100));
+        TestSnapshot.take(snapshots, TestSnapshot.point(1, 1), TestSnapshot.content(1, 100));
         Path file = root.resolve(SNAPSHOT_DIR).resolve("0000000000000001-0000000000000001.snapshot");
         byte[] bytes = Files.readAllBytes(file);
         bytes[bytes.length - 1] ^= 1;
         Files.write(file, bytes);
-        assertThatThrownBy(() -> Made.readCurrent(snapshots)).isInstanceOf(CorruptLogException.class);
-        Made intact = Made.of(Made.point(1, 1), Made.content(1, 100), 1);
+        assertThatThrownBy(() -> TestSnapshot.readCurrent(snapshots)).isInstanceOf(CorruptLogException.class);
+        TestSnapshot intact = TestSnapshot.of(TestSnapshot.point(1, 1), TestSnapshot.content(1, 100), 1);
 
         List<String> fsyncs = fsyncsOf(() -> {
             try (SnapshotStore.Transfer transfer = snapshots.replace(intact.snapshot())) {
@@ -227,7 +227,7 @@ final class StorageFsyncTest {
 
     @Test
     void copySyncsEveryFileAndThenItsDirectory() throws IOException {
-        Made.take(store.snapshots(), Made.point(1, 1), Made.content(1, 100));
+        TestSnapshot.take(store.snapshots(), TestSnapshot.point(1, 1), TestSnapshot.content(1, 100));
         reopenDirectory();
 
         List<String> fsyncs = fsyncsOf(() -> directory.copyAside(".copy"));
