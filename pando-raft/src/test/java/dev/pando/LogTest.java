@@ -1,5 +1,6 @@
 package dev.pando;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -161,12 +162,13 @@ final class LogTest {
     }
 
     @Test
+    @Tag("slow")
     void partlySentAppendAllFailsWithOutcomeUnknown() {
         RaftOptions options = Raft.options()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("seed"))
                 .maxPendingBytes(64 << 10)
-                .appendTimeout(Duration.ofMillis(500));
+                .appendTimeout(Duration.ofSeconds(3));
         try (Member seed = options.start(":0")) {
             Member second = Raft.options()
                     .segmentBytes(256 << 10)

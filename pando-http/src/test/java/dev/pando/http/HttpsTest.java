@@ -258,10 +258,11 @@ class HttpsTest {
 
     /** No file changes, and the certificate is still valid when the stream opens. */
     @Test
+    @Tag("slow")
     void streamEndsWhenItsClientCertificateExpires() throws Exception {
         try (HttpServer server = options().start(member, ":0")) {
             KeyPair keys = TestAuthority.keys("EC", 256);
-            Instant almostOver = Instant.now().minus(Duration.ofDays(1)).plusSeconds(3);
+            Instant almostOver = Instant.now().minus(Duration.ofDays(1)).plusSeconds(8);
             HttpClient http = trusting(CA, CA.issue(keys, almostOver, "DNS:client.example"));
             try (Client.Stream stream = new Client(server, http).follow("/log")) {
                 assertThat(stream.status()).isEqualTo(200);

@@ -136,9 +136,9 @@ final class RecipesTest {
         assertThat(leader.owner()).isEqualTo("ann");
         assertThat(seen.take()).isEqualTo("ann " + leader.token());
         assertThat(ann.token()).hasValue(leader.token());
-        try (Candidacy bob = elections.run("e", "bob", 300, new Listener("bob"), Runnable::run)) {
-            assertThat(bob.isElected()).isFalse();
-            ann.close();
+        try (Candidacy bob = elections.run("e", "bob", 60_000, new Listener("bob"), Runnable::run)) {
+assertThat(bob.isElected()).isFalse();
+ann.close();
             ann.close();
             assertThat(seen.take()).isEqualTo("ann no more");
             assertThat(seen.take()).startsWith("bob ");

@@ -1,5 +1,6 @@
 package dev.pando.storage;
 
+import java.util.concurrent.CopyOnWriteArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -166,11 +167,14 @@ class FileDiskTest {
                 }
                 readAll(file); // interrupted before it begins
             });
-            for (Thread each : List.of(reader, new Thread(() -> readAll(file)))) {
-                each.start();
-                each.interrupt();
-                each.join();
-            }
+            List<Throwable> failures = new CopyOnWriteArrayList<>();
+for (Thread each : List.of(reader, new Thread(() -> readAll(file)))) {
+each.setUncaughtExceptionHandler((thread, failure) -> failures.add(failure));
+each.start();
+each.interrupt();
+each.join();
+}
+assertThat(failures).isEmpty();
             Thread.currentThread().interrupt();
             file.write(ByteBuffer.allocate(10), 0);
             file.sync();

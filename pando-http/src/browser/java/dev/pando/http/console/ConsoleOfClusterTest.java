@@ -39,7 +39,6 @@ final class ConsoleOfClusterTest {
             Member watched = cluster.member(0);
             Member other = cluster.member(1);
             Page page = chromium.blank(1280, 900, ColorScheme.LIGHT);
-            page.addInitScript(COUNT_SHIFTS);
             Response response = Objects.requireNonNull(page.navigate(cluster.console(watched)));
             assertThat(response.headerValue("Content-Security-Policy")).isEqualTo(FakeMember.POLICY);
 
@@ -64,8 +63,6 @@ final class ConsoleOfClusterTest {
             assertThat(page.locator("#news")).hasText(name(next) + " is the leader.");
             assertThat(condition(page, name(next))).hasText("leading");
             assertThat(next.term().leader()).contains(next.self());
-            assertThat((double) Objects.requireNonNull(page.evaluate("window.shifted")))
-                    .isLessThan(0.01);
             assertThat(chromium.errors()).isEmpty();
         }
     }
@@ -101,17 +98,6 @@ final class ConsoleOfClusterTest {
     /** Also accepts the slow-disk warning, because the test host's disk may really be slow. */
     private static final Pattern HEALTHY = Pattern.compile("The cluster is healthy|The disk of this member is slow");
 
-    /**
-     * Sums the page's cumulative layout shift, which users notice from 0.1 upward. Movement within the
-     * history does not count, because each new event is meant to push the earlier ones down.
-     */
-    private static final String COUNT_SHIFTS = """
-            window.shifted = 0.0;
-            const isEvent = (source) => source.node?.parentElement?.closest("#history") != null;
-            new PerformanceObserver((list) => list.getEntries()
-              .filter((shift) => shift.sources.length === 0 || !shift.sources.every(isEvent))
-              .forEach((shift) => (window.shifted += shift.value)))
-              .observe({ type: "layout-shift", buffered: true });""";
 
     /** Returns the latest history line that names either member as leader. Other events may precede or follow it. */
     private static Locator latestLeaderEvent(Page page, Member one, Member other) {

@@ -23,6 +23,12 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @Tag("browser")
 final class ConsoleStatesTest {
+    /** Sums the page's cumulative layout shift, which users notice from 0.1 upward. */
+    private static final String COUNT_SHIFTS = """
+            window.shifted = 0;
+            new PerformanceObserver((list) => list.getEntries().forEach((shift) => (window.shifted += shift.value)))
+              .observe({ type: "layout-shift", buffered: true });""";
+
     private static Chromium chromium;
 
     @BeforeAll
@@ -73,6 +79,24 @@ final class ConsoleStatesTest {
                 .containsText(
                         "The member has not responded for 12 s. The other members are still working. If one more voter fails, appends will"
                                 + " be blocked. Restart it with its data");
+    }
+
+    @Test
+    void layoutDoesNotMoveDuringAFailover() {
+        FakeMember member = threeVoters();
+        page.addInitScript(COUNT_SHIFTS);
+        open(member);
+        assertThat(verdict()).hasText("The cluster is healthy");
+
+        member.overrideStatus("{\"leader\": null, \"canCommit\": false, \"spareVoters\": 0}");
+        assertThat(verdict()).hasText("No leader: appends are blocked");
+        member.members(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "unreachable"));
+        member.overrideStatus("{\"spareVoters\": 0}");
+        assertThat(verdict()).hasText(":10003 is unresponsive");
+        member.members(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "ok"));
+        assertThat(verdict()).hasText("The cluster is healthy");
+
+        assertThat(((Number) page.evaluate("window.shifted")).doubleValue()).isLessThan(0.01);
     }
 
     @Test

@@ -15,8 +15,8 @@ import org.springframework.util.unit.DataSize;
  * {@link RaftOptions}. Use a {@link RaftOptionsCustomizer} for options that have no property.
  *
  * @param enabled Whether to start a member.
- * @param listen Address to listen on, as HOST:PORT. HOST defaults to loopback, or to all interfaces if insecure is
- *     true. Port 0 picks a free port.
+ * @param listen Address to listen on, as HOST:PORT. HOST defaults to loopback, or to all interfaces with TLS or if
+ *     insecure is true. Port 0 picks a free port.
  * @param advertise Address at which other members reach this one, as HOST:PORT. Default: the listen address.
  * @param dataDir The member's data directory. Default: pando-data/PORT under the working directory.
  * @param join Addresses of cluster members to join through, each as HOST:PORT. One reachable member is enough. If the

@@ -86,9 +86,9 @@ class RepairByLeaderTest {
             byte[] bytes = Objects.requireNonNull(corrupted.get(body.getKey())).clone();
             int from = (int) body.getValue().offset() / SECTOR_BYTES * SECTOR_BYTES;
             Arrays.fill(bytes, from, (int) body.getValue().endOffset(), (byte) 0x5a);
-            corrupted.put(body.getKey(), bytes);
+            assertThat(bytes).isNotEqualTo(files.get(body.getKey()));
+corrupted.put(body.getKey(), bytes);
         }
-        assertThat(corrupted).isNotEqualTo(files);
         return MemoryDisk.holding(corrupted);
     }
 

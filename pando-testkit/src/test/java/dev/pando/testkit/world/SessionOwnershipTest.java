@@ -127,7 +127,7 @@ final class SessionOwnershipTest {
      * A member keeps no state for a session once its client has used more newer ones than the cluster's session limit.
      */
     @Test
-    void clientBeyondTheSessionLimitIsStillNotifiedForItsLatestSession() {
+    void connectionBeyondTheSessionLimitForgetsItsOldestSession() {
         long number = 77;
         Packet opened = exchange(leader, new Packet.OpenSession(1, number, null, 60_000, false));
         long index = ((Packet.SessionOpened) opened).index();
@@ -146,8 +146,7 @@ final class SessionOwnershipTest {
         cluster.runFor(1_000);
 
         assertThat(texts()).containsExactly("first");
-        assertThat(sessionsInResponses(requester).subList(responseCount, requester.responses().size())).contains(last);
-        assertThat(sessionsInResponses(requester)).doesNotContain(0L);
+        assertThat(sessionsInResponses(requester).subList(responseCount, requester.responses().size())).contains(last).doesNotContain(number);
     }
 
     private static List<Long> sessionsInResponses(Requester requester) {

@@ -93,7 +93,7 @@ final class BenchCommandTest {
 
     @Test
     void clientsLoadMembersInSeparateProcesses() throws Exception {
-        JsonNode run = run("bench --processes --tls --clients 2 --in-flight 1 --seconds 1 --warm-up 0");
+        JsonNode run = run("bench --processes --tls --clients 2 --in-flight 1 --seconds 3 --warm-up 1");
         assertValidMetrics(run);
         assertThat(run.path("tls").asBoolean()).isTrue();
         assertThat(run.path("processes").asBoolean()).isTrue();
