@@ -36,7 +36,7 @@ public final class Seats implements StateMachine<String, String> {
 
     @Override
     public String query(String seat) {
-        return holders.getOrDefault(seat, "nobody");
+        return holders.getOrDefault(seat, "free");
     }
 
     @Override

@@ -36,7 +36,7 @@ final class SeatsTest {
         }
         try (Member member = options.dataDir(dir.resolve("one")).resume(":0")) {
             assertThat(member.machine(Seats.TYPE).read("12B")).isEqualTo("bob");
-            assertThat(member.machine(Seats.TYPE).read("12C")).isEqualTo("nobody");
+            assertThat(member.machine(Seats.TYPE).read("12C")).isEqualTo("free");
         }
     }
 }

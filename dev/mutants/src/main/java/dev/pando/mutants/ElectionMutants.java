@@ -146,7 +146,7 @@ final class ElectionMutants {
                             "return count > voters.size() / 2;",
                             "return count >= (voters.size() + 1) / 2;")),
             Mutant.of(
-                    "l3-nobody-sticks-to-a-leader",
+                    "l3-no-leader-stickiness",
                     "A follower with a live leader still grants votes, so elections never end.",
                     CORE.edit("Elections", "if (isSticky && !request.transfer()) {", "if (isSticky && false) {")),
             Mutant.of(

@@ -17,7 +17,7 @@ final class MachineMutants {
                             "machine.restore(content, reader.checkpoints().hasCheckpointOf(id));",
                             "content.skip(0);")),
             Mutant.of(
-                    "s19-read-before-it-was-carried-out",
+                    "s19-read-before-apply",
                     "A read is served once its index is committed, even if it is not applied locally.",
                     RAFT.edit("runtime/statemachine/MachineReader", "waiters.await(index,", "waiters.await(0,")),
             Mutant.of(

@@ -32,7 +32,7 @@ final class ReadMutants {
                             leader.readBatches.addLast(
                             """)),
             Mutant.of(
-                    "s17-read-asks-nobody",
+                    "s17-read-without-quorum-check",
                     "A leader confirms reads without a quorum.",
                     CORE.edit(
                             "Reads",

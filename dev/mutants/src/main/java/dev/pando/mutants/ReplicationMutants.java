@@ -39,7 +39,7 @@ final class ReplicationMutants {
                                 return false;
                             """)),
             Mutant.of(
-                    "s15-repeated-request-is-appended-anew",
+                    "s15-duplicate-request-is-appended-again",
                     "A duplicate request overwrites matching uncommitted entries.",
                     CORE.edit(
                             "Following",
@@ -101,7 +101,7 @@ final class ReplicationMutants {
                             "while (count > 0 && firsts[count - 1] >= from) {",
                             "while (count > 0 && firsts[count - 1] > from) {")),
             Mutant.of(
-                    "s20-replicated-time-starts-anew",
+                    "s20-replicated-time-restarts",
                     "A new leader counts replicated time from its own election, so that it falls.",
                     CORE.edit(
                             "Appending",

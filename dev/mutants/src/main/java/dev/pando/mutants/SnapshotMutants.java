@@ -132,7 +132,7 @@ final class SnapshotMutants {
                             "if (!components.installer.isPending()) {",
                             "if (!isStopped()) {")),
             Mutant.of(
-                    "p15-full-disk-ends-a-fetch-for-good",
+                    "p15-full-disk-ends-a-fetch-permanently",
                     "A snapshot counts as complete although its last chunks did not fit on the disk.",
                     RAFT.edit(
                             "runtime/snapshot/SnapshotReceiver",

@@ -25,7 +25,7 @@ class MutantRunnerTest {
             "s16-log-is-not-synced",
             "s17-an-election-needs-one-vote-less",
             "s17-half-of-the-voters-commit",
-            "s20-replicated-time-starts-anew");
+            "s20-replicated-time-restarts");
 
     /** The rule tests are switched off: they have their own place in the build. */
     private static final RunOptions WITHOUT_RULE_TESTS = new RunOptions(

@@ -77,7 +77,7 @@ final class HostMonitor {
     /** Asks all hosts about themselves, and waits only briefly for those that seem to be down. */
     CompletableFuture<Census> census() {
         Set<String> suspects = unreachable();
-        Hosts impatient = new Hosts() {
+        Hosts withShortTimeout = new Hosts() {
             @Override
             public <T> CompletableFuture<T> call(String address, Request<T> request) {
                 CompletableFuture<T> response = mandate.hosts().call(address, request);
@@ -90,7 +90,7 @@ final class HostMonitor {
                         : response;
             }
         };
-        return Census.take(impatient, mandate.state().hosts().keySet(), host -> false);
+        return Census.take(withShortTimeout, mandate.state().hosts().keySet(), host -> false);
     }
 
     private void poll(String address) {
