@@ -58,9 +58,7 @@ final class GoldenMemberTest {
             assertThat(read).isEqualTo(payloads(1, LAST));
             member.log().append("later".getBytes(UTF_8));
         }
-        assertThat(formats())
-                .as("formats that an older version can still read")
-                .isEqualTo(formats);
+        assertThat(formats()).as("formats that an older version can still read").isEqualTo(formats);
     }
 
     private void unpack() throws IOException {

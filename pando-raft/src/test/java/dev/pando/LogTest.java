@@ -1,6 +1,5 @@
 package dev.pando;
 
-import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -22,6 +21,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -447,7 +447,8 @@ final class LogTest {
             };
             member.log()
                     .publisher(1_000, full)
-                    .subscribe(new ErrorSubscriber(subscribed, failure -> signallingThread.complete(Thread.currentThread())));
+                    .subscribe(new ErrorSubscriber(
+                            subscribed, failure -> signallingThread.complete(Thread.currentThread())));
             Flow.Subscription subscription = subscribed.get(30, TimeUnit.SECONDS);
             executor.submit(() -> {}).get(); // wait until the executor is idle
             rejections.set(1);
@@ -475,7 +476,9 @@ final class LogTest {
                 }
                 task.run();
             };
-            member.log().publisher(1, acceptsOneTask).subscribe(new ErrorSubscriber(new CompletableFuture<>(), error::complete));
+            member.log()
+                    .publisher(1, acceptsOneTask)
+                    .subscribe(new ErrorSubscriber(new CompletableFuture<>(), error::complete));
             rejected.get(30, TimeUnit.SECONDS);
         }
         assertThat(error.get(30, TimeUnit.SECONDS)).isInstanceOf(CompactedException.class);

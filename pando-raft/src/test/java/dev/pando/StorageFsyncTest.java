@@ -137,7 +137,8 @@ final class StorageFsyncTest {
 
     @Test
     void takingASnapshotSyncsTheFileAndThenItsDirectory() throws IOException {
-        List<String> fsyncs = fsyncsOf(() -> TestSnapshot.take(store.snapshots(), TestSnapshot.point(1, 1), TestSnapshot.content(1, 100)));
+        List<String> fsyncs = fsyncsOf(
+                () -> TestSnapshot.take(store.snapshots(), TestSnapshot.point(1, 1), TestSnapshot.content(1, 100)));
 
         assertThat(fsyncs).contains(GROUP_DIR).endsWith(SNAPSHOT_DIR);
         assertThat(fsyncs.get(fsyncs.size() - 2)).startsWith(SNAPSHOT_DIR).endsWith(".new");

@@ -59,8 +59,8 @@ final class UnauthenticatedTrafficTest {
     @ValueSource(booleans = {false, true})
     void membersJoinAndAppendDespiteGarbageAndIdleConnections(boolean hasTls) throws IOException {
         try (Member member = options(hasTls, 0).start("127.0.0.1:0")) {
-            UnauthenticatedTraffic traffic =
-                    new UnauthenticatedTraffic(Address.parse(member.self().address()).port());
+            UnauthenticatedTraffic traffic = new UnauthenticatedTraffic(
+                    Address.parse(member.self().address()).port());
             List<Socket> idle = traffic.openIdleConnections(IDLE_CONNECTIONS);
             CompletableFuture<Void> garbage = CompletableFuture.runAsync(() -> traffic.sendGarbage(GARBAGE_BYTES));
             try (Member second =

@@ -62,7 +62,8 @@ final class UnauthenticatedTrafficTiming {
     }
 
     /** @param port the flooded member's port, or the baseline server's, which shows the cost of the traffic itself */
-    private void measureUnderTraffic(String what, int port, String amount, String where) throws IOException, InterruptedException {
+    private void measureUnderTraffic(String what, int port, String amount, String where)
+            throws IOException, InterruptedException {
         Process traffic = launch(what, "" + port, amount);
         try {
             measure("no traffic yet");

@@ -151,7 +151,8 @@ final class BadInputTest {
     void viaAddressWithoutAListenerExitsWithCode4() throws IOException {
         String unusedAddress = "127.0.0.1:" + freePort();
 
-        assertThat(cli.run("status", "--via", unusedAddress, "--timeout", "500ms")).isEqualTo(4);
+        assertThat(cli.run("status", "--via", unusedAddress, "--timeout", "500ms"))
+                .isEqualTo(4);
         assertErrorLine(unusedAddress);
         assertThat(cli.in("x".getBytes(UTF_8)).run("append", "--via", unusedAddress, "--timeout", "500ms"))
                 .isEqualTo(4);

@@ -90,9 +90,11 @@ final class RealMembersTest {
     @Test
     void stoppedMemberIsRemovedAndLeadershipIsTransferred() throws Exception {
         try (MemberInProcess seed = MemberInProcess.run("start", folder.resolve("1"), "--election-timeout", "2s");
-                MemberInProcess second = MemberInProcess.run("join", folder.resolve("2"), "--election-timeout", "2s", "--via", seed.address())) {
+                MemberInProcess second = MemberInProcess.run(
+                        "join", folder.resolve("2"), "--election-timeout", "2s", "--via", seed.address())) {
             String gone;
-            try (MemberInProcess third = MemberInProcess.run("join", folder.resolve("3"), "--election-timeout", "2s", "--via", seed.address())) {
+            try (MemberInProcess third = MemberInProcess.run(
+                    "join", folder.resolve("3"), "--election-timeout", "2s", "--via", seed.address())) {
                 gone = third.address();
             }
             assertThat(cli.run("remove", gone, "--via", seed.address(), "--json"))

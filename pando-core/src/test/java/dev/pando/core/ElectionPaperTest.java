@@ -48,7 +48,8 @@ class ElectionPaperTest {
         void followerAdoptsALaterTerm() {
             Member member = Member.withLog(A, voters(A, B, C), 1);
             member.receive(append(B, A, 5, 1, 1, 0));
-            member.assertReady(ready(0).persist(persist(new HardState(5, null), 0)).sendAfterPersist(appended(A, B, 5, 1)));
+            member.assertReady(
+                    ready(0).persist(persist(new HardState(5, null), 0)).sendAfterPersist(appended(A, B, 5, 1)));
         }
 
         @Test
@@ -72,7 +73,8 @@ class ElectionPaperTest {
         void requestOfAnEarlierTermIsRejectedWithTheCurrentTerm() {
             Member member = Member.withLog(A, voters(A, B, C), 4);
             member.receive(append(B, A, 3, 1, 4, 0), vote(C, A, 2, 9, 2), preVote(C, A, 4, 9, 4));
-            member.assertReady(ready(0).send(rejected(A, B, 4, 1, 1, 4), voted(A, C, 4, false), preVoted(A, C, 4, false)));
+            member.assertReady(
+                    ready(0).send(rejected(A, B, 4, 1, 1, 4), voted(A, C, 4, false), preVoted(A, C, 4, false)));
         }
 
         @Test
@@ -259,28 +261,32 @@ class ElectionPaperTest {
         void voteIsDeniedToALogWhoseLastTermIsEarlierEvenIfItIsLonger() {
             Member member = Member.withLog(A, voters(A, B, C), 1, 3);
             member.receive(vote(B, A, 4, 9, 2));
-            member.assertReady(ready(0).persist(persist(new HardState(4, null), 0)).sendAfterPersist(voted(A, B, 4, false)));
+            member.assertReady(
+                    ready(0).persist(persist(new HardState(4, null), 0)).sendAfterPersist(voted(A, B, 4, false)));
         }
 
         @Test
         void voteIsDeniedToAShorterLogOfTheSameLastTerm() {
             Member member = Member.withLog(A, voters(A, B, C), 1, 3, 3);
             member.receive(vote(B, A, 4, 2, 3));
-            member.assertReady(ready(0).persist(persist(new HardState(4, null), 0)).sendAfterPersist(voted(A, B, 4, false)));
+            member.assertReady(
+                    ready(0).persist(persist(new HardState(4, null), 0)).sendAfterPersist(voted(A, B, 4, false)));
         }
 
         @Test
         void voteIsGrantedToALaterLastTermEvenIfTheLogIsShorter() {
             Member member = Member.withLog(A, voters(A, B, C), 1, 2, 2);
             member.receive(vote(B, A, 4, 2, 3));
-            member.assertReady(ready(0).persist(persist(new HardState(4, B), 0)).sendAfterPersist(voted(A, B, 4, true)));
+            member.assertReady(
+                    ready(0).persist(persist(new HardState(4, B), 0)).sendAfterPersist(voted(A, B, 4, true)));
         }
 
         @Test
         void voteIsGrantedToAnEqualLog() {
             Member member = Member.withLog(A, voters(A, B, C), 1, 2, 2);
             member.receive(vote(B, A, 4, 3, 2));
-            member.assertReady(ready(0).persist(persist(new HardState(4, B), 0)).sendAfterPersist(voted(A, B, 4, true)));
+            member.assertReady(
+                    ready(0).persist(persist(new HardState(4, B), 0)).sendAfterPersist(voted(A, B, 4, true)));
         }
     }
 
@@ -315,7 +321,8 @@ class ElectionPaperTest {
         void transferVoteIsGrantedDespiteALiveLeader() {
             Member member = Member.following(A, B, C);
             member.receive(transferVote(C, A, 3, 1, 1));
-            member.assertReady(ready(0).persist(persist(new HardState(3, C), 0)).sendAfterPersist(voted(A, C, 3, true)));
+            member.assertReady(
+                    ready(0).persist(persist(new HardState(3, C), 0)).sendAfterPersist(voted(A, C, 3, true)));
         }
     }
 

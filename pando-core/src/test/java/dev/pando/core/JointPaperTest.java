@@ -121,8 +121,8 @@ class JointPaperTest {
 
         private void assertChangePending(Member member, String detail) {
             member.reconfigure(new Change.Demote(E));
-            member.assertReady(
-                    ready(member.core.commitIndex()).outcomes(new Outcome.Refused(1, Reason.CHANGE_PENDING, A, detail)));
+            member.assertReady(ready(member.core.commitIndex())
+                    .outcomes(new Outcome.Refused(1, Reason.CHANGE_PENDING, A, detail)));
         }
     }
 

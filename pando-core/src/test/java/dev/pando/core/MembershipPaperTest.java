@@ -387,7 +387,8 @@ class MembershipPaperTest {
             leader.receive(appended(B, A, 2, 3));
             leader.drain();
             leader.receive(Fixture.preVote(C, A, 3, 2, 2));
-            leader.assertReady(ready(3).send(new Message.VoteResponse(A, C, 2, false, true), new Message.Removed(A, C, 2, 3)));
+            leader.assertReady(
+                    ready(3).send(new Message.VoteResponse(A, C, 2, false, true), new Message.Removed(A, C, 2, 3)));
 
             Member follower = Member.withLog(A, voters(A, B, C), 1);
             follower.receive(append(B, A, 2, 1, 1, 0, noop(2, 2), config(3, 2, voters(A, B))));
@@ -510,7 +511,8 @@ class MembershipPaperTest {
             member.receive(appended(C, A, 2, 3));
             assertThat(member.core.followers()).hasSize(2);
             member.receive(appended(B, A, 2, 3));
-            AppendRequest lastRequest = (AppendRequest) member.drain().messages().get(1);
+            AppendRequest lastRequest =
+                    (AppendRequest) member.drain().messages().get(1);
             assertThat(lastRequest).isEqualTo(Fixture.round(append(A, C, 2, 3, 2, 3), 1));
             member.receive(appended(C, A, 2, 3)); // responds to an earlier round
             assertThat(member.core.followers()).hasSize(2);

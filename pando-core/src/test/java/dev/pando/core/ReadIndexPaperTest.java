@@ -128,7 +128,8 @@ class ReadIndexPaperTest {
     void section6_4_followerRejectsReadsAndNamesTheLeader() {
         Member member = Member.following(A, B, C);
         member.core.step(new Event.Read(5));
-        member.assertReady(ready(0).outcomes(new Outcome.Refused(5, Reason.NOT_LEADER, B, "This member is not the leader.")));
+        member.assertReady(
+                ready(0).outcomes(new Outcome.Refused(5, Reason.NOT_LEADER, B, "This member is not the leader.")));
     }
 
     @Test

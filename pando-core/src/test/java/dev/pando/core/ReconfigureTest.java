@@ -333,7 +333,8 @@ class ReconfigureTest {
         void grantVoteRequests() {
             Member member = Member.withLog(D, withReplicas(voters(A, B, C), D), 1);
             member.receive(vote(A, D, 2, 1, 1));
-            member.assertReady(ready(0).persist(persist(new HardState(2, A), 0)).sendAfterPersist(voted(D, A, 2, true)));
+            member.assertReady(
+                    ready(0).persist(persist(new HardState(2, A), 0)).sendAfterPersist(voted(D, A, 2, true)));
         }
 
         @Test

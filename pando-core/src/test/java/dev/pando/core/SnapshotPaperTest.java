@@ -116,10 +116,12 @@ class SnapshotPaperTest {
             member.tick(30);
             member.drain();
             member.receive(vote(B, A, 4, 20, 2));
-            member.assertReady(ready(9).persist(persist(new HardState(4, null), 9)).sendAfterPersist(voted(A, B, 4, false)));
+            member.assertReady(
+                    ready(9).persist(persist(new HardState(4, null), 9)).sendAfterPersist(voted(A, B, 4, false)));
             member.persisted();
             member.receive(vote(C, A, 4, 9, 3));
-            member.assertReady(ready(9).persist(persist(new HardState(4, C), 9)).sendAfterPersist(voted(A, C, 4, true)));
+            member.assertReady(
+                    ready(9).persist(persist(new HardState(4, C), 9)).sendAfterPersist(voted(A, C, 4, true)));
         }
 
         @Test
@@ -283,7 +285,8 @@ class SnapshotPaperTest {
             member.receive(rejected(C, A, 2, 4, 2, 2));
             member.assertNoReady();
             member.tick(2);
-            member.assertReady(ready(5).send(append(A, B, 2, 5, 2, 5), append(A, C, 2, 4, 2, 5), install(A, C, 2, 4, B)));
+            member.assertReady(
+                    ready(5).send(append(A, B, 2, 5, 2, 5), append(A, C, 2, 4, 2, 5), install(A, C, 2, 4, B)));
         }
 
         @Test
@@ -486,7 +489,8 @@ class SnapshotPaperTest {
             member.tickUntilTimeout();
             member.drain();
             member.receive(install(B, A, 4, 9));
-            member.assertReady(ready(1).persist(persist(new HardState(4, null), 1)).fetch(new Ready.Fetch(9, B)));
+            member.assertReady(
+                    ready(1).persist(persist(new HardState(4, null), 1)).fetch(new Ready.Fetch(9, B)));
             assertThat(member.core.leader()).isEqualTo(B);
             member.tick(9);
             assertThat(member.core.role()).isEqualTo(Role.FOLLOWER);
@@ -613,7 +617,8 @@ class SnapshotPaperTest {
             member.fetched(point(9, 3, ABC));
             member.receive(append(B, A, 3, 9, 3, 9, data(10, 3), data(11, 3)));
             member.receive(append(C, A, 4, 10, 3, 9, data(11, 4)));
-            member.assertReady(ready(9).persist(restart(new HardState(4, null), point(9, 3, ABC), data(10, 3), data(11, 4))));
+            member.assertReady(
+                    ready(9).persist(restart(new HardState(4, null), point(9, 3, ABC), data(10, 3), data(11, 4))));
             member.persisted();
             member.assertReady(ready(9).send(appended(A, C, 4, 11)));
         }
@@ -649,7 +654,8 @@ class SnapshotPaperTest {
             member.fetched(point(9, 3, ABC));
             member.drain();
             member.receive(append(C, A, 4, 9, 3, 9));
-            member.assertReady(ready(9).persist(persist(new HardState(4, null), 9)).sendAfterPersist(appended(A, C, 4, 0)));
+            member.assertReady(
+                    ready(9).persist(persist(new HardState(4, null), 9)).sendAfterPersist(appended(A, C, 4, 0)));
             member.core.step(new Event.Persisted(new HardState(4, null), 0, 0));
             assertThat(member.core.durableIndex()).isEqualTo(9);
             member.assertReady(ready(9).send(appended(A, C, 4, 9)));

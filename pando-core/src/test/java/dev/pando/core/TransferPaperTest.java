@@ -89,7 +89,8 @@ class TransferPaperTest {
         transfer(member, B);
         member.drain();
         member.receive(transferVote(B, A, 3, 2, 2));
-        member.assertReady(ready(2).persist(persist(new HardState(3, B), 2)).sendAfterPersist(Fixture.voted(A, B, 3, true)));
+        member.assertReady(
+                ready(2).persist(persist(new HardState(3, B), 2)).sendAfterPersist(Fixture.voted(A, B, 3, true)));
         member.persisted();
         member.receive(append(B, A, 3, 2, 2, 2, noop(3, 3)));
         assertThat(member.core.leader()).isEqualTo(B);
@@ -177,7 +178,8 @@ class TransferPaperTest {
     void section3_10_followerRejectsATransfer() {
         Member member = Member.following(A, B, C);
         transfer(member, A);
-        member.assertReady(ready(0).outcomes(new Outcome.Refused(1, Reason.NOT_LEADER, B, "This member is not the leader.")));
+        member.assertReady(
+                ready(0).outcomes(new Outcome.Refused(1, Reason.NOT_LEADER, B, "This member is not the leader.")));
     }
 
     @Test

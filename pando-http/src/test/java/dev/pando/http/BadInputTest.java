@@ -72,7 +72,8 @@ class BadInputTest {
     void invalidRequestIsRejectedWithAReason(String method, String path, String body, int status, String reason) {
         long head = cluster.member(0).log().head();
         String sent = body == null ? "" : body;
-        Client.Response response = method.equals("POST") ? client.postJson(path, sent) : client.send(method, path, sent);
+        Client.Response response =
+                method.equals("POST") ? client.postJson(path, sent) : client.send(method, path, sent);
 
         assertThat(response.text()).contains(reason);
         assertThat(response.status()).isEqualTo(status);

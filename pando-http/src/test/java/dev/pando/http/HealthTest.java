@@ -71,7 +71,8 @@ class HealthTest {
         Client.Response response = client.get("/health/ready");
         assertThat(response.status()).isEqualTo(503);
         return List.of(
-                response.json().get("type").asText(), response.json().get("detail").asText());
+                response.json().get("type").asText(),
+                response.json().get("detail").asText());
     }
 
     @Test

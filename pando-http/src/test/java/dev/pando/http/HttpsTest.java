@@ -75,7 +75,8 @@ class HttpsTest {
             assertThat(server.uri().getScheme()).isEqualTo("https");
             assertThat(anonymous.get("/status").status()).isEqualTo(401);
             assertThat(anonymous.get("/health/live").status()).isEqualTo(200);
-            assertThat(anonymous.get("/status", "Authorization", "Bearer " + TOKEN)
+            assertThat(anonymous
+                            .get("/status", "Authorization", "Bearer " + TOKEN)
                             .status())
                     .isEqualTo(200);
             assertThat(client.get("/status").status()).isEqualTo(200);

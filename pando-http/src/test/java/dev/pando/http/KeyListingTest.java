@@ -39,7 +39,8 @@ class KeyListingTest {
     private static String page(Client client, String query) {
         Client.Response response = client.get("/keys?" + query);
         assertThat(response.status()).as(response::text).isEqualTo(200);
-        return response.json().findValuesAsText("key") + " more=" + response.json().get("more");
+        return response.json().findValuesAsText("key") + " more="
+                + response.json().get("more");
     }
 
     @Test

@@ -43,7 +43,9 @@ class MapWatcherTest {
                 changes.add(chunk.text().split("data: ", -1).length - 1);
                 chunk.taken().succeeded();
             }
-            assertThat(changes).as("changes in the opening write and in each chunk").containsExactly(0, 4, 4, 2);
+            assertThat(changes)
+                    .as("changes in the opening write and in each chunk")
+                    .containsExactly(0, 4, 4, 2);
         }
     }
 

@@ -187,7 +187,8 @@ class ShardedKeysTest {
             Client.Response response = client.send("PUT", "/map/" + keyIn(THERE), "v");
 
             assertThat(problem(response)).isEqualTo("503 no-leader");
-            assertThat(response.json().path("mayHaveTakenEffect").asBoolean(true)).isFalse();
+            assertThat(response.json().path("mayHaveTakenEffect").asBoolean(true))
+                    .isFalse();
             assertThat(client.send("PUT", "/map/" + keyIn(HERE), "v").status()).isEqualTo(200);
         }
     }

@@ -147,7 +147,8 @@ class SlowClientTest {
                         InetAddress.getLoopbackAddress(), server.uri().getPort());
                 connections.add(connection);
                 String headers = "a:b\r\n".repeat(sent == 0 ? 3_200 : 3_000);
-                connection.getOutputStream()
+                connection
+                        .getOutputStream()
                         .write(("GET /status HTTP/1.1\r\n" + headers).getBytes(StandardCharsets.US_ASCII));
             }
 

@@ -495,7 +495,9 @@ class ClientAppenderTest {
         world.await(world.append(client, "opens the session"));
         world.a.script((connection, packet) -> packet instanceof Packet.Append);
         CompletableFuture<Appended> sent = world.append(client, "sent");
-        world.until("the append is sent", () -> world.a.receivedPackets(Packet.Append.class).size() == 2);
+        world.until(
+                "the append is sent",
+                () -> world.a.receivedPackets(Packet.Append.class).size() == 2);
         world.crash(world.a);
         world.crash(world.b);
         world.crash(world.c);

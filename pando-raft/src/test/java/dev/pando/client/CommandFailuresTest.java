@@ -88,7 +88,9 @@ final class CommandFailuresTest {
         world.await(client.close(null));
         world.pass(seconds(1));
 
-        assertThat(world.a.receivedPackets(Packet.Append.class)).singleElement().matches(append -> append.target() == null);
+        assertThat(world.a.receivedPackets(Packet.Append.class))
+                .singleElement()
+                .matches(append -> append.target() == null);
         assertThat(world.a.receivedPackets(Packet.CloseSession.class)).isEmpty();
     }
 

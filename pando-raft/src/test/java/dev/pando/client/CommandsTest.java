@@ -71,7 +71,9 @@ final class CommandsTest {
             assertThat(world.await(results.get(i))).isEqualTo("line " + i);
         }
         assertThat(world.cluster.texts()).isEqualTo(numbered(0, 3000));
-        assertThat(world.a.receivedPackets(Packet.Append.class)).hasSizeLessThan(20).allMatch(a -> a.machine() == ECHO.id());
+        assertThat(world.a.receivedPackets(Packet.Append.class))
+                .hasSizeLessThan(20)
+                .allMatch(a -> a.machine() == ECHO.id());
     }
 
     @Test
@@ -206,8 +208,9 @@ final class CommandsTest {
     void queryReturnsItsResult() {
         ClientEngine client = world.connected(world.a);
         assertThat(world.await(read(client, "key"))).isEqualTo("key");
-        assertThat(world.a.receivedPackets(Packet.Query.class)).singleElement().satisfies(query -> assertThat(query.machine())
-                .isEqualTo(ECHO.id()));
+        assertThat(world.a.receivedPackets(Packet.Query.class))
+                .singleElement()
+                .satisfies(query -> assertThat(query.machine()).isEqualTo(ECHO.id()));
     }
 
     @ParameterizedTest

@@ -25,7 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FaultsTest {
     private static final int APPENDS = 3000;
     private static final int SEEDS_PER_RUN = Boolean.getBoolean("pando.quick") ? 2 : 15;
-    private static final Code[] RETRYABLE = {Code.NO_LEADER, Code.BUSY, Code.OUT_OF_SEQUENCE, Code.NOT_LEADER, Code.CLOSED
+    private static final Code[] RETRYABLE = {
+        Code.NO_LEADER, Code.BUSY, Code.OUT_OF_SEQUENCE, Code.NOT_LEADER, Code.CLOSED
     };
 
     @ParameterizedTest
@@ -53,7 +54,9 @@ class FaultsTest {
         void play() {
             ClientEngine client = world.connected(world.a);
             world.pass(TimeUnit.SECONDS.toNanos(1));
-            world.cluster.members().forEach(member -> member.script((c, packet) -> injectPacketFault(member, c, packet)));
+            world.cluster
+                    .members()
+                    .forEach(member -> member.script((c, packet) -> injectPacketFault(member, c, packet)));
             List<CompletableFuture<Appended>> results = new ArrayList<>();
             BufferedListener tail = client.tail(1, true);
             List<LogEntry> read = new ArrayList<>();

@@ -159,7 +159,8 @@ final class GroupEngineTest {
         world.await(world.append(client, "first"));
         world.a.script((connection, packet) -> packet instanceof Packet.Append);
         CompletableFuture<Appended> sent = world.append(client, "sent");
-        world.until("it is sent", () -> world.a.receivedPackets(Packet.Append.class).size() == 2);
+        world.until(
+                "it is sent", () -> world.a.receivedPackets(Packet.Append.class).size() == 2);
         UnknownGroupException gone = new UnknownGroupException("It is gone.");
         placement = new Placement(ClusterId.UNKNOWN, List.of(), "", gone);
         dropReplicas();

@@ -44,7 +44,9 @@ final class PendingQueriesTest {
     }
 
     private List<Integer> queriesReceived() {
-        return members.stream().map(m -> m.receivedPackets(Packet.Query.class).size()).toList();
+        return members.stream()
+                .map(m -> m.receivedPackets(Packet.Query.class).size())
+                .toList();
     }
 
     private void assertHalted(CompletableFuture<String> result) {

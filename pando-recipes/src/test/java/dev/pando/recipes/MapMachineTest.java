@@ -154,7 +154,9 @@ final class MapMachineTest {
     @Test
     void restoredReplicaMatchesAfterEveryCommand() {
         for (long seed = 0; seed < (QUICK ? 3 : 20); seed++) {
-            new Twins<>(ReplicatedMap.type("m"), () -> new MapMachine(new WatchOnExecutor("m", new NoOpWatch(), task -> {})))
+            new Twins<>(
+                            ReplicatedMap.type("m"),
+                            () -> new MapMachine(new WatchOnExecutor("m", new NoOpWatch(), task -> {})))
                     .run(seed, 400, MapMachineTest::random);
         }
     }

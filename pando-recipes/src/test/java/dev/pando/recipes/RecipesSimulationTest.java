@@ -122,15 +122,18 @@ final class RecipesSimulationTest {
                             0,
                             locks.tryLockAsync(lock, "me", 1 + random.nextInt(1_000))
                                     .thenApply(attempt -> {
-                                        held.add(new AttemptResult(lock, attempt.holder().token(), attempt.acquired()));
+                                        held.add(new AttemptResult(
+                                                lock, attempt.holder().token(), attempt.acquired()));
                                         return attempt.acquired();
                                     }));
                 }
             };
         });
         assertThat(all).anyMatch(one -> Boolean.TRUE.equals(one.result()));
-        List<Long> tokens =
-                held.stream().filter(AttemptResult::acquired).map(AttemptResult::token).toList();
+        List<Long> tokens = held.stream()
+                .filter(AttemptResult::acquired)
+                .map(AttemptResult::token)
+                .toList();
         assertThat(tokens).doesNotHaveDuplicates().hasSizeGreaterThan(10);
         members.sameOnAll();
     }

@@ -137,8 +137,8 @@ final class RecipesTest {
         assertThat(seen.take()).isEqualTo("ann " + leader.token());
         assertThat(ann.token()).hasValue(leader.token());
         try (Candidacy bob = elections.run("e", "bob", 60_000, new Listener("bob"), Runnable::run)) {
-assertThat(bob.isElected()).isFalse();
-ann.close();
+            assertThat(bob.isElected()).isFalse();
+            ann.close();
             ann.close();
             assertThat(seen.take()).isEqualTo("ann no more");
             assertThat(seen.take()).startsWith("bob ");

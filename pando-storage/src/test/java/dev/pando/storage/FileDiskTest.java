@@ -1,6 +1,5 @@
 package dev.pando.storage;
 
-import java.util.concurrent.CopyOnWriteArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +15,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -168,13 +168,13 @@ class FileDiskTest {
                 readAll(file); // interrupted before it begins
             });
             List<Throwable> failures = new CopyOnWriteArrayList<>();
-for (Thread each : List.of(reader, new Thread(() -> readAll(file)))) {
-each.setUncaughtExceptionHandler((thread, failure) -> failures.add(failure));
-each.start();
-each.interrupt();
-each.join();
-}
-assertThat(failures).isEmpty();
+            for (Thread each : List.of(reader, new Thread(() -> readAll(file)))) {
+                each.setUncaughtExceptionHandler((thread, failure) -> failures.add(failure));
+                each.start();
+                each.interrupt();
+                each.join();
+            }
+            assertThat(failures).isEmpty();
             Thread.currentThread().interrupt();
             file.write(ByteBuffer.allocate(10), 0);
             file.sync();

@@ -79,7 +79,8 @@ record JavaSnippet(Snippet snippet, String packageName, String className, boolea
         String alone = PEERS.matcher(text).replaceAll(".peers(\":10240\")");
         String here = LISTEN_ADDRESS.matcher(alone).replaceAll("$1(dev.pando.docs.Scene.here($2)");
         here = PORT.matcher(here).replaceAll(found -> "dev.pando.docs.Scene.here(" + found.group() + ")");
-        String there = REMOTE_ADDRESS.matcher(here).replaceAll(found -> "dev.pando.docs.Scene.there(" + found.group() + ")");
+        String there =
+                REMOTE_ADDRESS.matcher(here).replaceAll(found -> "dev.pando.docs.Scene.there(" + found.group() + ")");
         return PATH.matcher(there).replaceAll("dev.pando.docs.Scene.path(\"$1\")");
     }
 

@@ -2,8 +2,8 @@ package dev.pando.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.docs.Page.Span;
 import dev.pando.docs.Page.Section;
+import dev.pando.docs.Page.Span;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -42,10 +42,7 @@ final class Main implements Callable<Integer> {
             description = "Run only tests whose names contain a match of this regular expression.")
     private Pattern only = Pattern.compile("");
 
-    @Option(
-            names = "--minutes",
-            paramLabel = "M",
-            description = "Total running time. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--minutes", paramLabel = "M", description = "Total running time. Default: ${DEFAULT-VALUE}.")
     private double minutes = 10;
 
     private Main() {}
@@ -60,8 +57,7 @@ final class Main implements Callable<Integer> {
                 .filter(target -> only.matcher(target.name()).find())
                 .toList();
         if (targets.isEmpty()) {
-            System.err.println(
-                    "fuzz: no fuzz test has '" + only + "' in its name; see `dev/fuzz/run --list`");
+            System.err.println("fuzz: no fuzz test has '" + only + "' in its name; see `dev/fuzz/run --list`");
             return CommandLine.ExitCode.USAGE;
         }
         if (list) {

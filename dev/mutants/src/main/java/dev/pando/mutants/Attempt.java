@@ -25,7 +25,8 @@ record Attempt(Detector detector, String place, Budget budget) {
      */
     static List<Attempt> inOrder(@Nullable Catch last, Budget budget) {
         Stream<Attempt> known = Stream.ofNullable(last)
-                .flatMap(it -> Stream.of(new Attempt(it.detector(), it.place(), budget), new Attempt(it.detector(), budget)))
+                .flatMap(it ->
+                        Stream.of(new Attempt(it.detector(), it.place(), budget), new Attempt(it.detector(), budget)))
                 .distinct();
         Stream<Attempt> others = Stream.of(
                         new Attempt(Detector.EXPLORATION, budget.share()),

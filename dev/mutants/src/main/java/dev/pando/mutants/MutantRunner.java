@@ -108,14 +108,16 @@ final class MutantRunner implements AutoCloseable {
     private boolean isOver(Detector detector, Map<Detector, Finding> findings) {
         Finding own = findings.get(detector);
         boolean hasCaught = own != null && isCaught(own);
-        return hasCaught || (!options.runAllDetectors() && findings.values().stream().anyMatch(MutantRunner::isCaught));
+        return hasCaught
+                || (!options.runAllDetectors() && findings.values().stream().anyMatch(MutantRunner::isCaught));
     }
 
     /** Returns the attempts that both the options and the mutant allow, in order. */
     private List<Attempt> attempts(Mutant mutant) {
         Catch last = lastCatches.of(mutant);
         return Attempt.inOrder(last, options.budget()).stream()
-                .filter(attempt -> !options.lastCatchOnly() || new Catch(attempt.detector(), attempt.place()).equals(last))
+                .filter(attempt ->
+                        !options.lastCatchOnly() || new Catch(attempt.detector(), attempt.place()).equals(last))
                 .filter(attempt -> options.detectors().contains(attempt.detector())
                         && mutant.detectors().contains(attempt.detector()))
                 .toList();
@@ -134,11 +136,12 @@ final class MutantRunner implements AutoCloseable {
         if (!isCaught(finding)) {
             return "";
         }
-        Finding unmodified =
-                baseline.check(factory.task(List.of(), Catch.of(detector, finding).place()));
+        Finding unmodified = baseline.check(
+                factory.task(List.of(), Catch.of(detector, finding).place()));
         return unmodified.kind() == Finding.Kind.NOTHING
                 ? ""
-                : "%s also fails on the unmodified code: %s, %s".formatted(detector.label(), unmodified.where(), unmodified.message());
+                : "%s also fails on the unmodified code: %s, %s"
+                        .formatted(detector.label(), unmodified.where(), unmodified.message());
     }
 
     private static Outcome.State state(Map<Detector, Finding> findings, String trouble) {

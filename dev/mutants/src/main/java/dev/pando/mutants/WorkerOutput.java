@@ -55,7 +55,8 @@ record WorkerOutput(String kind, String where, String after, String message) {
                         after,
                         isStuck ? "hangs" : "the process ended with " + exitCode + ": " + errors,
                         seconds);
-            default -> new Finding(Finding.Kind.FAILED, where, after, "The worker reported nothing: " + errors, seconds);
+            default ->
+                new Finding(Finding.Kind.FAILED, where, after, "The worker reported nothing: " + errors, seconds);
         };
     }
 }

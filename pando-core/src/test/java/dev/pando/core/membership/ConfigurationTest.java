@@ -92,7 +92,8 @@ class ConfigurationTest {
                 byte[] truncated = Arrays.copyOf(whole, length);
                 assertThatThrownBy(() -> Configuration.decode(truncated))
                         .isInstanceOf(IllegalArgumentException.class)
-                        .hasMessage("The encoded cluster configuration is truncated after " + truncated.length + " bytes.");
+                        .hasMessage(
+                                "The encoded cluster configuration is truncated after " + truncated.length + " bytes.");
             }
         }
     }

@@ -64,7 +64,10 @@ final class Invariants {
         if (persist != null) {
             check(!stillLeads || persist.truncateFrom() == 0, "A leader truncates its log: %s", core);
             check(!stillLeads || persist.restart() == null, "A leader's log is replaced: %s", core);
-            check(persist.truncateFrom() == 0 || persist.truncateFrom() > previousCommit, "A committed entry is truncated: %s", core);
+            check(
+                    persist.truncateFrom() == 0 || persist.truncateFrom() > previousCommit,
+                    "A committed entry is truncated: %s",
+                    core);
             persist.entries().forEach(entry -> appended(core, entry, log));
         }
         check(ready.commitIndex() >= previousCommit, "The commit index falls: %s", core);

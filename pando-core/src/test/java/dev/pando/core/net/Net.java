@@ -266,7 +266,8 @@ final class Net {
 
     private void deliver(Message message) {
         NetMember to = member(message.to());
-        if (!to.isUp() || blocked[(int) message.from().low() - 1][(int) message.to().low() - 1]) {
+        if (!to.isUp()
+                || blocked[(int) message.from().low() - 1][(int) message.to().low() - 1]) {
             return;
         }
         RaftCore core = to.core();

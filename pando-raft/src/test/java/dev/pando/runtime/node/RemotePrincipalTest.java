@@ -52,7 +52,8 @@ final class RemotePrincipalTest {
                 : Stream.of(type);
     }
 
-    private static List<String> allowedPackets(RemotePrincipal caller, boolean flag) throws ReflectiveOperationException {
+    private static List<String> allowedPackets(RemotePrincipal caller, boolean flag)
+            throws ReflectiveOperationException {
         List<String> names = new ArrayList<>();
         for (Class<?> kind : records(Packet.class).toList()) {
             if (caller.maySend(packet(kind, flag))) {

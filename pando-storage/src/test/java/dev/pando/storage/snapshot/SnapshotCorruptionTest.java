@@ -140,8 +140,8 @@ class SnapshotCorruptionTest {
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("belongs to group 0000000000000007, not to group 0000000000000008");
         Path elsewhere = FILE.resolveSibling("0000000000000006-0000000000000002.snapshot");
-        assertThatThrownBy(() ->
-                        FileSnapshotStore.find(MemoryDisk.holding(Map.of(elsewhere, snapshot.file())), GROUP, 7, OPTIONS))
+        assertThatThrownBy(() -> FileSnapshotStore.find(
+                        MemoryDisk.holding(Map.of(elsewhere, snapshot.file())), GROUP, 7, OPTIONS))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("contains the snapshot of entry 5");
         byte[] newer = snapshot.file();

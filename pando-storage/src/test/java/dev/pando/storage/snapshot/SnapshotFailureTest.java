@@ -93,7 +93,8 @@ class SnapshotFailureTest {
         LogStore store = open(disk);
         store.write(List.of(LogStoreContract.term(1, null), LogStoreContract.append(ENTRIES)));
         disk.setCapacity(disk.used());
-        assertThatThrownBy(() -> store.snapshots().create(TestSnapshot.point(3, 1))).isInstanceOf(StorageFullException.class);
+        assertThatThrownBy(() -> store.snapshots().create(TestSnapshot.point(3, 1)))
+                .isInstanceOf(StorageFullException.class);
         assertThatThrownBy(() -> store.snapshots().receive(foreign.snapshot()))
                 .isInstanceOf(StorageFullException.class);
         disk.setCapacity(Long.MAX_VALUE);

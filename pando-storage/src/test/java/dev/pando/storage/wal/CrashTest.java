@@ -332,7 +332,8 @@ class CrashTest {
             }
         }
 
-        private @Nullable TestSnapshot receive(LogStore store, SplittableRandom random, String when) throws IOException {
+        private @Nullable TestSnapshot receive(LogStore store, SplittableRandom random, String when)
+                throws IOException {
             TestSnapshot incoming = foreign;
             if (incoming == null || !model.mayRestart(incoming.snapshot().point())) {
                 SnapshotPoint point = model.nextForeign();

@@ -52,7 +52,8 @@ class LiveRepairTest {
     }
 
     /** Repairs the log, and returns the number of fetches from peers. */
-    private static int repairFrom(LogStore store, CorruptLogException corruption, List<LogEntry> entries) throws IOException {
+    private static int repairFrom(LogStore store, CorruptLogException corruption, List<LogEntry> entries)
+            throws IOException {
         LiveRepair repair = store.repair(corruption);
         int fetches = 0;
         for (LiveRepair.Missing missing = repair.next(); missing != null; missing = repair.next()) {
@@ -298,7 +299,10 @@ class LiveRepairTest {
                 LiveRepair repair = store.repair(assertCorrupt(store));
                 LiveRepair.Missing missing = hasScanned ? repair.next() : null;
                 LogEntry last = stored.entries().get(stored.entries().size() - 1);
-                assertThat(TestSnapshot.take(store.snapshots(), TestSnapshot.point(last.index(), last.term()), TestSnapshot.content(1, 10)))
+                assertThat(TestSnapshot.take(
+                                store.snapshots(),
+                                TestSnapshot.point(last.index(), last.term()),
+                                TestSnapshot.content(1, 10)))
                         .isTrue();
                 assertThat(store.compact(Long.MAX_VALUE)).isPositive();
                 if (missing != null) {
@@ -321,7 +325,9 @@ class LiveRepairTest {
             try (LogStore store = TestLog.open(disk)) {
                 CorruptLogException corruption = corruptionIn(store);
                 if (corruption != null) { // otherwise the bit is between two frames
-                    assertThat(repairFrom(store, corruption, List.of())).as("at %s", at).isZero();
+                    assertThat(repairFrom(store, corruption, List.of()))
+                            .as("at %s", at)
+                            .isZero();
                     assertThat(disk.isCorrupt()).as("at %s", at).isFalse();
                     assertThat(corruptionIn(store)).as("at %s", at).isNull();
                 }
@@ -336,7 +342,10 @@ class LiveRepairTest {
         CachedDisk disk = new CachedDisk(stored.disk(), stored.active(), 0);
         try (LogStore store = TestLog.open(disk)) {
             LogEntry first = stored.entries().get(0);
-            assertThat(TestSnapshot.take(store.snapshots(), TestSnapshot.point(first.index(), first.term()), TestSnapshot.content(1, 10)))
+            assertThat(TestSnapshot.take(
+                            store.snapshots(),
+                            TestSnapshot.point(first.index(), first.term()),
+                            TestSnapshot.content(1, 10)))
                     .isTrue();
             disk.setOutOfHandles(true);
             assertThatThrownBy(() -> store.snapshots().open()).isInstanceOf(FileSystemException.class);
@@ -360,9 +369,12 @@ class LiveRepairTest {
             TestSnapshot.take(store.snapshots(), TestSnapshot.point(20, 1), TestSnapshot.content(1, 20_000));
             assertThat(store.compact(20)).isPositive();
             store.snapshots().setAside();
-            assertThat(disk.list(folder)).as("an intact snapshot is kept").containsExactly(String.valueOf(snapshot.getFileName()));
+            assertThat(disk.list(folder))
+                    .as("an intact snapshot is kept")
+                    .containsExactly(String.valueOf(snapshot.getFileName()));
             disk.flip(snapshot, 5000, 1);
-            assertThatThrownBy(() -> TestSnapshot.readCurrent(store.snapshots())).isInstanceOf(CorruptLogException.class);
+            assertThatThrownBy(() -> TestSnapshot.readCurrent(store.snapshots()))
+                    .isInstanceOf(CorruptLogException.class);
             store.snapshots().setAside();
             assertThat(disk.list(folder)).containsExactly(String.valueOf(aside.getFileName()));
         }

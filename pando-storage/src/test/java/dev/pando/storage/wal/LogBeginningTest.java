@@ -50,7 +50,8 @@ class LogBeginningTest {
     }
 
     private void addSnapshot(long index, long term) throws IOException {
-        TestSnapshot snapshot = TestSnapshot.of(TestSnapshot.point(index, term), TestSnapshot.content(index, 500), index);
+        TestSnapshot snapshot =
+                TestSnapshot.of(TestSnapshot.point(index, term), TestSnapshot.content(index, 500), index);
         files.put(snapshotPath(index, term), snapshot.file());
     }
 

@@ -267,9 +267,9 @@ public final class LogModel {
         if (random.nextInt(3) == 0) {
             Arrays.fill(payload, (byte) 0); // looks like space that was never used
         }
-        long session =
-                generated / 3 % 3 * 0x7123456789abcdefL; // each field changes between only some entries
-        Proposal proposal = new Proposal(EntryKind.DATA, session, session == 0 ? 0 : generated, generated / 5 % 2, payload);
+        long session = generated / 3 % 3 * 0x7123456789abcdefL; // each field changes between only some entries
+        Proposal proposal =
+                new Proposal(EntryKind.DATA, session, session == 0 ? 0 : generated, generated / 5 % 2, payload);
         return LogEntry.encode(GROUP, index, term, generated / 2, proposal);
     }
 

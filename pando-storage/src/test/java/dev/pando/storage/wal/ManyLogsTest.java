@@ -70,8 +70,7 @@ class ManyLogsTest {
     }
 
     @Test
-    void creating_and_deleting_groups_leaks_no_off_heap_memory()
-            throws IOException {
+    void creating_and_deleting_groups_leaks_no_off_heap_memory() throws IOException {
         List<LogStore> logs = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             logs.add(open(i));

@@ -100,7 +100,8 @@ class NewerLogTest {
             store.write(List.of(LogStoreContract.term(1, null)));
             store.write(List.of(LogStoreContract.append(LogStoreContract.entries(1, 9, 1, 100))));
             SnapshotPoint point = new SnapshotPoint(9, 1, 90, new ConfigurationAt(7, LEVEL_2), List.of());
-            assertThat(TestSnapshot.take(store.snapshots(), point, new byte[10])).isTrue();
+            assertThat(TestSnapshot.take(store.snapshots(), point, new byte[10]))
+                    .isTrue();
         }
         assertUnchanged(disk, TOO_NEW, () -> open(disk, 1));
         open(disk, 2).close();

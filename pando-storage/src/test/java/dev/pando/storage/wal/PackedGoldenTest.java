@@ -117,8 +117,8 @@ class PackedGoldenTest {
         crc.update(hex.parseHex(directory));
         String payloads = hex.formatHex("a12345678".getBytes(UTF_8));
 
-        Frame frame =
-                TestLog.frames(golden(), TestLog.DIRECTORY.resolve(NAMES.get(1))).get(0);
+        Frame frame = TestLog.frames(golden(), TestLog.DIRECTORY.resolve(NAMES.get(1)))
+                .get(0);
 
         byte[] bytes = new byte[frame.header().length()];
         frame.window().get(frame.at(), bytes);

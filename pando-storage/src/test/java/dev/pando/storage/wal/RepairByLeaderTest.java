@@ -87,7 +87,7 @@ class RepairByLeaderTest {
             int from = (int) body.getValue().offset() / SECTOR_BYTES * SECTOR_BYTES;
             Arrays.fill(bytes, from, (int) body.getValue().endOffset(), (byte) 0x5a);
             assertThat(bytes).isNotEqualTo(files.get(body.getKey()));
-corrupted.put(body.getKey(), bytes);
+            corrupted.put(body.getKey(), bytes);
         }
         return MemoryDisk.holding(corrupted);
     }
@@ -352,7 +352,8 @@ corrupted.put(body.getKey(), bytes);
             NavigableMap<Path, byte[]> stored = new TreeMap<>(empty.files());
             stored.put(
                     snapshot,
-                    TestSnapshot.of(TestSnapshot.point(20, 1), TestSnapshot.content(1, 300), 1).file());
+                    TestSnapshot.of(TestSnapshot.point(20, 1), TestSnapshot.content(1, 300), 1)
+                            .file());
             MemoryDisk disk = MemoryDisk.holding(stored);
             try (LogStore store = TestLog.open(disk)) {
                 assertThat(store.baseIndex()).isEqualTo(20);
@@ -384,7 +385,8 @@ corrupted.put(body.getKey(), bytes);
     }
 
     /** The repair may leave divergent entries. The leader replaces them once the member runs. */
-    private static void assertKeepsCommonPrefix(MemoryDisk disk, List<LogEntry> leader, long common) throws IOException {
+    private static void assertKeepsCommonPrefix(MemoryDisk disk, List<LogEntry> leader, long common)
+            throws IOException {
         try (LogStore store = TestLog.open(disk)) {
             long base = store.baseIndex();
             long last = store.lastIndex();

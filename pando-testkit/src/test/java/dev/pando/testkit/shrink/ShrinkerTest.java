@@ -142,7 +142,8 @@ final class ShrinkerTest {
     void stopsWhenTheCallerCancels() {
         SimulationResult failing = result(SimulationOptions.DEFAULT);
 
-        Shrunk shrunk = new Shrinker(run, MANY, () -> run.requested.size() < 3).shrink(SimulationOptions.DEFAULT, failing);
+        Shrunk shrunk =
+                new Shrinker(run, MANY, () -> run.requested.size() < 3).shrink(SimulationOptions.DEFAULT, failing);
 
         assertThat(shrunk.runs()).isEqualTo(3);
     }

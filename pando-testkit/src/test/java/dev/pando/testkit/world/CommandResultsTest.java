@@ -119,7 +119,8 @@ final class CommandResultsTest {
         Packet.Append append = commands(open(), 1, 400_000L, 400_000L, 400_000L);
         List<Packet> responses = exchange(follower(), append);
         assertThat(responses).hasSize(3);
-        assertThat(outcomes(responses)).allSatisfy(outcome -> assertThat(outcome).hasSize(400_001));
+        assertThat(outcomes(responses))
+                .allSatisfy(outcome -> assertThat(outcome).hasSize(400_001));
         List<byte[]> again = outcomes(exchange(follower(), append));
         assertThat(again.stream().map(outcome -> outcome.length)).containsExactly(0, 400_001, 400_001);
     }

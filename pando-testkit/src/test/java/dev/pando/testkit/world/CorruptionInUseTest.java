@@ -98,7 +98,8 @@ final class CorruptionInUseTest {
     }
 
     private static void awaitRepair(SimulatedCluster cluster, Machine machine) {
-        cluster.runUntil(() -> count(machine, MemberEvent.Kind.MENDED) == 1, 30_000, machine + " has repaired the corruption");
+        cluster.runUntil(
+                () -> count(machine, MemberEvent.Kind.MENDED) == 1, 30_000, machine + " has repaired the corruption");
         assertThat(count(machine, MemberEvent.Kind.DAMAGED)).isEqualTo(1);
         assertThat(SimulatedCluster.member(machine).status().vitals().storage().repairs())
                 .isEqualTo(1);
@@ -597,7 +598,9 @@ final class CorruptionInUseTest {
         flipInSnapshot(leader);
         cluster.up(away, MemberBootstrap.Intent.RESUME);
         cluster.runUntil(
-                () -> SimulatedCluster.member(away).status().lastIndex() >= 2 * COUNT, 60_000, "the follower has caught up");
+                () -> SimulatedCluster.member(away).status().lastIndex() >= 2 * COUNT,
+                60_000,
+                "the follower has caught up");
         assertThat(cluster.leader()).isEqualTo(third);
         cluster.await(SimulatedCluster.append(leader, "it goes on"));
     }

@@ -65,7 +65,9 @@ final class FullDiskTest {
     private static void assertLogsConverge(SimulatedCluster cluster) {
         long last = status(cluster.leader()).lastIndex();
         cluster.runUntil(
-                () -> cluster.machines().stream().allMatch(machine -> has(machine, last)), 20_000, "all members have the log");
+                () -> cluster.machines().stream().allMatch(machine -> has(machine, last)),
+                20_000,
+                "all members have the log");
         for (Machine machine : cluster.machines()) {
             assertThat(cluster.readAll(machine)).isEqualTo(cluster.readAll(cluster.leader()));
         }
@@ -117,7 +119,9 @@ final class FullDiskTest {
             appends.addAll(appendMany(full));
         }
         cluster.runFor(10_000);
-        assertThat(leads(full)).as("the leader stays while no other member has disk space").isTrue();
+        assertThat(leads(full))
+                .as("the leader stays while no other member has disk space")
+                .isTrue();
         others.forEach(FullDiskTest::free);
         cluster.runUntil(() -> others.stream().anyMatch(FullDiskTest::leads), 15_000, "another member leads");
         appends.forEach(cluster::await);

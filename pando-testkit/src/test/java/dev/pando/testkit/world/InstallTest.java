@@ -137,7 +137,9 @@ final class InstallTest {
         long before = applied(cluster.leader());
         cluster.up(away, MemberBootstrap.Intent.RESUME);
         cluster.runUntil(
-                () -> SimulatedCluster.member(away).status().commitIndex() >= before, 10_000, "the snapshot is installed");
+                () -> SimulatedCluster.member(away).status().commitIndex() >= before,
+                10_000,
+                "the snapshot is installed");
         // The leader retains a responsive follower's entries for one compaction, so two are needed; a third is margin.
         for (int i = 0; i < 3; i++) {
             appendAndCompact(cluster.leader());

@@ -56,10 +56,13 @@ final class JointChangeTest {
                 leader,
                 new Packet.Reconfigure(7, Reconfiguration.of(new Change.Remove(secondRemoved)), false));
         cluster.runUntil(() -> !requester.responses().isEmpty(), 5_000, "a response");
-        assertThat(requester.responses()).hasSize(1).first().isInstanceOfSatisfying(Packet.Reconfigured.class, removed -> {
-            assertThat(removed.configuration()).isEqualTo(cluster.configuration(leader));
-            assertThat(removed.configuration().contains(secondRemoved)).isFalse();
-        });
+        assertThat(requester.responses())
+                .hasSize(1)
+                .first()
+                .isInstanceOfSatisfying(Packet.Reconfigured.class, removed -> {
+                    assertThat(removed.configuration()).isEqualTo(cluster.configuration(leader));
+                    assertThat(removed.configuration().contains(secondRemoved)).isFalse();
+                });
     }
 
     @Test

@@ -55,7 +55,9 @@ final class MemberLoggingTest {
         gone.crash();
         cluster.runFor(120 * MINUTE_MS);
         List<String> logged = lines.take();
-        assertThat(logged).filteredOn(line -> line.contains("is not responding")).hasSize(1);
+        assertThat(logged)
+                .filteredOn(line -> line.contains("is not responding"))
+                .hasSize(1);
         assertThat(logged)
                 .filteredOn(line -> line.contains("No connection to member"))
                 .hasSize(2 * 7);

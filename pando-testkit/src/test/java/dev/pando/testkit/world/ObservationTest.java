@@ -49,7 +49,9 @@ final class ObservationTest {
             assertThat(vitals.waiting()).isEqualTo(new Vitals.Waiting(0, 0, 0));
         }
         Vitals.Latency commit = status(leader).vitals().appends().commit();
-        assertThat(commit.count()).as("commits, including those that open sessions").isBetween(50L, 55L);
+        assertThat(commit.count())
+                .as("commits, including those that open sessions")
+                .isBetween(50L, 55L);
         assertThat(commit.p50Micros()).isPositive().isLessThanOrEqualTo(commit.p99Micros());
         assertThat(commit.p99Micros()).isLessThanOrEqualTo(commit.maxMicros());
         assertThat(commit.totalMicros()).isGreaterThan(50 * commit.p50Micros() / 2);

@@ -39,7 +39,8 @@ final class RemoteRequestValidationTest {
     /** Sends one payload in a client session, which is opened if necessary. */
     private static Packet append(SimulatedCluster cluster, Machine via, long sequence, int machine, byte[] payload) {
         Packet open = new Packet.OpenSession(1, SESSION, null, 60_000, false);
-        long opened = ((Packet.SessionOpened) firstResponse(cluster, Requester.sendFrom(cluster.machine(), via, open))).index();
+        long opened = ((Packet.SessionOpened) firstResponse(cluster, Requester.sendFrom(cluster.machine(), via, open)))
+                .index();
         Packet append = new Packet.Append(SESSION, opened, sequence, false, machine, List.of(payload));
         return firstResponse(cluster, Requester.sendFrom(cluster.machine(), via, append));
     }

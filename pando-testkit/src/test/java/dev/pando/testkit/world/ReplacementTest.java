@@ -57,7 +57,9 @@ final class ReplacementTest {
         cluster.up(lost, MemberBootstrap.Intent.RESUME);
         MemberId replacement = SimulatedCluster.member(lost).self().id();
         cluster.runUntil(
-                () -> roster().voters().contains(new Peer(replacement, lost.address())), 20_000, "the replacement is a voter");
+                () -> roster().voters().contains(new Peer(replacement, lost.address())),
+                20_000,
+                "the replacement is a voter");
         assertThat(roster().voters()).hasSize(3).extracting(Peer::id).doesNotContain(id);
     }
 
@@ -75,13 +77,17 @@ final class ReplacementTest {
                 new Admission(List.of(leader.address(), others.get(0).address()), true, null));
         cluster.runUntil(() -> isAppended[0], 10_000, "the leader admits the replica");
         cluster.runUntil(
-                () -> !SimulatedCluster.member(replica).roster().replicas().isEmpty(), 5_000, "the replica has the entry");
+                () -> !SimulatedCluster.member(replica).roster().replicas().isEmpty(),
+                5_000,
+                "the replica has the entry");
         cluster.runFor(100);
         leader.crash();
         cluster.runUntil(
                 () -> SimulatedCluster.member(others.get(0)).term().number() > 1, 20_000, "a new term has begun");
         cluster.runUntil(
-                () -> SimulatedCluster.member(others.get(0)).term().leader().isPresent(), 20_000, "the new leader is known");
+                () -> SimulatedCluster.member(others.get(0)).term().leader().isPresent(),
+                20_000,
+                "the new leader is known");
         replica.crash();
         replica.start(MemberBootstrap.Intent.RESUME, List.of());
         cluster.runUntil(
@@ -105,7 +111,8 @@ final class ReplacementTest {
 
         Change promotion =
                 new Change.Promote(SimulatedCluster.member(slow).self().id());
-        CompletableFuture<Void> pendingPromotion = SimulatedCluster.member(leader).reconfigureAsync(Reconfiguration.of(promotion));
+        CompletableFuture<Void> pendingPromotion =
+                SimulatedCluster.member(leader).reconfigureAsync(Reconfiguration.of(promotion));
         cluster.runFor(10);
         CompletableFuture<Void> removal = SimulatedCluster.member(leader)
                 .removeAsync(SimulatedCluster.member(other).self().id());

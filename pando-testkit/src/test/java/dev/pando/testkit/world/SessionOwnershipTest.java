@@ -141,12 +141,14 @@ final class SessionOwnershipTest {
         cluster.runUntil(() -> sessionsInResponses(requester).contains(last), 10_000, "a response to the last request");
         int responseCount = requester.responses().size();
 
-        cluster.await(
-                SimulatedCluster.member(leader).transferLeadershipAsync()); // notifies every tracked session
+        cluster.await(SimulatedCluster.member(leader).transferLeadershipAsync()); // notifies every tracked session
         cluster.runFor(1_000);
 
         assertThat(texts()).containsExactly("first");
-        assertThat(sessionsInResponses(requester).subList(responseCount, requester.responses().size())).contains(last).doesNotContain(number);
+        assertThat(sessionsInResponses(requester)
+                        .subList(responseCount, requester.responses().size()))
+                .contains(last)
+                .doesNotContain(number);
     }
 
     private static List<Long> sessionsInResponses(Requester requester) {
@@ -179,7 +181,9 @@ final class SessionOwnershipTest {
                     opening.session(), opening.index(), 2, forwarded, 0, List.of("forged".getBytes(UTF_8)));
             Requester requester = Requester.sendFrom(cluster.machine(), hello, leader, append);
             cluster.runUntil(() -> !requester.responses().isEmpty(), 10_000, "a response");
-            assertThat(((Packet.AppendRefused) requester.responses().get(0)).refusal().code())
+            assertThat(((Packet.AppendRefused) requester.responses().get(0))
+                            .refusal()
+                            .code())
                     .isEqualTo(Packet.Refusal.Code.INVALID);
         }
         assertAppends(owner, "second");

@@ -86,7 +86,8 @@ final class SnapshotSourceTest {
         compact(follower);
         Machine joiner = cluster.machine();
         joiner.start(MemberBootstrap.Intent.JOIN, List.of(leader.address()));
-        cluster.runUntil(() -> SimulatedCluster.member(leader).roster().voters().size() == 4, 20_000, "the joiner is a voter");
+        cluster.runUntil(
+                () -> SimulatedCluster.member(leader).roster().voters().size() == 4, 20_000, "the joiner is a voter");
         assertThat(cluster.sources(joiner)).containsExactly(follower);
     }
 

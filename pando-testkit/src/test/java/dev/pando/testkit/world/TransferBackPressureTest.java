@@ -17,7 +17,8 @@ final class TransferBackPressureTest {
     private final Machine target = cluster.othersThan(leader).get(0);
 
     private long openSession() {
-        Requester requester = Requester.sendFrom(cluster.machine(), leader, new Packet.OpenSession(1, SESSION, null, 60_000, false));
+        Requester requester =
+                Requester.sendFrom(cluster.machine(), leader, new Packet.OpenSession(1, SESSION, null, 60_000, false));
         cluster.runUntil(() -> !requester.responses().isEmpty(), 10_000, "the session is open");
         return ((Packet.SessionOpened) requester.responses().get(0)).index();
     }

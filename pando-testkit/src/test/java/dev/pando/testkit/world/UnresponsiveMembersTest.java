@@ -23,7 +23,9 @@ final class UnresponsiveMembersTest {
             cluster.up(machine, MemberBootstrap.Intent.RESUME);
         }
         cluster.runUntil(
-                () -> SimulatedCluster.member(anyRunningHost()).term().leader().isPresent(), 20_000, "a leader is known");
+                () -> SimulatedCluster.member(anyRunningHost()).term().leader().isPresent(),
+                20_000,
+                "a leader is known");
     }
 
     private Machine anyRunningHost() {
@@ -76,7 +78,9 @@ final class UnresponsiveMembersTest {
         cluster.whenConfigurationIsAppended(leader, joiner::crash);
         joiner.start(MemberBootstrap.Intent.JOIN, new Admission(List.of(leader.address()), false, null));
         cluster.runUntil(
-                () -> !SimulatedCluster.member(leader).roster().learners().isEmpty(), 10_000, "the joiner is a learner");
+                () -> !SimulatedCluster.member(leader).roster().learners().isEmpty(),
+                10_000,
+                "the joiner is a learner");
         cluster.runUntil(
                 () -> SimulatedCluster.member(leader).roster().learners().isEmpty(), 60_000, "the member is removed");
         assertThat(voters()).hasSize(5);
@@ -90,13 +94,17 @@ final class UnresponsiveMembersTest {
             cluster.up(machine, MemberBootstrap.Intent.RESUME);
         }
         cluster.runUntil(
-                () -> SimulatedCluster.member(anyRunningHost()).term().leader().isPresent(), 20_000, "a leader is known");
+                () -> SimulatedCluster.member(anyRunningHost()).term().leader().isPresent(),
+                20_000,
+                "a leader is known");
         Machine joiner = cluster.machine();
         Machine leader = cluster.leader();
         cluster.whenConfigurationIsAppended(leader, joiner::crash);
         joiner.start(MemberBootstrap.Intent.JOIN, new Admission(List.of(leader.address()), false, null));
         cluster.runUntil(
-                () -> !SimulatedCluster.member(leader).roster().learners().isEmpty(), 10_000, "the joiner is a learner");
+                () -> !SimulatedCluster.member(leader).roster().learners().isEmpty(),
+                10_000,
+                "the joiner is a learner");
         cluster.runFor(25_000);
         assertThat(SimulatedCluster.member(leader).roster().learners()).hasSize(1);
         cluster.runUntil(

@@ -266,8 +266,7 @@ final class UpgradeTest {
         older.setHighestLevel(OLDER);
         cluster.network().healAll();
         cluster.cutOff(newer, List.of(older));
-        cluster.network()
-                .delays(newer.host(), raiser.host(), 50_000_000, 50_000_000); // delays the commit
+        cluster.network().delays(newer.host(), raiser.host(), 50_000_000, 50_000_000); // delays the commit
         others.forEach(machine -> assertThat(machine.start(MemberBootstrap.Intent.RESUME, List.of()))
                 .isNull());
         cluster.await(SimulatedCluster.append(raiser, "without it"));

@@ -97,7 +97,8 @@ final class FrameCodecTest {
         for (int length = 0; length < content.length; length++) {
             byte[] truncated = Arrays.copyOf(content, length);
             if (OPTIONAL_BYTES.getOrDefault(name, List.of()).contains(content.length - length)) {
-                assertThat(content(Objects.requireNonNull(FrameCodec.decode(truncated).packet())))
+                assertThat(content(Objects.requireNonNull(
+                                FrameCodec.decode(truncated).packet())))
                         .isEqualTo(truncated);
                 continue;
             }

@@ -259,7 +259,8 @@ final class BadInputTest {
             for (int i = 0; i < 500; i++) {
                 rawPeers.add(RawPeer.connect(server.port()));
                 if (i >= maxHandshakes) { // the eviction of the oldest shows that the newest was accepted
-                    assertThat(rawPeers.get(i - maxHandshakes).receiveUntilClosed()).isEmpty();
+                    assertThat(rawPeers.get(i - maxHandshakes).receiveUntilClosed())
+                            .isEmpty();
                 }
             }
             RecordingHandler handler = new RecordingHandler();

@@ -93,7 +93,8 @@ final class HandshakeSlotsTest {
 
     @Test
     void underOverloadTlsStartsWithMembersAndThenWithTheNewest() {
-        List<FakeConnection> all = List.of(new FakeConnection("member", 1), new FakeConnection("old", 2), new FakeConnection("new", 2));
+        List<FakeConnection> all =
+                List.of(new FakeConnection("member", 1), new FakeConnection("old", 2), new FakeConnection("new", 2));
         members.add(all.get(0).from());
         all.forEach(slots::enter);
         all.forEach(slots::enqueue);

@@ -123,7 +123,8 @@ final class TcpTransportTest {
     @Test
     void handshakeTimeoutIsReportedAsUnreachable() throws IOException, InterruptedException {
         try (ServerSocket unresponsive = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            transport(shortTimeouts(), new Sockets()).connect(local(unresponsive.getLocalPort()), CLIENT, clientHandler);
+            transport(shortTimeouts(), new Sockets())
+                    .connect(local(unresponsive.getLocalPort()), CLIENT, clientHandler);
             CloseReason reason = Await.closed(clientHandler);
             assertThat(reason.kind()).isEqualTo(CloseReason.Kind.UNREACHABLE);
             assertThat(reason.detail()).contains("did not respond within 1000 ms");
@@ -191,7 +192,8 @@ final class TcpTransportTest {
 
     @Test
     void keepalivesKeepAnIdleConnectionOpen() throws IOException, InterruptedException {
-        Transport.Listening listening = transport(shortTimeouts(), new Sockets()).listen(":0", acceptor);
+        Transport.Listening listening =
+                transport(shortTimeouts(), new Sockets()).listen(":0", acceptor);
         try (RawPeer peer = RawPeer.afterHandshake(listening.port())) {
             RecordingAcceptor.Accepted accepted = Await.next(acceptor.accepted());
             for (int i = 0; i < 60; i++) { // 60 intervals of at least 25 ms exceed the peer timeout
@@ -398,7 +400,8 @@ final class TcpTransportTest {
     void queuedPacketsAreBatchedIntoFewWrites() throws IOException, InterruptedException {
         CountingSockets sockets = new CountingSockets();
         Transport.Listening listening = transport().listen(":0", acceptor);
-        Connection client = transport(TcpOptions.builder(), sockets).connect(local(listening.port()), CLIENT, clientHandler);
+        Connection client =
+                transport(TcpOptions.builder(), sockets).connect(local(listening.port()), CLIENT, clientHandler);
         Await.next(clientHandler, Event.Opened.class);
         RecordingHandler server = Await.next(acceptor.accepted()).handler();
         assertThat(sockets.writes()).isEqualTo(1); // the handshake

@@ -104,7 +104,8 @@ public final class Throughput {
         return connect(server, client, counter, new RecordingHandler());
     }
 
-    private static Connection connect(TcpTransport server, TcpTransport client, Counter counter, RecordingHandler clientHandler)
+    private static Connection connect(
+            TcpTransport server, TcpTransport client, Counter counter, RecordingHandler clientHandler)
             throws Exception {
         Transport.Listening listening = server.listen(":0", new Transport.Acceptor() {
             @Override

@@ -31,9 +31,10 @@ final class TlsStreamsTest {
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Socket clientSocket = new Socket(listener.getInetAddress(), listener.getLocalPort());
                 Socket serverSocket = listener.accept()) {
-            TlsStreams client =
-                    new TlsStreams(credentials.dial("127.0.0.1"), clientSocket.getInputStream(), clientSocket.getOutputStream());
-            TlsStreams server = new TlsStreams(credentials.accept(), serverSocket.getInputStream(), serverSocket.getOutputStream());
+            TlsStreams client = new TlsStreams(
+                    credentials.dial("127.0.0.1"), clientSocket.getInputStream(), clientSocket.getOutputStream());
+            TlsStreams server =
+                    new TlsStreams(credentials.accept(), serverSocket.getInputStream(), serverSocket.getOutputStream());
             CompletableFuture<Void> clientHandshake = CompletableFuture.runAsync(() -> shakeHands(client));
             server.handshake();
             clientHandshake.join();

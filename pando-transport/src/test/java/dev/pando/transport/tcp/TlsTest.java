@@ -90,14 +90,10 @@ final class TlsTest {
     void certificateFromTheTrustedCaIsAdmitted() throws InterruptedException {
         assertThat(tryConnect(CA.client().in(directory, "a", CA), "127.0.0.1", CLIENT))
                 .isNull();
-        assertThat(tryConnect(CA.client().in(directory, "a", CA), "", CLIENT))
-                .isNull();
+        assertThat(tryConnect(CA.client().in(directory, "a", CA), "", CLIENT)).isNull();
         assertThat(tryConnect(CA.member().in(directory, "b", CA), "localhost", MEMBER))
                 .isNull();
-        assertThat(tryConnect(
-                        CA.issue("URI:pando:member:" + OTHER).in(directory, "c", CA),
-                        "localhost",
-                        MEMBER))
+        assertThat(tryConnect(CA.issue("URI:pando:member:" + OTHER).in(directory, "c", CA), "localhost", MEMBER))
                 .isNull();
     }
 

@@ -234,9 +234,6 @@ final class MemoryNetworkTest {
 
     @Test
     void seedDeterminesTheRun() throws IOException {
-        assertThat(traceOf(7))
-                .hasSizeGreaterThan(1_000)
-                .isEqualTo(traceOf(7))
-                .isNotEqualTo(traceOf(8));
+        assertThat(traceOf(7)).hasSizeGreaterThan(1_000).isEqualTo(traceOf(7)).isNotEqualTo(traceOf(8));
     }
 }

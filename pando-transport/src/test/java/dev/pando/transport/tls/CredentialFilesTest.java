@@ -106,8 +106,8 @@ final class CredentialFilesTest {
         assertRejected(
                 TlsOptions.of(good.certificate(), good.key(), good.key()), good.key() + " contains no certificate");
 
-        Path otherKey = TestAuthority.write(
-                directory.resolve("other.key"), CA.client().key());
+        Path otherKey =
+                TestAuthority.write(directory.resolve("other.key"), CA.client().key());
         assertRejected(
                 TlsOptions.of(good.certificate(), otherKey, good.authorities()),
                 "The key in " + otherKey + " does not match the certificate");
@@ -121,7 +121,8 @@ final class CredentialFilesTest {
 
         String text = Files.readString(good.certificate());
         Path truncated = TestAuthority.write(directory.resolve("cut.crt"), text.substring(0, text.length() / 2));
-        assertRejected(TlsOptions.of(truncated, good.key(), good.authorities()), truncated + " contains no certificate");
+        assertRejected(
+                TlsOptions.of(truncated, good.key(), good.authorities()), truncated + " contains no certificate");
     }
 
     @Test
@@ -145,14 +146,11 @@ final class CredentialFilesTest {
         assertRejected(
                 CA.issue("DNS:elsewhere", "URI:pando:member").in(directory, "a", CA),
                 "not for localhost but for 'CN=testpeer' (DNS:elsewhere, URI:pando:member)");
-        assertRejected(
-                CA.issue("DNS:localhost").in(directory, "b", CA),
-                "the peer presented a client certificate");
+        assertRejected(CA.issue("DNS:localhost").in(directory, "b", CA), "the peer presented a client certificate");
         assertRejected(CA.member().in(directory, "c", other), "is not signed by a certificate authority in ");
         Instant past = Instant.now().minus(Duration.ofDays(9));
         assertRejected(
-                CA.issue(TestAuthority.keys("EC", 256), past, NAMES).in(directory, "d", CA),
-                "can't be used: NotAfter");
+                CA.issue(TestAuthority.keys("EC", 256), past, NAMES).in(directory, "d", CA), "can't be used: NotAfter");
     }
 
     @Test

@@ -112,7 +112,8 @@ final class DirectoryFuzzTest {
     @FuzzTest
     void openCorruptDirectory(byte[] faults) throws IOException {
         boolean isClosed = faults.length == 0 || (faults[0] & 1) == 0;
-        NavigableMap<Path, byte[]> files = WRITTEN.get((isClosed ? 0 : 1) + (faults.length > 1 && faults[1] < 0 ? 2 : 0));
+        NavigableMap<Path, byte[]> files =
+                WRITTEN.get((isClosed ? 0 : 1) + (faults.length > 1 && faults[1] < 0 ? 2 : 0));
         MemoryDisk disk = MemoryDisk.holding(files);
         List<Path> paths = List.copyOf(files.keySet());
         ByteBuffer in = ByteBuffer.wrap(faults);

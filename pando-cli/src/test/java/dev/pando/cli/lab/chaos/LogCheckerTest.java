@@ -23,7 +23,8 @@ final class LogCheckerTest {
 
     @Test
     void appendWithAnUnknownOutcomeMayBePresentOrAbsent() {
-        assertThat(violationsOf(observed("a", "0 1 2"), observed("b", "0 1 2 0 4"))).isEmpty();
+        assertThat(violationsOf(observed("a", "0 1 2"), observed("b", "0 1 2 0 4")))
+                .isEmpty();
     }
 
     @ParameterizedTest
@@ -49,7 +50,8 @@ final class LogCheckerTest {
     void listenerThatSkipsAnEntryOrStopsIsAViolation() {
         List<CommittedWrite> all = observed("all", "0 1 2").entries();
 
-        assertThat(violationsOf(new ObservedLog("a", all.subList(1, 3), null), new ObservedLog("b", all, "it was closed")))
+        assertThat(violationsOf(
+                        new ObservedLog("a", all.subList(1, 3), null), new ObservedLog("b", all, "it was closed")))
                 .containsExactly("a: entry 2 came after 0", "b: reading stopped after entry 3: it was closed");
     }
 

@@ -428,8 +428,7 @@ class ChainReconstructorTest {
         for (Path path : stored.segments()) {
             MemoryDisk disk = without(stored, path);
             assertRejected(disk);
-            assertThat(Objects.requireNonNull(scan(disk).next()).isForLeader())
-                    .isEqualTo(path.equals(stored.active()));
+            assertThat(Objects.requireNonNull(scan(disk).next()).isForLeader()).isEqualTo(path.equals(stored.active()));
             repair(scan(disk), having(stored.entries()));
             assertIntact(disk, stored.entries(), path.toString());
         }

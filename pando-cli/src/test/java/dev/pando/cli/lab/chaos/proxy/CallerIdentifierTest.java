@@ -24,7 +24,8 @@ final class CallerIdentifierTest {
     void memberIsIdentifiedOnlyOnceItsHandshakeIsComplete() {
         byte[] handshake = of(ANN);
         for (int length = 0; length < handshake.length; length++) {
-            assertThat(CallerIdentifier.caller(Arrays.copyOf(handshake, length))).isEmpty();
+            assertThat(CallerIdentifier.caller(Arrays.copyOf(handshake, length)))
+                    .isEmpty();
         }
         assertThat(CallerIdentifier.caller(handshake)).contains(new Caller(ANN));
         assertThat(CallerIdentifier.caller(Arrays.copyOf(handshake, handshake.length + 9)))
