@@ -210,13 +210,19 @@ final class LogTest {
     @Test
     void interruptedAppendFailsAndKeepsTheInterruptStatus() {
         try (Member member = seed()) {
+            RaftOptions options = Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve("2"));
+            Member second = options.join(":0", List.of(member.self().address()));
             member.log().append(bytes("first"));
+            second.close(); // with a quorum, the append could commit before its caller waits
             Thread.currentThread().interrupt();
             assertThatExceptionOfType(RaftException.class)
                     .isThrownBy(() -> member.log().append(bytes("interrupted")))
                     .isInstanceOfAny(OutcomeUnknownException.class, NotDoneException.class);
             assertThat(Thread.interrupted()).isTrue();
-            member.log().append(bytes("last"));
+            try (Member resumed = options.resume(second.self().address())) {
+                long index = member.log().append(bytes("last")).index();
+                assertThat(resumed.log().listen(index).next().payload()).isEqualTo(bytes("last"));
+            }
         }
     }
 
