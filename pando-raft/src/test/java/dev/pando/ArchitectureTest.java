@@ -10,7 +10,7 @@ import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Enforces the rules of docs/internals/architecture.md that module-info.java cannot express. */
+/** Enforces the constraints in docs/internals/architecture.md that module-info.java cannot express. */
 @Tag("slow")
 final class ArchitectureTest {
     private static final JavaClasses PANDO = new ClassFileImporter()
