@@ -1,5 +1,7 @@
 package dev.pando;
 
+import dev.pando.core.membership.CatalogEntry;
+import dev.pando.core.membership.CatalogLimits;
 import dev.pando.core.membership.MemberId;
 import dev.pando.storage.CustomLogStore;
 import dev.pando.storage.Disk;
@@ -7,13 +9,17 @@ import dev.pando.transport.TlsOptions;
 import dev.pando.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The values of a {@link RaftOptions}, with their defaults. Never modified once that instance has been created. */
-final class OptionValues {
+/**
+ * The values of a {@link RaftOptions}, their defaults, and the rules for combining them. Never modified once that
+ * instance has been created.
+ */
+final class OptionValues implements Cloneable {
     @Nullable Path dataDir;
 
     CustomLogStore.@Nullable Factory logStore;
@@ -62,39 +68,67 @@ final class OptionValues {
 
     long scrubBytesPerSecond = 1 << 20;
 
+    /** Returns a shallow copy. A setter therefore replaces a list instead of changing it. */
     OptionValues copy() {
-        OptionValues copy = new OptionValues();
-        copy.dataDir = dataDir;
-        copy.logStore = logStore;
-        copy.disk = disk;
-        copy.ephemeral = ephemeral;
-        copy.leaveOnClose = leaveOnClose;
-        copy.advertise = advertise;
-        copy.peers = peers;
-        copy.insecure = insecure;
-        copy.tls = tls;
-        copy.transport = transport;
-        copy.electionTimeoutMs = electionTimeoutMs;
-        copy.maxEntryBytes = maxEntryBytes;
-        copy.appendTimeout = appendTimeout;
-        copy.joinTimeout = joinTimeout;
-        copy.maxPendingBytes = maxPendingBytes;
-        copy.segmentBytes = segmentBytes;
-        copy.threadFactory = threadFactory;
-        copy.readReplica = readReplica;
-        copy.replaces = replaces;
-        copy.priority = priority;
-        copy.maxProtocolLevel = maxProtocolLevel;
-        copy.maxConnections = maxConnections;
-        copy.acceptMixedLog = acceptMixedLog;
-        copy.removeSilentAfter = removeSilentAfter;
-        copy.machines = machines;
-        copy.compaction = compaction;
-        copy.snapshotBytesPerSecond = snapshotBytesPerSecond;
-        copy.catchUpLogBytes = catchUpLogBytes;
-        copy.retainBytes = retainBytes;
-        copy.retainAge = retainAge;
-        copy.scrubBytesPerSecond = scrubBytesPerSecond;
-        return copy;
+        try {
+            return (OptionValues) super.clone();
+        } catch (CloneNotSupportedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    <C, R> void register(MachineType<C, R> type, Supplier<? extends StateMachine<C, R>> factory) {
+        for (RegisteredMachine<?, ?> other : machines) {
+            require(
+                    !other.type().name().equals(type.name()),
+                    "State machine '" + type.name() + "' is already registered. Register each name once.");
+            require(
+                    other.type().id() != type.id(),
+                    "State machine '" + other.type().name() + "' is already registered, and '" + type.name()
+                            + "' maps to the same id (" + type.id() + "). Choose another name.");
+        }
+        require(
+                type.id() != MachineType.OPERATOR_ID,
+                "The state machine name '" + type.name() + "' maps to a reserved id. Choose another name.");
+        List<RegisteredMachine<?, ?>> all = new ArrayList<>(machines);
+        all.add(new RegisteredMachine<>(type, factory));
+        String violation = CatalogLimits.violation(all.stream()
+                .map(each -> new CatalogEntry(each.type().name(), each.type().kind(), false))
+                .toList());
+        if (violation != null) {
+            throw new IllegalArgumentException(violation);
+        }
+        machines = List.copyOf(all);
+    }
+
+    /** Rejects options that exclude each other, in whichever order they were set. */
+    void checkCombination() {
+        require(
+                !ephemeral || (logStore == null && disk == null),
+                "An ephemeral() member keeps its data in memory, so it cannot have a logStore() or a disk(). Use"
+                        + " dataDir() instead of ephemeral().");
+        require(
+                !insecure || tls == null,
+                "insecure() (--insecure) disables TLS and tls() (--tls-cert) enables it. Use only one of them.");
+        if (transport != null) {
+            require(tls == null, onlyForTcp("tls"));
+            require(!insecure, onlyForTcp("insecure"));
+            require(maxConnections == 0, onlyForTcp("maxConnections"));
+        }
+        require(
+                machines.isEmpty() || (retainBytes == 0 && retainAge == null),
+                "Retention by size or age applies only to a raw log, but state machines are registered. Their log is"
+                        + " compacted automatically; see compaction().");
+    }
+
+    private static String onlyForTcp(String option) {
+        return option + "() configures the built-in TCP transport, which transport() replaces. Remove " + option
+                + "() and configure the custom transport instead.";
+    }
+
+    static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new IllegalArgumentException(message);
+        }
     }
 }

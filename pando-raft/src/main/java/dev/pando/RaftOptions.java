@@ -1,9 +1,9 @@
 package dev.pando;
 
+import static dev.pando.OptionValues.require;
+
 import dev.pando.backup.BackupReader;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.core.membership.CatalogEntry;
-import dev.pando.core.membership.CatalogLimits;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.DirectoryFactory;
@@ -22,7 +22,6 @@ import dev.pando.transport.TlsOptions;
 import dev.pando.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -44,17 +43,13 @@ import org.jspecify.annotations.Nullable;
 public final class RaftOptions {
     static final RaftOptions DEFAULT = new RaftOptions(new OptionValues());
 
-    private static final String CONTRADICTION =
-            "insecure() (--insecure) disables TLS and tls() (--tls-cert) enables it. Use only one of them.";
-
-    private static final String NOT_EPHEMERAL = "An ephemeral() member keeps its data in memory, so it cannot have a"
-            + " logStore() or a disk(). Use dataDir() instead of ephemeral().";
-
     private final OptionValues current;
 
     private RaftOptions(OptionValues current) {
         this.current = current;
     }
+
+    // Starting a member or host
 
     /**
      * Starts the first member of a new cluster. If the data directory already holds a member, resumes that member
@@ -132,23 +127,6 @@ public final class RaftOptions {
     }
 
     /**
-     * Sets the members that {@link #run} forms a cluster of. Give every member the same list, in any order.
-     *
-     * @param addresses each as {@code host}, {@code host:port} or a comma-separated list of them; the default port is
-     *     10240
-     * @throws IllegalArgumentException if there is no address or more than 100, or one is invalid or listed twice
-     */
-    public RaftOptions peers(List<String> addresses) {
-        List<String> peers = PeerList.normalize(addresses);
-        return with(b -> b.peers = peers);
-    }
-
-    /** Like {@link #peers(List)}. */
-    public RaftOptions peers(String... addresses) {
-        return peers(Arrays.asList(addresses));
-    }
-
-    /**
      * Runs one of the {@link #peers}, with the same call on every host and at every start:
      *
      * <ul>
@@ -191,28 +169,6 @@ public final class RaftOptions {
     public Member runOrRestore(String listen, Path backup, long advanceIndexBy) {
         Objects.requireNonNull(listen, "listen");
         return PeerLauncher.run(this, listen, new PeerLauncher.Restore(backup, advanceIndexBy));
-    }
-
-    /**
-     * Makes the member {@link #join} as a read replica. A read replica receives the log and serves listeners and reads,
-     * but does not vote, so neither elections nor appends wait for it. {@link Member#reconfigure} can promote it to a
-     * voter. An interrupted join that began with this option continues as a read replica, whether or not the option is
-     * set again.
-     */
-    public RaftOptions readReplica() {
-        return with(b -> b.readReplica = true);
-    }
-
-    /**
-     * Makes the member {@link #join} as the replacement for a member whose data is permanently lost. The old member is
-     * removed as the new one is added, at the same or a different address. The join waits for as long as the old member
-     * still responds.
-     *
-     * @param lost the id of the member to replace, from {@link Member#roster}
-     */
-    public RaftOptions replaces(MemberId lost) {
-        Objects.requireNonNull(lost, "lost");
-        return with(b -> b.replaces = lost);
     }
 
     /**
@@ -262,6 +218,47 @@ public final class RaftOptions {
         return LocalRecovery.open(directory, this);
     }
 
+    // Setters. Each checks its own argument, and OptionValues checks the combination.
+
+    /**
+     * Sets the members that {@link #run} forms a cluster of. Give every member the same list, in any order.
+     *
+     * @param addresses each as {@code host}, {@code host:port} or a comma-separated list of them; the default port is
+     *     10240
+     * @throws IllegalArgumentException if there is no address or more than 100, or one is invalid or listed twice
+     */
+    public RaftOptions peers(List<String> addresses) {
+        List<String> peers = PeerList.normalize(addresses);
+        return with(b -> b.peers = peers);
+    }
+
+    /** Like {@link #peers(List)}. */
+    public RaftOptions peers(String... addresses) {
+        return peers(Arrays.asList(addresses));
+    }
+
+    /**
+     * Makes the member {@link #join} as a read replica. A read replica receives the log and serves listeners and reads,
+     * but does not vote, so neither elections nor appends wait for it. {@link Member#reconfigure} can promote it to a
+     * voter. An interrupted join that began with this option continues as a read replica, whether or not the option is
+     * set again.
+     */
+    public RaftOptions readReplica() {
+        return with(b -> b.readReplica = true);
+    }
+
+    /**
+     * Makes the member {@link #join} as the replacement for a member whose data is permanently lost. The old member is
+     * removed as the new one is added, at the same or a different address. The join waits for as long as the old member
+     * still responds.
+     *
+     * @param lost the id of the member to replace, from {@link Member#roster}
+     */
+    public RaftOptions replaces(MemberId lost) {
+        Objects.requireNonNull(lost, "lost");
+        return with(b -> b.replaces = lost);
+    }
+
     /**
      * Sets the directory that holds the member's data. Default: {@code pando-data/PORT} under the working directory.
      */
@@ -283,7 +280,6 @@ public final class RaftOptions {
      */
     public RaftOptions logStore(CustomLogStore.Factory factory) {
         Objects.requireNonNull(factory, "factory");
-        require(!current.ephemeral, NOT_EPHEMERAL);
         return with(b -> b.logStore = factory);
     }
 
@@ -295,13 +291,11 @@ public final class RaftOptions {
      */
     public RaftOptions disk(Disk disk) {
         Objects.requireNonNull(disk, "disk");
-        require(!current.ephemeral, NOT_EPHEMERAL);
         return with(b -> b.disk = disk);
     }
 
     /** Keeps all data in memory. The member cannot be resumed, and leaves its cluster when it is closed. */
     public RaftOptions ephemeral() {
-        require(current.logStore == null && current.disk == null, NOT_EPHEMERAL);
         return with(b -> {
             b.dataDir = null;
             b.ephemeral = true;
@@ -341,8 +335,6 @@ public final class RaftOptions {
      * @throws IllegalArgumentException if {@link #tls} or {@link #transport} is also set
      */
     public RaftOptions insecure() {
-        require(current.tls == null, CONTRADICTION);
-        require(current.transport == null, onlyForTcp("insecure"));
         return with(b -> b.insecure = true);
     }
 
@@ -364,8 +356,6 @@ public final class RaftOptions {
     /** Like {@link #tls(Path, Path, Path)}, also for key stores, an {@code SSLContext} and SPIFFE. */
     public RaftOptions tls(TlsOptions options) {
         Objects.requireNonNull(options, "options");
-        require(!current.insecure, CONTRADICTION);
-        require(current.transport == null, onlyForTcp("tls"));
         return with(b -> b.tls = options);
     }
 
@@ -381,15 +371,7 @@ public final class RaftOptions {
      */
     public RaftOptions transport(Supplier<? extends Transport> factory) {
         Objects.requireNonNull(factory, "factory");
-        require(current.tls == null, onlyForTcp("tls"));
-        require(!current.insecure, onlyForTcp("insecure"));
-        require(current.maxConnections == 0, onlyForTcp("maxConnections"));
         return with(b -> b.transport = factory);
-    }
-
-    private static String onlyForTcp(String option) {
-        return option + "() configures the built-in TCP transport, which transport() replaces. Remove " + option
-                + "() and configure the custom transport instead.";
     }
 
     /**
@@ -513,7 +495,6 @@ public final class RaftOptions {
      */
     public RaftOptions maxConnections(int connections) {
         require(connections >= 1, "The maximum number of connections must be at least 1, but was " + connections + ".");
-        require(current.transport == null, onlyForTcp("maxConnections"));
         return with(b -> b.maxConnections = connections);
     }
 
@@ -544,27 +525,7 @@ public final class RaftOptions {
      */
     public <C, R> RaftOptions machine(MachineType<C, R> type, Supplier<? extends StateMachine<C, R>> factory) {
         Objects.requireNonNull(type, "type");
-        for (RegisteredMachine<?, ?> other : current.machines) {
-            require(
-                    !other.type().name().equals(type.name()),
-                    "State machine '" + type.name() + "' is already registered. Register each name once.");
-            require(
-                    other.type().id() != type.id(),
-                    "State machine '" + other.type().name() + "' is already registered, and '" + type.name()
-                            + "' maps to the same id (" + type.id() + "). Choose another name.");
-        }
-        require(
-                type.id() != MachineType.OPERATOR_ID,
-                "The state machine name '" + type.name() + "' maps to a reserved id. Choose another name.");
-        List<RegisteredMachine<?, ?>> all = new ArrayList<>(current.machines);
-        all.add(new RegisteredMachine<>(type, factory));
-        String violation = CatalogLimits.violation(all.stream()
-                .map(each -> new CatalogEntry(each.type().name(), each.type().kind(), false))
-                .toList());
-        if (violation != null) {
-            throw new IllegalArgumentException(violation);
-        }
-        return with(b -> b.machines = List.copyOf(all));
+        return with(b -> b.register(type, factory));
     }
 
     /**
@@ -625,6 +586,8 @@ public final class RaftOptions {
         Objects.requireNonNull(factory, "factory");
         return with(b -> b.threadFactory = factory);
     }
+
+    // Getters
 
     /** Returns the data directory, or null if it is derived from the port. */
     public @Nullable Path dataDir() {
@@ -777,10 +740,7 @@ public final class RaftOptions {
     private RaftOptions with(Consumer<OptionValues> change) {
         OptionValues values = current.copy();
         change.accept(values);
-        require(
-                values.machines.isEmpty() || (values.retainBytes == 0 && values.retainAge == null),
-                "Retention by size or age applies only to a raw log, but state machines are registered. Their log is"
-                        + " compacted automatically; see compaction().");
+        values.checkCombination();
         return new RaftOptions(values);
     }
 
@@ -799,11 +759,5 @@ public final class RaftOptions {
                 + current.machines.stream()
                         .map(machine -> machine.type().name())
                         .toList() + "]";
-    }
-
-    private static void require(boolean condition, String message) {
-        if (!condition) {
-            throw new IllegalArgumentException(message);
-        }
     }
 }
