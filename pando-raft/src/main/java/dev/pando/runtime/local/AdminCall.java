@@ -1,10 +1,12 @@
 package dev.pando.runtime.local;
 
+import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.admin.AdminOperation;
 import dev.pando.admin.AdminRetryState;
 import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.EventLoop;
+import dev.pando.internal.Futures;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet;
@@ -57,6 +59,20 @@ final class AdminCall {
     /** Fails the call because the member stopped; the cause is null if it was closed. May be called from any thread. */
     void memberStopped(@Nullable Throwable cause) {
         future.completeExceptionally(retryState.closedError("The member", cause));
+    }
+
+    /** Waits for an admin operation. The operation times out by itself unless this member's event loop is stalled. */
+    static void await(CompletableFuture<Void> response, long limitMs) {
+        Futures.await(
+                response,
+                2 * limitMs,
+                () -> new OutcomeUnknownException(
+                        "This member did not respond in time. The operation may have taken effect or may"
+                                + " still do so. Retry it."),
+                e -> new OutcomeUnknownException(
+                        "The thread was interrupted while waiting for the response. The operation may"
+                                + " have taken effect or may still do so.",
+                        e));
     }
 
     private void submit() {

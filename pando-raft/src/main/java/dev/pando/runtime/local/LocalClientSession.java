@@ -5,6 +5,7 @@ import dev.pando.ClientSession;
 import dev.pando.Consistency;
 import dev.pando.Machine;
 import dev.pando.MachineType;
+import dev.pando.Member;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.Queries;
 import dev.pando.QueryType;
@@ -31,18 +32,20 @@ import java.util.regex.Pattern;
 final class LocalClientSession implements ClientSession {
     private static final Pattern ID = Pattern.compile("([0-9a-f]{16})-([1-9][0-9]{0,17})");
 
-    private final LocalMember member;
+    private final Member member;
+    private final LocalSessions sessions;
     private final long session;
     private final long opened;
 
     /** @param opened the index of the entry that opened the session */
-    LocalClientSession(LocalMember member, long session, long opened) {
+    LocalClientSession(Member member, LocalSessions sessions, long session, long opened) {
         this.member = member;
+        this.sessions = sessions;
         this.session = session;
         this.opened = opened;
     }
 
-    static LocalClientSession parse(LocalMember member, String id) {
+    static LocalClientSession parse(Member member, LocalSessions sessions, String id) {
         Matcher matcher = ID.matcher(id);
         if (!matcher.matches()) {
             throw new IllegalArgumentException("'" + (id.length() > 50 ? id.substring(0, 50) + "…" : id)
@@ -50,7 +53,7 @@ final class LocalClientSession implements ClientSession {
                     + " hexadecimal digits, a dash and a number.");
         }
         return new LocalClientSession(
-                member, Long.parseUnsignedLong(matcher.group(1), 16), Long.parseLong(matcher.group(2)));
+                member, sessions, Long.parseUnsignedLong(matcher.group(1), 16), Long.parseLong(matcher.group(2)));
     }
 
     @Override
@@ -60,19 +63,19 @@ final class LocalClientSession implements ClientSession {
 
     @Override
     public CompletableFuture<Void> renew() {
-        return member.submit(new ProxiedAppend(session, opened, 0, null, List.of()))
+        return sessions.submit(new ProxiedAppend(session, opened, 0, null, List.of()))
                 .thenApply(nothing -> null);
     }
 
     @Override
     public CompletableFuture<Void> end() {
-        return member.submit(ProxiedAppend.closing(session, opened)).thenApply(nothing -> null);
+        return sessions.submit(ProxiedAppend.closing(session, opened)).thenApply(nothing -> null);
     }
 
     @Override
     public CompletableFuture<List<Appended>> append(long firstNumber, List<byte[]> payloads) {
         checkPayloads(firstNumber, payloads);
-        return member.submit(new ProxiedAppend(session, opened, firstNumber, null, List.copyOf(payloads)))
+        return sessions.submit(new ProxiedAppend(session, opened, firstNumber, null, List.copyOf(payloads)))
                 .thenApply(
                         outcomes -> outcomes.stream().map(Appended.class::cast).toList());
     }
@@ -80,14 +83,14 @@ final class LocalClientSession implements ClientSession {
     @Override
     public CompletableFuture<Boolean> isReused(long firstNumber, List<byte[]> payloads) {
         checkPayloads(firstNumber, payloads);
-        return member.isReused(new ReuseCheck.Request(session, opened, firstNumber, 0, List.copyOf(payloads)));
+        return sessions.isReused(new ReuseCheck.Request(session, opened, firstNumber, 0, List.copyOf(payloads)));
     }
 
     @Override
     public <C> CompletableFuture<Boolean> isReused(long number, MachineType<C, ?> type, C command) {
         checkNumber(number);
         List<byte[]> payloads = List.of(Commands.encode(type, command));
-        return member.isReused(new ReuseCheck.Request(session, opened, number, type.id(), payloads));
+        return sessions.isReused(new ReuseCheck.Request(session, opened, number, type.id(), payloads));
     }
 
     private static void checkPayloads(long firstNumber, List<byte[]> payloads) {
@@ -133,13 +136,13 @@ final class LocalClientSession implements ClientSession {
 
         @Override
         public R submit(C command) {
-            member.guard().check();
+            sessions.guard().check();
             return join(submitAsync(command));
         }
 
         @Override
         public R submit(C command, Duration timeout) {
-            member.guard().check();
+            sessions.guard().check();
             long timeoutMs = Timeouts.toMillis(timeout);
             String remedy = " The command may still take effect. Send it again under the same sequence number.";
             return Futures.await(
@@ -160,15 +163,15 @@ final class LocalClientSession implements ClientSession {
         @Override
         public CompletableFuture<R> submitAsync(C command) {
             byte[] encoded = Commands.encode(type(), command);
-            RaftException tooLarge = member.checkSize(encoded.length);
-            RaftException invalid = tooLarge != null ? tooLarge : member.checkCommand(type(), encoded);
+            RaftException tooLarge = sessions.checkSize(encoded.length);
+            RaftException invalid = tooLarge != null ? tooLarge : sessions.checkCommand(type(), encoded);
             if (invalid != null) {
                 return CompletableFuture.failedFuture(invalid); // the sequence number stays unused for the next command
             }
             Function<List<Object>, R> result =
                     outcomes -> CommandOutcome.decode((byte[]) outcomes.get(0), type().results())
                             .get();
-            return member.submit(new ProxiedAppend(session, opened, next.getAndIncrement(), type(), List.of(encoded)))
+            return sessions.submit(new ProxiedAppend(session, opened, next.getAndIncrement(), type(), List.of(encoded)))
                     .thenApply(result);
         }
 

@@ -1,11 +1,7 @@
 package dev.pando.runtime.local;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import dev.pando.ClientSession;
 import dev.pando.Compaction;
-import dev.pando.EntryTooLargeException;
-import dev.pando.InterruptedOperationException;
 import dev.pando.Log;
 import dev.pando.Machine;
 import dev.pando.MachineType;
@@ -25,50 +21,37 @@ import dev.pando.Usage;
 import dev.pando.admin.AdminOperation;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Reconfiguration;
-import dev.pando.internal.BlockingGuard;
 import dev.pando.internal.CompactionIndex;
 import dev.pando.internal.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.internal.Futures;
-import dev.pando.internal.Interrupts;
 import dev.pando.internal.PendingCalls;
 import dev.pando.internal.Timeouts;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.MemberLoops;
-import dev.pando.runtime.membership.MembershipLifecycle;
 import dev.pando.runtime.node.NodeComponents;
-import dev.pando.runtime.node.ProxiedAppend;
 import dev.pando.runtime.node.RaftNode;
-import dev.pando.runtime.node.SessionProxy;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.Packet;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.event.Level;
 
-/** The {@link Member} in this process: the application's handle for a {@link RaftNode}. Called by any thread. */
+/**
+ * The {@link Member} in this process: the application's handle for a {@link RaftNode}. It delegates to
+ * {@link LocalLog}, {@link LocalSync}, {@link LocalSessions}, {@link AdminCall} and {@link MemberCloser}. Called by any
+ * thread.
+ */
 public final class LocalMember implements Member {
     /** Long enough for one failed leadership transfer and a second, successful one. */
     private static final int TRANSFER_ELECTION_TIMEOUTS = 6;
-
-    /**
-     * Keeps a short join timeout from reporting an ordinary shutdown as a hanging disk. The leadership transfer gets one
-     * election timeout in addition.
-     */
-    private static final long MIN_STOP_TIMEOUT_MS = 10_000;
-
-    private static final long LAST_CHECKPOINT_TIMEOUT_NANOS = 5_000_000_000L;
 
     private final NodeContext node;
     private final NodeComponents components;
@@ -80,7 +63,8 @@ public final class LocalMember implements Member {
     private final CompletableFuture<Void> closed;
     private final MemberLoops loops;
     private final EventLoop callbacks;
-    private final SessionProxy proxy;
+    private final LocalSessions sessions;
+    private final MemberCloser closer;
     private final PendingCalls waiters;
 
     /** @param closed completes when the member has released its resources */
@@ -91,13 +75,13 @@ public final class LocalMember implements Member {
         this.callbacks = resources.loops().callbacks;
         this.log = new LocalLog(node, components, resources.store(), loops);
         this.sync = new LocalSync(node, components.requests, callbacks, loops.guard);
-        this.proxy = new SessionProxy(
-                node, callbacks, resources.environment()::random, node.config().appendTimeoutMs());
         this.self = new Peer(node.self(), node.advertised());
         this.group = resources.environment().groupName();
         this.timeoutMs = node.config().joinTimeoutMs();
         this.closed = ReadOnlyFuture.of(closed, loops.snapshotsGuard);
         this.waiters = PendingCalls.until(this.closed);
+        this.closer = new MemberCloser(node, components, loops, this.closed, waiters);
+        this.sessions = new LocalSessions(node, resources, log, sync, closer);
         if (components.machines != null) {
             components.machines.reader().submitThrough(this);
         }
@@ -180,11 +164,11 @@ public final class LocalMember implements Member {
             throw new IllegalArgumentException("Cannot skip entry " + index + ": " + obstacle);
         }
         CompletableFuture<Void> skipped = loops.guard.newFuture();
-        waiters.add(
+        closer.failOnStop(
                 skipped,
-                () -> skipped.completeExceptionally(new OutcomeUnknownException(Failures.withStopCause(
+                cause -> new OutcomeUnknownException(Failures.withStopCause(
                         "The member was closed before the skip request completed; the command may still be skipped.",
-                        stopCause()))));
+                        cause)));
         node.loop().execute(() -> components
                 .skips
                 .skip(index)
@@ -201,7 +185,7 @@ public final class LocalMember implements Member {
     @Override
     public void retire(String machine) {
         loops.guard.check();
-        awaitAdmin(retireAsync(machine), timeoutMs);
+        AdminCall.await(retireAsync(machine), timeoutMs);
     }
 
     @Override
@@ -221,10 +205,10 @@ public final class LocalMember implements Member {
 
     private CompletableFuture<Compaction> compact(long upTo) {
         CompletableFuture<Compaction> result = loops.snapshotsGuard.newFuture();
-        waiters.add(
+        closer.failOnStop(
                 result,
-                () -> result.completeExceptionally(Failures.closed(
-                        "The member is closed, and its log may not have been compacted.", stopCause())));
+                cause -> Failures.closed(
+                        "The member is closed, and its log may not have been compacted.", cause));
         node.loop().execute(() -> components.compactions.begin(upTo, result));
         return result;
     }
@@ -271,79 +255,12 @@ public final class LocalMember implements Member {
     @Override
     public CompletableFuture<ClientSession> openClientSession(Duration timeToLive) {
         long ttlMs = Timeouts.toMillis(Objects.requireNonNull(timeToLive, "timeToLive"));
-        long session = proxy.newSessionId();
-        CompletableFuture<Long> opened = proxy.open(session, ttlMs);
-        waiters.add(
-                opened,
-                () -> opened.completeExceptionally(
-                        Failures.closed("The member is closed. Use another member.", stopCause())));
-        return loops.guard.wrap(opened).thenApply(index -> new LocalClientSession(this, session, index));
+        return sessions.open(this, ttlMs);
     }
 
     @Override
     public ClientSession clientSession(String id) {
-        return LocalClientSession.parse(this, Objects.requireNonNull(id, "id"));
-    }
-
-    BlockingGuard guard() {
-        return loops.guard;
-    }
-
-    private void checkMayAwaitStop() {
-        if (!closed.isDone()) {
-            loops.snapshotsGuard.check();
-        }
-    }
-
-    /** Returns the error for a payload that is too large, or null if the size is allowed. */
-    @Nullable EntryTooLargeException checkSize(int bytes) {
-        return bytes <= node.config().maxEntryBytes()
-                ? null
-                : new EntryTooLargeException("A payload is " + bytes
-                        + " bytes, which exceeds the cluster's limit of "
-                        + node.config().maxEntryBytes()
-                        + " bytes. Nothing was appended.");
-    }
-
-    /** Returns why a command is invalid, if the leader could not replace it by a rejection entry; otherwise null. */
-    @Nullable NotDoneException checkCommand(MachineType<?, ?> type, byte[] command) {
-        String problem = components.level.committed() >= ProtocolLevel.MACHINE_CATALOG
-                ? null
-                : components.validator.checkPayload(type.id(), command, components.level.committed());
-        return problem == null ? null : new NotDoneException(problem);
-    }
-
-    CompletableFuture<Boolean> isReused(ReuseCheck.Request request) {
-        CompletableFuture<Boolean> result = loops.guard.newFuture();
-        waiters.add(
-                result,
-                () -> result.completeExceptionally(new OutcomeUnknownException(Failures.withStopCause(
-                        "The member was closed before it had compared the request with the log. Send the same"
-                                + " request to another member.",
-                        stopCause()))));
-        new ReuseCheck(request, proxy, log, sync, callbacks, result).begin();
-        return result;
-    }
-
-    /** Submits an append in a client session and returns the outcome of each payload. */
-    CompletableFuture<List<Object>> submit(ProxiedAppend append) {
-        CompletableFuture<List<Object>> outcomes = append.result();
-        EntryTooLargeException tooLarge = checkSize(append.largest());
-        if (tooLarge != null) {
-            return CompletableFuture.failedFuture(tooLarge);
-        }
-        if (closed.isDone()) {
-            return CompletableFuture.failedFuture(Failures.closed(
-                    "The member is closed, and the request was not sent. Use another member.", stopCause()));
-        }
-        waiters.add(
-                outcomes,
-                () -> outcomes.completeExceptionally(new OutcomeUnknownException(Failures.withStopCause(
-                        "The member was closed before the request completed. It may have taken effect or"
-                                + " may still do so, at most once. Send the same request to another member.",
-                        stopCause()))));
-        proxy.begin(append);
-        return loops.guard.wrap(outcomes);
+        return LocalClientSession.parse(this, sessions, Objects.requireNonNull(id, "id"));
     }
 
     @Override
@@ -366,46 +283,18 @@ public final class LocalMember implements Member {
 
     @Override
     public void leave() {
-        checkMayAwaitStop();
-        await(
-                leaveAsync(),
-                2 * timeoutMs,
-                "Leaving the cluster timed out; the member may or may not still belong to it. Call leave() again.");
-        loops.notifier.awaitLastNotifications();
+        closer.leave();
     }
 
     @Override
     public CompletableFuture<Void> leaveAsync() {
-        CompletableFuture<Void> left = loops.snapshotsGuard.newFuture();
-        node.loop().execute(() -> {
-            components.lifecycle.leave().whenComplete((done, failure) -> {
-                if (failure != null) {
-                    left.completeExceptionally(failure);
-                }
-            });
-        });
-        // Complete the future however the member stops.
-        closed.whenComplete((ended, cause) -> {
-            MembershipLifecycle lifecycle = components.lifecycle;
-            if (lifecycle.hasLeft()) {
-                left.complete(null);
-            } else if (lifecycle.hasAskedToLeave()) {
-                left.completeExceptionally(new OutcomeUnknownException(
-                        Failures.withStopCause(
-                                "The member was closed while leaving; it may or may not still belong to the cluster.",
-                                cause),
-                        cause));
-            } else {
-                left.completeExceptionally(Failures.closed("The member is closed: it did not leave.", cause));
-            }
-        });
-        return left;
+        return closer.leaveAsync();
     }
 
     @Override
     public void remove(MemberId member) {
         loops.guard.check();
-        awaitAdmin(removeAsync(member), timeoutMs);
+        AdminCall.await(removeAsync(member), timeoutMs);
     }
 
     @Override
@@ -421,7 +310,7 @@ public final class LocalMember implements Member {
     @Override
     public void reconfigure(Reconfiguration wanted) {
         loops.guard.check();
-        awaitAdmin(reconfigureAsync(wanted), timeoutMs);
+        AdminCall.await(reconfigureAsync(wanted), timeoutMs);
     }
 
     @Override
@@ -432,13 +321,13 @@ public final class LocalMember implements Member {
     @Override
     public void transferLeadership() {
         loops.guard.check();
-        awaitAdmin(transferLeadershipAsync(), transferTimeoutMs());
+        AdminCall.await(transferLeadershipAsync(), transferTimeoutMs());
     }
 
     @Override
     public void transferLeadership(MemberId target) {
         loops.guard.check();
-        awaitAdmin(transferLeadershipAsync(target), transferTimeoutMs());
+        AdminCall.await(transferLeadershipAsync(target), transferTimeoutMs());
     }
 
     @Override
@@ -458,45 +347,19 @@ public final class LocalMember implements Member {
     private CompletableFuture<Void> runAdmin(AdminOperation operation, long limitMs) {
         AdminCall call = new AdminCall(node, components.requests, callbacks, operation, limitMs, loops.guard);
         CompletableFuture<Void> response = call.begin();
-        waiters.add(response, () -> call.memberStopped(stopCause()));
+        waiters.add(response, () -> call.memberStopped(closer.stopCause()));
         return response;
-    }
-
-    /** Returns the failure that stopped the member; null if it is running or was closed normally. */
-    private @Nullable Throwable stopCause() {
-        return closed.isDone() ? closed.handle((done, cause) -> cause).join() : null;
-    }
-
-    /** Waits for an admin operation. The operation times out by itself unless this member's event loop is stalled. */
-    private static void awaitAdmin(CompletableFuture<Void> response, long limitMs) {
-        Futures.await(
-                response,
-                2 * limitMs,
-                () -> new OutcomeUnknownException(
-                        "This member did not respond in time. The operation may have taken effect or may"
-                                + " still do so. Retry it."),
-                e -> new OutcomeUnknownException(
-                        "The thread was interrupted while waiting for the response. The operation may"
-                                + " have taken effect or may still do so.",
-                        e));
     }
 
     @Override
     public void close() {
-        checkMayAwaitStop();
-        RaftOptions options = node.config().options();
-        if ((options.leavesOnClose() || options.isEphemeral()) && !closed.isDone()) {
-            tryToLeave(options.leavesOnClose() ? timeoutMs : 2L * node.config().electionTimeoutMs());
-        }
-        afterWindingDown(components.lifecycle::stopGracefully);
-        awaitStop();
-        loops.notifier.awaitLastNotifications();
+        closer.close();
     }
 
     /** Stops the member without leaving the cluster or transferring leadership. */
     public void closeImmediately() {
         stopAsync(null);
-        awaitStop();
+        closer.awaitStop();
     }
 
     /**
@@ -511,36 +374,7 @@ public final class LocalMember implements Member {
 
     /** Like {@link #close}, without waiting. */
     public void closeAsync(boolean isEphemeral) {
-        boolean leaves = node.config().options().leavesOnClose();
-        if (leaves || isEphemeral) {
-            long limitMs = leaves ? timeoutMs : 2L * node.config().electionTimeoutMs();
-            node.loop().schedule(TimeUnit.MILLISECONDS.toNanos(limitMs), components.lifecycle::stopGracefully);
-            leaveAsync().whenComplete((left, failure) -> node.loop().execute(components.lifecycle::stopGracefully));
-        } else {
-            afterWindingDown(components.lifecycle::stopGracefully);
-        }
-    }
-
-    /** Runs a task on the node's loop after the waiting callers' cleanup and a last checkpoint, or their timeouts. */
-    private void afterWindingDown(Runnable task) {
-        CompletableFuture<?> done = abandonWaits();
-        if (!done.isDone()) {
-            node.loop().schedule(node.config().electionTimeoutNanos(), () -> done.cancel(false));
-        }
-        CompletableFuture<?> checkpoint = components.machines == null
-                ? completedFuture(true)
-                : components.machines.snapshots().takeLastCheckpoint();
-        if (!checkpoint.isDone()) {
-            node.loop().schedule(LAST_CHECKPOINT_TIMEOUT_NANOS, () -> checkpoint.cancel(false));
-        }
-        CompletableFuture.allOf(done, checkpoint)
-                .whenComplete((result, failure) -> node.loop().execute(task));
-    }
-
-    private CompletableFuture<?> abandonWaits() {
-        return components.machines == null
-                ? completedFuture(true)
-                : components.machines.reader().abandonLocalWaits();
+        closer.closeAsync(isEphemeral);
     }
 
     /** Stops the member if no other server may belong to its cluster. The future tells whether it did. */
@@ -571,13 +405,6 @@ public final class LocalMember implements Member {
         return node.cluster();
     }
 
-    private void awaitStop() {
-        Interrupts.runUninterruptibly(() -> await(
-                closed.handle((done, cause) -> null),
-                Math.max(timeoutMs, MIN_STOP_TIMEOUT_MS + node.config().electionTimeoutMs()),
-                "The member did not stop in time; a disk write may be hanging. Shutdown continues in the background."));
-    }
-
     /**
      * Gives up a join that has failed, before the member is closed.
      *
@@ -596,23 +423,6 @@ public final class LocalMember implements Member {
         return components.lifecycle.lastJoinErrors();
     }
 
-    private void tryToLeave(long limitMs) {
-        try {
-            CompletableFuture<Void> left = leaveAsync();
-            Interrupts.runUninterruptibly(() -> await(left, limitMs, "Leaving the cluster timed out."));
-        } catch (RaftException e) {
-            // The cluster is unreachable, or this is its last member and there is nothing to leave.
-            boolean isExpected =
-                    e instanceof NotDoneException || !node.config().options().leavesOnClose();
-            node.log().log(
-                    isExpected ? Level.INFO : Level.WARN,
-                    null,
-                    "This member could not leave its cluster before closing. If other members are running,"
-                            + " remove it through one of them. Cause: {}",
-                    e.getMessage());
-        }
-    }
-
     @Override
     public CompletableFuture<Void> closed() {
         return closed;
@@ -627,14 +437,5 @@ public final class LocalMember implements Member {
                         ? "leader"
                         : "leader=" + term.leader().map(Peer::toString).orElse("unknown");
         return "Member[" + self + ", term=" + term.number() + ", " + role + "]";
-    }
-
-    private static void await(CompletableFuture<?> future, long timeoutMs, String onTimeout) {
-        Futures.await(
-                future,
-                timeoutMs,
-                () -> new OutcomeUnknownException(onTimeout),
-                e -> new InterruptedOperationException(
-                        "The thread was interrupted while waiting for the member to stop. Retrying is safe.", e));
     }
 }

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Submits appends that the embedding application makes on behalf of its own clients, each in a {@link
@@ -102,7 +103,7 @@ public final class SessionProxy implements Connection {
         if (node.isStopped() || loop.nanoTime() - opening.deadlineNanos() >= 0) {
             openings.remove(session);
             RaftException failure = node.isStopped()
-                    ? memberClosed()
+                    ? memberClosed(node.stopCause())
                     : new NoLeaderException("No leader opened the session before the timeout. Try again.");
             callbacks.execute(() -> opening.result().completeExceptionally(failure));
             return;
@@ -150,22 +151,21 @@ public final class SessionProxy implements Connection {
                         + " the same sequence number, it takes effect at most once." + append.lastRejection());
     }
 
-    private RaftException closedFailure(ProxiedAppend append) {
-        return append.isSent()
-                ? new OutcomeUnknownException(Failures.withStopCause(
-                        "The member was closed before the request completed. It may have taken effect or"
-                                + " may still do so, at most once. Send the same request to another member.",
-                        node.stopCause()))
-                : memberClosed();
+    /** Returns the error for a request that was sent before the member stopped. */
+    public static OutcomeUnknownException closedInFlight(@Nullable Throwable stopCause) {
+        return new OutcomeUnknownException(Failures.withStopCause(
+                "The member was closed before the request completed. It may have taken effect or"
+                        + " may still do so, at most once. Send the same request to another member.",
+                stopCause));
     }
 
-    private ClosedException memberClosed() {
-        return Failures.closed("The member is closed. Use another member.", node.stopCause());
+    public static ClosedException memberClosed(@Nullable Throwable stopCause) {
+        return Failures.closed("The member is closed. Use another member.", stopCause);
     }
 
     private void send(ProxiedAppend append) {
         if (node.isStopped()) {
-            fail(append, closedFailure(append));
+            fail(append, append.isSent() ? closedInFlight(node.stopCause()) : memberClosed(node.stopCause()));
             return;
         }
         if (append.isClose() && node.configuration().level() < ProtocolLevel.MACHINE_CATALOG) {

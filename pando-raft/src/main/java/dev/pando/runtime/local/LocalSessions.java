@@ -1,0 +1,100 @@
+package dev.pando.runtime.local;
+
+import dev.pando.ClientSession;
+import dev.pando.EntryTooLargeException;
+import dev.pando.MachineType;
+import dev.pando.Member;
+import dev.pando.NotDoneException;
+import dev.pando.OutcomeUnknownException;
+import dev.pando.core.membership.ProtocolLevel;
+import dev.pando.internal.BlockingGuard;
+import dev.pando.internal.Failures;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.env.MemberLoops;
+import dev.pando.runtime.node.NodeComponents;
+import dev.pando.runtime.node.ProxiedAppend;
+import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.node.SessionProxy;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Opens a member's {@link LocalClientSession}s, and checks and submits their requests. Called by any thread. */
+final class LocalSessions {
+    private final NodeContext node;
+    private final NodeComponents components;
+    private final MemberLoops loops;
+    private final LocalLog log;
+    private final LocalSync sync;
+    private final MemberCloser closer;
+    private final SessionProxy proxy;
+
+    LocalSessions(RaftNode node, NodeResources resources, LocalLog log, LocalSync sync, MemberCloser closer) {
+        this.node = node;
+        this.components = node.components();
+        this.loops = resources.loops();
+        this.log = log;
+        this.sync = sync;
+        this.closer = closer;
+        this.proxy = new SessionProxy(
+                node, loops.callbacks, resources.environment()::random, node.config().appendTimeoutMs());
+    }
+
+    CompletableFuture<ClientSession> open(Member member, long ttlMs) {
+        long session = proxy.newSessionId();
+        CompletableFuture<Long> opened = proxy.open(session, ttlMs);
+        closer.failOnStop(opened, SessionProxy::memberClosed);
+        return loops.guard.wrap(opened).thenApply(index -> new LocalClientSession(member, this, session, index));
+    }
+
+    BlockingGuard guard() {
+        return loops.guard;
+    }
+
+    /** Returns the error for a payload that is too large, or null if the size is allowed. */
+    @Nullable EntryTooLargeException checkSize(int bytes) {
+        return bytes <= node.config().maxEntryBytes()
+                ? null
+                : new EntryTooLargeException("A payload is " + bytes
+                        + " bytes, which exceeds the cluster's limit of "
+                        + node.config().maxEntryBytes()
+                        + " bytes. Nothing was appended.");
+    }
+
+    /** Returns why a command is invalid, if the leader could not replace it by a rejection entry; otherwise null. */
+    @Nullable NotDoneException checkCommand(MachineType<?, ?> type, byte[] command) {
+        String problem = components.level.committed() >= ProtocolLevel.MACHINE_CATALOG
+                ? null
+                : components.validator.checkPayload(type.id(), command, components.level.committed());
+        return problem == null ? null : new NotDoneException(problem);
+    }
+
+    CompletableFuture<Boolean> isReused(ReuseCheck.Request request) {
+        CompletableFuture<Boolean> result = loops.guard.newFuture();
+        closer.failOnStop(
+                result,
+                cause -> new OutcomeUnknownException(Failures.withStopCause(
+                        "The member was closed before it had compared the request with the log. Send the same"
+                                + " request to another member.",
+                        cause)));
+        new ReuseCheck(request, proxy, log, sync, loops.callbacks, result).begin();
+        return result;
+    }
+
+    /** Submits an append in a client session and returns the outcome of each payload. */
+    CompletableFuture<List<Object>> submit(ProxiedAppend append) {
+        CompletableFuture<List<Object>> outcomes = append.result();
+        EntryTooLargeException tooLarge = checkSize(append.largest());
+        if (tooLarge != null) {
+            return CompletableFuture.failedFuture(tooLarge);
+        }
+        if (closer.isClosed()) {
+            return CompletableFuture.failedFuture(Failures.closed(
+                    "The member is closed, and the request was not sent. Use another member.", closer.stopCause()));
+        }
+        closer.failOnStop(outcomes, SessionProxy::closedInFlight);
+        proxy.begin(append);
+        return loops.guard.wrap(outcomes);
+    }
+}

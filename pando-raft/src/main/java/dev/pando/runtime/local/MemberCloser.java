@@ -1,0 +1,188 @@
+package dev.pando.runtime.local;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import dev.pando.InterruptedOperationException;
+import dev.pando.NotDoneException;
+import dev.pando.OutcomeUnknownException;
+import dev.pando.RaftException;
+import dev.pando.RaftOptions;
+import dev.pando.internal.Failures;
+import dev.pando.internal.Futures;
+import dev.pando.internal.Interrupts;
+import dev.pando.internal.PendingCalls;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.env.MemberLoops;
+import dev.pando.runtime.membership.MembershipLifecycle;
+import dev.pando.runtime.node.NodeComponents;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+
+/**
+ * Makes a {@link LocalMember} leave its cluster or stop gracefully, and fails the calls that are pending when it stops.
+ * Called by any thread.
+ */
+final class MemberCloser {
+    /**
+     * Keeps a short join timeout from reporting an ordinary shutdown as a hanging disk. The leadership transfer gets one
+     * election timeout in addition.
+     */
+    private static final long MIN_STOP_TIMEOUT_MS = 10_000;
+
+    private static final long LAST_CHECKPOINT_TIMEOUT_NANOS = 5_000_000_000L;
+
+    private final NodeContext node;
+    private final NodeComponents components;
+    private final MemberLoops loops;
+    private final CompletableFuture<Void> closed;
+    private final PendingCalls waiters;
+
+    MemberCloser(
+            NodeContext node,
+            NodeComponents components,
+            MemberLoops loops,
+            CompletableFuture<Void> closed,
+            PendingCalls waiters) {
+        this.node = node;
+        this.components = components;
+        this.loops = loops;
+        this.closed = closed;
+        this.waiters = waiters;
+    }
+
+    boolean isClosed() {
+        return closed.isDone();
+    }
+
+    /** Returns the failure that stopped the member; null if it is running or was closed normally. */
+    @Nullable Throwable stopCause() {
+        return closed.isDone() ? closed.handle((done, cause) -> cause).join() : null;
+    }
+
+    /** Fails a call if the member stops first, with an error that is created from the {@link #stopCause}. */
+    void failOnStop(CompletableFuture<?> call, Function<@Nullable Throwable, RaftException> error) {
+        waiters.add(call, () -> call.completeExceptionally(error.apply(stopCause())));
+    }
+
+    void leave() {
+        checkMayAwaitStop();
+        await(
+                leaveAsync(),
+                2 * node.config().joinTimeoutMs(),
+                "Leaving the cluster timed out; the member may or may not still belong to it. Call leave() again.");
+        loops.notifier.awaitLastNotifications();
+    }
+
+    CompletableFuture<Void> leaveAsync() {
+        CompletableFuture<Void> left = loops.snapshotsGuard.newFuture();
+        node.loop().execute(() -> {
+            components.lifecycle.leave().whenComplete((done, failure) -> {
+                if (failure != null) {
+                    left.completeExceptionally(failure);
+                }
+            });
+        });
+        // Complete the future however the member stops.
+        closed.whenComplete((ended, cause) -> {
+            MembershipLifecycle lifecycle = components.lifecycle;
+            if (lifecycle.hasLeft()) {
+                left.complete(null);
+            } else if (lifecycle.hasAskedToLeave()) {
+                left.completeExceptionally(new OutcomeUnknownException(
+                        Failures.withStopCause(
+                                "The member was closed while leaving; it may or may not still belong to the cluster.",
+                                cause),
+                        cause));
+            } else {
+                left.completeExceptionally(Failures.closed("The member is closed: it did not leave.", cause));
+            }
+        });
+        return left;
+    }
+
+    void close() {
+        checkMayAwaitStop();
+        RaftOptions options = node.config().options();
+        if ((options.leavesOnClose() || options.isEphemeral()) && !closed.isDone()) {
+            tryToLeave(leaveTimeoutMs());
+        }
+        windDown();
+        awaitStop();
+        loops.notifier.awaitLastNotifications();
+    }
+
+    void closeAsync(boolean isEphemeral) {
+        if (node.config().options().leavesOnClose() || isEphemeral) {
+            node.loop().schedule(TimeUnit.MILLISECONDS.toNanos(leaveTimeoutMs()), components.lifecycle::stopGracefully);
+            leaveAsync().whenComplete((left, failure) -> node.loop().execute(components.lifecycle::stopGracefully));
+        } else {
+            windDown();
+        }
+    }
+
+    private long leaveTimeoutMs() {
+        return node.config().options().leavesOnClose()
+                ? node.config().joinTimeoutMs()
+                : 2L * node.config().electionTimeoutMs();
+    }
+
+    private void tryToLeave(long limitMs) {
+        try {
+            CompletableFuture<Void> left = leaveAsync();
+            Interrupts.runUninterruptibly(() -> await(left, limitMs, "Leaving the cluster timed out."));
+        } catch (RaftException e) {
+            // The cluster is unreachable, or this is its last member and there is nothing to leave.
+            boolean isExpected =
+                    e instanceof NotDoneException || !node.config().options().leavesOnClose();
+            node.log().log(
+                    isExpected ? Level.INFO : Level.WARN,
+                    null,
+                    "This member could not leave its cluster before closing. If other members are running,"
+                            + " remove it through one of them. Cause: {}",
+                    e.getMessage());
+        }
+    }
+
+    /** Stops the node gracefully after the waiting callers' cleanup and a last checkpoint, or their timeouts. */
+    private void windDown() {
+        CompletableFuture<?> done = components.machines == null
+                ? completedFuture(true)
+                : components.machines.reader().abandonLocalWaits();
+        if (!done.isDone()) {
+            node.loop().schedule(node.config().electionTimeoutNanos(), () -> done.cancel(false));
+        }
+        CompletableFuture<?> checkpoint = components.machines == null
+                ? completedFuture(true)
+                : components.machines.snapshots().takeLastCheckpoint();
+        if (!checkpoint.isDone()) {
+            node.loop().schedule(LAST_CHECKPOINT_TIMEOUT_NANOS, () -> checkpoint.cancel(false));
+        }
+        CompletableFuture.allOf(done, checkpoint)
+                .whenComplete((result, failure) -> node.loop().execute(components.lifecycle::stopGracefully));
+    }
+
+    private void checkMayAwaitStop() {
+        if (!closed.isDone()) {
+            loops.snapshotsGuard.check();
+        }
+    }
+
+    void awaitStop() {
+        Interrupts.runUninterruptibly(() -> await(
+                closed.handle((done, cause) -> null),
+                Math.max(node.config().joinTimeoutMs(), MIN_STOP_TIMEOUT_MS + node.config().electionTimeoutMs()),
+                "The member did not stop in time; a disk write may be hanging. Shutdown continues in the background."));
+    }
+
+    private static void await(CompletableFuture<?> future, long timeoutMs, String onTimeout) {
+        Futures.await(
+                future,
+                timeoutMs,
+                () -> new OutcomeUnknownException(onTimeout),
+                e -> new InterruptedOperationException(
+                        "The thread was interrupted while waiting for the member to stop. Retrying is safe.", e));
+    }
+}
