@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface Packet {
 
+    // Envelopes
+
     /** A request to a host as a whole, or its response. */
     sealed interface OfHost extends Packet permits HostPacket {}
 
@@ -32,6 +34,8 @@ public sealed interface Packet {
 
     /** A message on a link to a host. */
     record Mux(MuxMessage message) implements Packet {}
+
+    // Quiescence
 
     /**
      * Asks a follower of a hosted group to quiesce. Answered by {@link Quiesced} or {@link Wake}.
@@ -46,6 +50,8 @@ public sealed interface Packet {
 
     /** Tells a replica that the sender is not quiescent, so that the receiver must not be either. */
     record Wake() implements Packet {}
+
+    // Sessions and appends
 
     /**
      * A state machine's name and kind, as a member has registered it or a client means it.
@@ -159,6 +165,8 @@ public sealed interface Packet {
      */
     record AppendRefused(long session, long firstSequence, Refusal refusal, long expected) implements Packet {}
 
+    // Rejections
+
     /** Reports that a request was rejected and will not take effect. */
     record Refused(long requestId, Refusal refusal) implements Packet {}
 
@@ -191,6 +199,8 @@ public sealed interface Packet {
             HALTED
         }
     }
+
+    // Reads
 
     /**
      * Asks which index must be applied for a read to be linearizable. Answered by {@link ReadIndexReply}.
@@ -281,6 +291,8 @@ public sealed interface Packet {
     /** Reports that the queried state machine has halted at an index on the sender. Needs protocol level 2. */
     record QueryHalted(long requestId, long index, String detail) implements Packet {}
 
+    // Joining and reconfiguration
+
     /**
      * Asks to add a server to the cluster. Safe to retry. Answered by {@link Joining}.
      *
@@ -319,6 +331,8 @@ public sealed interface Packet {
 
     /** Confirms that the committed configuration at {@code index} contains the requested change. */
     record Reconfigured(long requestId, long index, Configuration configuration) implements Packet {}
+
+    // State machines
 
     /**
      * States the sender's state machines. A member sends it first on each connection that it opens to another. Needs
@@ -359,6 +373,8 @@ public sealed interface Packet {
     /** Confirms that a request has taken effect. Needs protocol level 2. */
     record Done(long requestId) implements Packet {}
 
+    // Leaving and leadership transfer
+
     /** Asks the receiver to leave its cluster and stop. Answered by {@link Left} once it has left. */
     record Leave(long requestId) implements Packet {}
 
@@ -380,6 +396,8 @@ public sealed interface Packet {
      * @param leader the leader of that term, or null if the sender does not know the transfer's result
      */
     record Transferred(long requestId, long term, @Nullable MemberId leader) implements Packet {}
+
+    // Status
 
     /** Requests the receiver's status. Answered by {@link StatusReply}. */
     record Status(long requestId, boolean forwarded) implements Packet {}
@@ -528,6 +546,8 @@ public sealed interface Packet {
             long roundTripMicros,
             int level) {}
 
+    // Streams of committed entries
+
     /**
      * Requests a stream of committed entries from {@code fromIndex} on.
      *
@@ -546,6 +566,8 @@ public sealed interface Packet {
 
     /** Ends a stream: all requested entries up to and including {@code lastIndex} were sent. */
     record TailEnd(long requestId, long lastIndex) implements Packet {}
+
+    // Snapshot transfer between members
 
     /**
      * Asks for a snapshot that covers {@code minIndex}. Answered by {@link SnapshotOffer}, or by {@link Refused} if
@@ -578,6 +600,8 @@ public sealed interface Packet {
      * @param bytes must not change; read it through a {@linkplain ByteBuffer#duplicate duplicate}
      */
     record SnapshotPiece(long requestId, long snapshot, long position, ByteBuffer bytes) implements Packet {}
+
+    // Export and compaction
 
     /**
      * Opens the current snapshot for a client, until the connection closes or opens another. Answered by
@@ -630,6 +654,8 @@ public sealed interface Packet {
 
     /** The state of the sender's log after {@link Compact}. */
     record CompactReply(long requestId, long firstIndex, long snapshotIndex, long logBytes) implements Packet {}
+
+    // Repair
 
     /**
      * Requests stored entries, committed or not, to repair the sender's corrupt log. Answered by {@link Stored} or
