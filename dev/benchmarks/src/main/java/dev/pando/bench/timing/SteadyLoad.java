@@ -1,5 +1,6 @@
-package dev.pando;
+package dev.pando.bench.timing;
 
+import dev.pando.Appended;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

@@ -1,13 +1,14 @@
-package dev.pando;
+package dev.pando.bench.timing;
 
+import dev.pando.Member;
+import dev.pando.PandoClient;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
 /**
  * Measures the longest gap between acknowledgements during a leadership transfer with 16 appends in flight. Three
- * members run in this process on loopback. Run it manually with an empty directory.
+ * members run in this process on loopback. The argument is an empty directory.
  */
 final class TransferTiming {
     private static final int TRANSFERS = 20;
@@ -18,13 +19,8 @@ final class TransferTiming {
     private TransferTiming() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-        Path folder = Path.of(arguments[0]);
-        List<Member> members = new ArrayList<>();
-        members.add(Raft.options().dataDir(folder.resolve("0")).start(":0"));
-        List<String> seed = List.of(members.get(0).self().address());
-        for (int i = 1; i < 3; i++) {
-            members.add(Raft.options().dataDir(folder.resolve("" + i)).join(":0", seed));
-        }
+        Members starter = new Members(Path.of(arguments[0]));
+        List<Member> members = starter.growToThree(starter.bootstrap());
         measure("the leader before", members, Through.LEADER);
         measure("the leader after", members, Through.TARGET);
         measure("the third", members, Through.THIRD);
@@ -47,7 +43,7 @@ final class TransferTiming {
         long[] calls = new long[TRANSFERS];
         long[] usual = new long[TRANSFERS];
         for (int i = 0; i < TRANSFERS; i++) {
-            Member leader = leader(members);
+            Member leader = Members.leaderOf(members);
             int at = members.indexOf(leader);
             Member target = members.get((at + 1) % 3);
             Member third = members.get((at + 2) % 3);
@@ -79,14 +75,6 @@ final class TransferTiming {
     private static SteadyLoad client(Member of) {
         PandoClient client = PandoClient.connect(List.of(of.self().address()));
         return new SteadyLoad(client::appendAsync, client::close);
-    }
-
-    private static Member leader(List<Member> members) {
-        return members.stream()
-                .filter(member ->
-                        member.term().leader().map(member.self()::equals).orElse(false))
-                .findFirst()
-                .orElseThrow();
     }
 
     private static long median(long[] values) {

@@ -1,7 +1,7 @@
-package dev.pando.http;
+package dev.pando.bench.timing;
 
+import dev.pando.http.HttpServer;
 import dev.pando.Member;
-import dev.pando.Raft;
 import dev.pando.Vitals;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -23,8 +23,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntFunction;
 
 /**
- * Compares the throughput of 256-byte appends over HTTP and through the Java API, on one cluster in this process. Run
- * it manually with a data directory and the number of rounds.
+ * Compares the throughput of 256-byte appends over HTTP and through the Java API, on one cluster in this process. The
+ * arguments are a data directory and the number of rounds.
  */
 final class HttpTiming {
     private static final int PAYLOAD_BYTES = 256;
@@ -35,15 +35,8 @@ final class HttpTiming {
     private HttpTiming() {}
 
     public static void main(String[] args) {
-        Path data = Path.of(args[0]);
-        List<Member> members = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            var options = Raft.options().dataDir(data.resolve("member" + i));
-            members.add(
-                    i == 0
-                            ? options.start(":0")
-                            : options.join(":0", List.of(members.get(0).self().address())));
-        }
+        Members starter = new Members(Path.of(args[0]));
+        List<Member> members = starter.growToThree(starter.bootstrap());
         try (HttpServer server = HttpServer.start(members.get(0), ":0")) {
             int port = server.uri().getPort();
             for (int round = 0; round < Integer.parseInt(args[1]); round++) {

@@ -1,5 +1,6 @@
-package dev.pando;
+package dev.pando.bench.timing;
 
+import dev.pando.Member;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.file.Path;
@@ -10,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Measures how long joins take, and the longest gap between acknowledgements while members join and leave with 16
- * appends in flight. All members run in this process on loopback. Run it manually with an empty directory.
+ * appends in flight. All members run in this process on loopback. The argument is an empty directory.
  */
 final class MembershipTiming {
     private static final int TIMES = 20;
@@ -21,11 +22,10 @@ final class MembershipTiming {
     /** The number of appends acknowledged before and after each change. */
     private static final int APPENDS = 2_000;
 
-    private final Path folder;
-    private int members;
+    private final Members members;
 
-    private MembershipTiming(Path folder) {
-        this.folder = folder;
+    private MembershipTiming(Path directory) {
+        this.members = new Members(directory);
     }
 
     public static void main(String[] arguments) throws InterruptedException {
@@ -35,13 +35,8 @@ final class MembershipTiming {
         timing.underLoad();
     }
 
-    private RaftOptions options() {
-        members++;
-        return Raft.options().dataDir(folder.resolve("" + members));
-    }
-
     private Member seed() {
-        Member seed = options().start(":0");
+        Member seed = members.bootstrap();
         for (int i = 0; i < ENTRIES; i++) {
             seed.log().append(("entry " + i).getBytes(UTF_8));
         }
@@ -53,7 +48,7 @@ final class MembershipTiming {
         long[] nanos = new long[TIMES];
         for (int i = 0; i < TIMES; i++) {
             long start = System.nanoTime();
-            Member second = options().join(":0", List.of(seed.self().address()));
+            Member second = members.join(seed);
             nanos[i] = System.nanoTime() - start;
             second.leave();
         }
@@ -65,13 +60,11 @@ final class MembershipTiming {
         long[] nanos = new long[TIMES];
         for (int i = 0; i < TIMES; i++) {
             Member seed = seed();
-            List<String> via = List.of(seed.self().address());
-            List<RaftOptions> all = List.of(options(), options(), options(), options());
             long start = System.nanoTime();
             List<CompletableFuture<Member>> joining = new ArrayList<>();
-            for (RaftOptions one : all) {
+            for (int joiner = 0; joiner < 4; joiner++) {
                 CompletableFuture<Member> joined = new CompletableFuture<>();
-                Thread thread = new Thread(() -> joined.complete(one.join(":0", via)));
+                Thread thread = new Thread(() -> joined.complete(members.join(seed)));
                 thread.setDaemon(true);
                 thread.start();
                 joining.add(joined);
@@ -85,22 +78,18 @@ final class MembershipTiming {
     }
 
     private void underLoad() throws InterruptedException {
-        List<Member> three = new ArrayList<>();
-        three.add(seed());
-        for (int i = 1; i < 3; i++) {
-            three.add(options().join(":0", List.of(three.get(0).self().address())));
-        }
+        List<Member> three = members.growToThree(seed());
         long[] usual = new long[TIMES];
         long[] joins = new long[TIMES];
         long[] leaves = new long[TIMES];
         long[] leaders = new long[TIMES];
         for (int i = 0; i < TIMES; i++) {
-            Member leader = leader(three);
+            Member leader = Members.leaderOf(three);
             Member follower = three.get((three.indexOf(leader) + 1) % three.size());
             SteadyLoad load = new SteadyLoad(follower.log()::appendAsync, () -> {});
             load.awaitAcknowledged(APPENDS);
             usual[i] = load.longestGapSinceLastCall();
-            Member fourth = options().join(":0", List.of(leader.self().address()));
+            Member fourth = members.join(leader);
             load.awaitAcknowledged(APPENDS);
             joins[i] = load.longestGapSinceLastCall();
             fourth.leave();
@@ -111,21 +100,13 @@ final class MembershipTiming {
             leaders[i] = load.longestGapSinceLastCall();
             load.end();
             three.remove(leader);
-            three.add(options().join(":0", List.of(follower.self().address())));
+            three.add(members.join(follower));
         }
         print("gap, nothing happens", usual);
         print("gap, a fourth joins", joins);
         print("gap, a follower leaves", leaves);
         print("gap, the leader leaves", leaders);
         three.forEach(Member::close);
-    }
-
-    private static Member leader(List<Member> members) {
-        return members.stream()
-                .filter(member ->
-                        member.term().leader().map(member.self()::equals).orElse(false))
-                .findFirst()
-                .orElseThrow();
     }
 
     private static void print(String what, long[] nanos) {
