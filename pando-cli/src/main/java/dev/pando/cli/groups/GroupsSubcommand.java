@@ -1,5 +1,6 @@
 package dev.pando.cli.groups;
 
+import dev.pando.fleet.metadata.Remedy;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.Groups;
 import dev.pando.PandoClient;
@@ -48,7 +49,7 @@ abstract class GroupsSubcommand implements Callable<Integer> {
                             .orElseThrow(this::notAHost)
                             .withProgress(progress::report));
         } catch (RaftException e) {
-            String message = withCliAdvice(Failures.messageOf(e)).replace("Follow or cancel it.", progress.advice());
+            String message = withCliAdvice(Failures.messageOf(e)).replace(Remedy.FOLLOW_OR_CANCEL.text(), progress.advice());
             throw message.equals(e.getMessage())
                     ? e
                     : new CommandException(ErrorReport.of(e).exitCode(), message, e);
@@ -58,9 +59,9 @@ abstract class GroupsSubcommand implements Callable<Integer> {
 
     /** Replaces the Java methods that a message of the library recommends by commands and flags. */
     static String withCliAdvice(String message) {
-        return message.replace("call ensure()", "add --if-not-exists")
-                .replaceAll("\\w+\\(\\) \\((pando [a-z -]+)\\)", "`$1`")
-                .replace("call `", "run `");
+        return message.replace(Remedy.ENSURE.text(), "add --if-not-exists")
+                .replace(Remedy.REMOVE_HOST.text(), "`pando groups remove-host`")
+                .replace(Remedy.REBUILD_FLEET.text(), "run `pando groups rebuild-fleet`");
     }
 
     private CommandException notAHost() {

@@ -1,5 +1,6 @@
 package dev.pando.client.groups;
 
+import dev.pando.fleet.protocol.NoResponseException;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.NoLeaderException;
@@ -17,7 +18,6 @@ import dev.pando.fleet.survey.Survey;
 import dev.pando.fleet.survey.Surveyor;
 import dev.pando.internal.Async;
 import dev.pando.internal.EventLoop;
-import dev.pando.internal.Failures;
 import dev.pando.internal.Timeouts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -218,7 +218,7 @@ public final class FleetClient {
                             Comparator.<RuntimeException, Boolean>comparing(each -> !Hosts.isTransient(each))
                                     .thenComparing(OutcomeUnknownException.class::isInstance)
                                     .thenComparing(
-                                            each -> !Failures.messageOf(each).contains("did not respond")));
+                                            each -> !(each.getCause() instanceof NoResponseException)));
                 });
     }
 

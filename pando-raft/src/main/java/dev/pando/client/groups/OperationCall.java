@@ -1,5 +1,6 @@
 package dev.pando.client.groups;
 
+import dev.pando.fleet.metadata.Remedy;
 import dev.pando.ClosedException;
 import dev.pando.Fleet;
 import dev.pando.InterruptedOperationException;
@@ -127,6 +128,6 @@ final class OperationCall {
 
     private String continues(String reason) {
         return reason + (seen == null ? " The operation" : " Operation " + seen.id())
-                + " continues. Follow or cancel it.";
+                + " continues. " + Remedy.FOLLOW_OR_CANCEL.text();
     }
 }

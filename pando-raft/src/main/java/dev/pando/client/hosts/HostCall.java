@@ -1,5 +1,6 @@
 package dev.pando.client.hosts;
 
+import dev.pando.fleet.protocol.NoResponseException;
 import dev.pando.NoLeaderException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.client.connection.ClientTimeout;
@@ -160,10 +161,11 @@ final class HostCall<T> implements ConnectionHandler {
     private void fail(String why) {
         release();
         String message = "Host " + address + " did not respond (" + why + ").";
+        NoResponseException cause = new NoResponseException(why);
         result.completeExceptionally(
                 isOperation() && sentTo != null
-                        ? new OutcomeUnknownException(message + " The request may have taken effect or still may.")
-                        : new NoLeaderException(message));
+                        ? new OutcomeUnknownException(message + " The request may have taken effect or still may.", cause)
+                        : new NoLeaderException(message, cause));
     }
 
     private boolean isOperation() {

@@ -33,7 +33,7 @@ final class GroupChanges {
                 operation -> true,
                 goal.kind() == Goal.Kind.RESTORE
                         ? " Delete a group before restoring it."
-                        : " To accept existing groups, call ensure().");
+                        : " To accept existing groups, " + Remedy.ENSURE.text() + ".");
         abandon(binding -> goal.names().contains(binding.name()));
     }
 

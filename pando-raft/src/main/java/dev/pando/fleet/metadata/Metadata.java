@@ -116,7 +116,7 @@ public record Metadata(
                 ? ""
                 : "The fleet has not imported the groups of " + String.join(", ", awaited)
                         + ", so it cannot tell which names are free. Start or upgrade each such host. If one"
-                        + " is permanently lost, remove it with removeHost() (pando groups remove-host).";
+                        + " is permanently lost, remove it with " + Remedy.REMOVE_HOST.text() + ".";
     }
 
     Metadata copy() {

@@ -31,7 +31,7 @@ public final class MetadataGroup {
 
     public static final String NO_QUORUM =
             "The fleet's metadata group has no quorum. Start a majority of its voters, or free disk space on"
-                    + " them. If those are permanently lost, call rebuildFleet() (pando groups rebuild-fleet).";
+                    + " them. If those are permanently lost, " + Remedy.REBUILD_FLEET.text() + ".";
 
     public static final String HAS_QUORUM =
             "The fleet's metadata group has a quorum, so it needs no rebuild. Nothing has changed.";
