@@ -294,7 +294,7 @@ final class HostMemoryTest {
         }
 
         @Override
-        public void steps(RaftCore core, Event event) {
+        public void beforeStep(RaftCore core, Event event) {
             maxCachedBytes.accumulateAndGet(core.cachedBytes(), Math::max);
         }
     }

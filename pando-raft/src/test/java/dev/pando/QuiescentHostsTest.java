@@ -41,13 +41,13 @@ final class QuiescentHostsTest {
         private final Map<MemberId, MemberId> leaders = new HashMap<>();
 
         @Override
-        public synchronized void quiesces(RaftCore core) {
+        public synchronized void onQuiesced(RaftCore core) {
             leaders.put(core.self(), core.leader());
             notifyAll();
         }
 
         @Override
-        public synchronized void wakes(RaftCore core, WakeCause cause) {
+        public synchronized void beforeWake(RaftCore core, WakeCause cause) {
             leaders.remove(core.self());
         }
 

@@ -2,6 +2,7 @@ package dev.pando.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.Machine;
 import dev.pando.CompactionPolicy;
 import dev.pando.Consistency;
 import dev.pando.MachineType;
@@ -15,7 +16,7 @@ import dev.pando.client.ThreadlessClient;
 import dev.pando.core.CoreOptions;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.local.LocalMember;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
 import dev.pando.transport.testing.MemoryOptions;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * Three members in virtual time that compact their logs often. One member at a time may crash while operations are
  * submitted through all of them.
  */
-final class ThreeMembers<C, R> implements Machine.Owner {
+final class ThreeMembers<C, R> implements SimulatedMachine.Owner {
     private static final int WITHIN_MS = 120_000;
 
     private final World world;
@@ -48,14 +49,14 @@ final class ThreeMembers<C, R> implements Machine.Owner {
     private final MachineType<C, R> type;
 
     /** The hosts of the members. The world also has those of clients. */
-    private final List<Machine> machines = new ArrayList<>();
+    private final List<SimulatedMachine> machines = new ArrayList<>();
 
     /** Each member's current state machine. */
-    private final Map<Machine, StateMachine<C, R>> states = new HashMap<>();
+    private final Map<SimulatedMachine, StateMachine<C, R>> states = new HashMap<>();
 
     private int crashes;
 
-    private Machine lastClient;
+    private SimulatedMachine lastClient;
 
     /** @param factory creates the state machine for member 0, 1 or 2 */
     ThreeMembers(long seed, MachineType<C, R> type, Function<Integer, StateMachine<C, R>> factory) {
@@ -67,7 +68,7 @@ final class ThreeMembers<C, R> implements Machine.Owner {
                 MemoryOptions.defaults());
         random = world.newRandom("test");
         for (int i = 0; i < 3; i++) {
-            Machine machine = world.machine(this);
+            SimulatedMachine machine = world.machine(this);
             machines.add(machine);
             Supplier<StateMachine<C, R>> ours = () -> {
                 StateMachine<C, R> made = factory.apply(machine.number());
@@ -105,7 +106,7 @@ final class ThreeMembers<C, R> implements Machine.Owner {
         }
     }
 
-    private void up(Machine machine, MemberBootstrap.Intent intent) {
+    private void up(SimulatedMachine machine, MemberBootstrap.Intent intent) {
         List<String> via =
                 intent == MemberBootstrap.Intent.JOIN ? List.of(machines.get(0).address()) : List.of();
         RaftException failure = machine.start(intent, via);
@@ -131,7 +132,7 @@ final class ThreeMembers<C, R> implements Machine.Owner {
             int operations, BiFunction<Member, SeededRandom, Submitted<K, ? extends T>> submit) {
         List<Submitted<K, T>> all = new ArrayList<>();
         for (int i = 0; i < operations; i++) {
-            List<Machine> running = running();
+            List<SimulatedMachine> running = running();
             if (running.size() == 3 && random.happens(20)) {
                 random.oneOf(running).crash();
                 crashes++;
@@ -157,7 +158,7 @@ final class ThreeMembers<C, R> implements Machine.Owner {
 
     private ThreadlessClient startClient(int firstMember) {
         List<String> via =
-                new ArrayList<>(machines.stream().map(Machine::address).toList());
+                new ArrayList<>(machines.stream().map(SimulatedMachine::address).toList());
         Collections.rotate(via, -firstMember);
         List<ThreadlessClient> started = new ArrayList<>();
         lastClient = world.machine(this);
@@ -167,7 +168,7 @@ final class ThreeMembers<C, R> implements Machine.Owner {
     }
 
     /** Returns the host of the client that was started last. */
-    Machine lastClient() {
+    SimulatedMachine lastClient() {
         return lastClient;
     }
 
@@ -220,14 +221,14 @@ final class ThreeMembers<C, R> implements Machine.Owner {
 
     /** Returns the handle of a member, or of a new client that tries that member first and cannot block. */
     @SuppressWarnings("unchecked") // the proxy is only given commands of the type
-    dev.pando.Machine<C, R> handle(Route route, int number) {
+    Machine<C, R> handle(Route route, int number) {
         if (route == Route.MEMBER) {
             return member(machines.get(number)).machine(type);
         }
         ThreadlessClient client = startClient(number);
-        return (dev.pando.Machine<C, R>) Proxy.newProxyInstance(
+        return (Machine<C, R>) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
-                new Class<?>[] {dev.pando.Machine.class},
+                new Class<?>[] {Machine.class},
                 (proxy, method, args) -> switch (method.getName()) {
                     case "withReserve" -> proxy;
                     case "submitAsync" -> client.submit(type, (C) args[0]);
@@ -263,7 +264,7 @@ final class ThreeMembers<C, R> implements Machine.Owner {
 
     /** Cuts a member off from the other members. */
     void isolate(int number) {
-        Machine isolated = machines.get(number);
+        SimulatedMachine isolated = machines.get(number);
         machines.stream().filter(other -> other != isolated).forEach(other -> world.network()
                 .cutBoth(isolated.host(), other.host()));
     }
@@ -272,23 +273,23 @@ final class ThreeMembers<C, R> implements Machine.Owner {
         world.network().healAll();
     }
 
-    private List<Machine> running() {
+    private List<SimulatedMachine> running() {
         return machines.stream().filter(machine -> machine.member() != null).toList();
     }
 
     private void resume() {
-        for (Machine machine : machines) {
+        for (SimulatedMachine machine : machines) {
             if (machine.member() == null) {
                 up(machine, MemberBootstrap.Intent.RESUME);
             }
         }
     }
 
-    static LocalMember member(Machine machine) {
+    static LocalMember member(SimulatedMachine machine) {
         return Objects.requireNonNull(machine.member(), machine + " is down.");
     }
 
-    private long applied(Machine machine) {
+    private long applied(SimulatedMachine machine) {
         MachinesStatus status = member(machine).status().machines().orElseThrow();
         assertThat(status.haltedIndex()).as(status.trouble()).isZero();
         return status.appliedIndex();
@@ -309,7 +310,7 @@ final class ThreeMembers<C, R> implements Machine.Owner {
     StateMachine<C, R> sameOnAll() {
         assertThat(crashes).isPositive();
         StateMachine<C, R> first = state(machines.get(0));
-        for (Machine machine : machines) {
+        for (SimulatedMachine machine : machines) {
             assertThat(Twins.bytes(state(machine)))
                     .as("%s of %s", type, machine)
                     .isEqualTo(Twins.bytes(first));
@@ -320,7 +321,7 @@ final class ThreeMembers<C, R> implements Machine.Owner {
         return first;
     }
 
-    private StateMachine<C, R> state(Machine machine) {
+    private StateMachine<C, R> state(SimulatedMachine machine) {
         return Objects.requireNonNull(states.get(machine));
     }
 

@@ -34,12 +34,12 @@ final class Fingerprint implements Observer {
     }
 
     @Override
-    public void begins(MemberHistory member, HardState hardState, List<LogEntry> found) {
+    public void onStart(MemberHistory member, HardState hardState, List<LogEntry> found) {
         mix(member, 1, hardState.term(), found.size());
     }
 
     @Override
-    public void steps(MemberHistory member, Event event) {
+    public void beforeStep(MemberHistory member, Event event) {
         if (event instanceof Event.Received received) {
             Message message = received.message();
             mix(member, 2, message.term(), message instanceof Message.AppendRequest request ? request.lastIndex() : 0);
@@ -49,7 +49,7 @@ final class Fingerprint implements Observer {
     }
 
     @Override
-    public void ready(MemberHistory member, Ready ready) {
+    public void onReady(MemberHistory member, Ready ready) {
         Ready.Persist persist = ready.persist();
         mix(
                 member,
@@ -60,22 +60,22 @@ final class Fingerprint implements Observer {
     }
 
     @Override
-    public void commits(MemberHistory member, LogEntry entry) {
+    public void onCommit(MemberHistory member, LogEntry entry) {
         mix(member, 5, entry.index(), entry.term());
     }
 
     @Override
-    public void wrote(MemberHistory member, Ready.Persist persist) {
+    public void onPersisted(MemberHistory member, Ready.Persist persist) {
         mix(member, 6, persist.truncateFrom(), persist.entries().size());
     }
 
     @Override
-    public void sends(MemberHistory member, Message message) {
+    public void beforeSend(MemberHistory member, Message message) {
         mix(member, 7, message.term(), message.to().low());
     }
 
     @Override
-    public void ends(MemberHistory member) {
+    public void beforeProcessEnd(MemberHistory member) {
         mix(member, 8, 0, 0);
     }
 }

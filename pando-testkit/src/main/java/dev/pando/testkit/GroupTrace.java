@@ -29,19 +29,19 @@ final class GroupTrace implements Observer {
     }
 
     @Override
-    public void begins(MemberHistory member, HardState hardState, List<LogEntry> found) {
+    public void onStart(MemberHistory member, HardState hardState, List<LogEntry> found) {
         mark(member, Trace.Mark.START, "starts with entries up to " + found.size());
     }
 
     @Override
-    public void steps(MemberHistory member, Event event) {
+    public void beforeStep(MemberHistory member, Event event) {
         if (event instanceof Event.Woke woke) {
             mark(member, Trace.Mark.START, "wakes after " + woke.ticks() + " ticks");
         }
     }
 
     @Override
-    public void ready(MemberHistory member, Ready ready) {
+    public void onReady(MemberHistory member, Ready ready) {
         String role = TraceReporter.roleOf(member);
         String text = "is " + role + " in term " + member.core().term();
         if (!text.equals(roles.put(member, text))) {
@@ -51,17 +51,17 @@ final class GroupTrace implements Observer {
     }
 
     @Override
-    public void wrote(MemberHistory member, Ready.Persist persist) {
+    public void onPersisted(MemberHistory member, Ready.Persist persist) {
         mark(member, Trace.Mark.SYNC, TraceReporter.describe(persist));
     }
 
     @Override
-    public void commits(MemberHistory member, LogEntry entry) {
+    public void onCommit(MemberHistory member, LogEntry entry) {
         mark(member, TraceReporter.markOf(entry), "commits " + entry);
     }
 
     @Override
-    public void ends(MemberHistory member) {
+    public void beforeProcessEnd(MemberHistory member) {
         roles.remove(member);
         mark(member, Trace.Mark.STOP, "stops");
         showRole(member, "down", 0);

@@ -4,7 +4,6 @@ import dev.pando.Status;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.local.LocalMember;
-import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.hosts.FleetOperator;
 import dev.pando.testkit.hosts.GroupHistory;
@@ -16,8 +15,9 @@ import dev.pando.testkit.hosts.SimulatedHosts;
 import dev.pando.testkit.invariant.Majorities;
 import dev.pando.testkit.workload.GroupLoad;
 import dev.pando.testkit.workload.GroupLoads;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
+import java.io.SyncFailedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -87,7 +87,7 @@ final class HostChecks {
     }
 
     /** A group can elect a leader if each running member finds a quorum of its own configuration running. */
-    private static boolean hasLeaderIfPossible(GroupHistory group, @Nullable Machine lost) {
+    private static boolean hasLeaderIfPossible(GroupHistory group, @Nullable SimulatedMachine lost) {
         Predicate<MemberId> runs = id -> {
             MemberHistory member = group.history().member(id);
             return member != null && member.isUp() && member.machine() != lost;
@@ -129,8 +129,11 @@ final class HostChecks {
     }
 
     private static boolean hasMetFailedSync(CompletableFuture<?> probe) {
-        return probe.handle((result, failure) -> String.valueOf(failure).contains("Injected: the sync of"))
-                .join();
+        Throwable cause = probe.handle((result, failure) -> failure).join();
+        while (cause != null && !(cause instanceof SyncFailedException)) {
+            cause = cause.getCause();
+        }
+        return cause != null;
     }
 
     private List<CompletableFuture<?>> probeMembersAndClients() {
@@ -147,7 +150,7 @@ final class HostChecks {
 
     private void awaitSuccess(List<CompletableFuture<?>> probes) {
         awaitCompletion(probes);
-        probes.forEach(Run::hasSucceeded);
+        probes.forEach(Run::checkSucceeded);
     }
 
     private void awaitCompletion(List<CompletableFuture<?>> probes) {
@@ -157,8 +160,8 @@ final class HostChecks {
                 "every member and client to write and read after the faults were healed");
     }
 
-    void idleGroupsFallSilentAndKeepTime() {
-        awaitSilence();
+    void idleGroupsQuiesceAndKeepTime() {
+        awaitQuiescence();
         List<Commit> before = live().stream().map(Commit::lastOf).toList();
         awaitSuccess(probeMembers());
         for (Commit earlier : before) {
@@ -181,7 +184,7 @@ final class HostChecks {
         }
     }
 
-    private void awaitSilence() {
+    private void awaitQuiescence() {
         long endNanos = hosts.world().nowNanos() + SETTLE_NANOS;
         List<GroupHistory> awake = liveWithMetadata();
         while (!awake.isEmpty()) {
@@ -203,13 +206,13 @@ final class HostChecks {
     }
 
     /** Takes a leader's host from quiescent groups, which receive no request that would wake them. */
-    void silentGroupsElectLeaders(SeededRandom random) {
-        awaitSilence();
+    void quiescentGroupsElectLeaders(SeededRandom random) {
+        awaitQuiescence();
         MemberHistory leader = random.oneOf(liveWithMetadata()).leader();
         if (leader == null) {
             throw new Violation("Liveness", "a group has fallen silent without a leader");
         }
-        Machine lost = leader.machine();
+        SimulatedMachine lost = leader.machine();
         long withinNanos = ELECTION_TIMEOUTS * hosts.electionTimeoutNanos();
         long pauseEndNanos = hosts.world().nowNanos() + withinNanos;
         int loss = random.nextInt(3);
@@ -238,12 +241,7 @@ final class HostChecks {
         hosts.all().forEach(SimulatedHost::crash);
         awaitSettled("after all hosts crashed");
         hosts.scan();
-        for (GroupHistory group : live()) {
-            ClusterHistory history = group.history();
-            history.members().stream()
-                    .filter(member -> member.isUp() && !history.isSuspect(member.machine()))
-                    .forEach(member -> Run.hasStored(member, history.committed()));
-        }
+        live().forEach(group -> Run.checkStoredLogs(group.history()));
         loads.checkStates();
         hosts.pass(SECOND);
         loads.verify();
@@ -261,7 +259,7 @@ final class HostChecks {
                     }
                     return isPlaced
                             && (fleet == null || fleet.isIdle())
-                            && loads.all().stream().allMatch(HostChecks::isLevel)
+                            && loads.all().stream().allMatch(HostChecks::isCaughtUp)
                             && isFleetWhole();
                 },
                 SETTLE_NANOS,
@@ -282,7 +280,7 @@ final class HostChecks {
         }
         operators.stream().filter(operator -> !operator.isDone()).forEach(operator -> reasons.add(operator.describe()));
         for (GroupLoad load : loads.all()) {
-            if (!isLevel(load)) {
+            if (!isCaughtUp(load)) {
                 reasons.add(load.placement().name() + " has " + describeProblem(load));
             }
         }
@@ -297,16 +295,16 @@ final class HostChecks {
         return load.open() > 0 ? load.open() + " pending calls" : "a replica that is behind";
     }
 
-    private static boolean isLevel(GroupLoad load) {
+    private static boolean isCaughtUp(GroupLoad load) {
         Placement placement = load.placement();
         GroupHistory group = placement.live();
         return group != null
                 && group.leader() != null
                 && load.open() == 0
-                && placement.wanted().stream().allMatch(host -> isLevel(group, host.member(placement.name())));
+                && placement.wanted().stream().allMatch(host -> isCaughtUp(group, host.member(placement.name())));
     }
 
-    private static boolean isLevel(GroupHistory group, @Nullable LocalMember member) {
+    private static boolean isCaughtUp(GroupHistory group, @Nullable LocalMember member) {
         MemberHistory known =
                 member == null ? null : group.history().member(member.self().id());
         if (member == null || known == null) {

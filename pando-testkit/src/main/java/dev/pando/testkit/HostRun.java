@@ -2,6 +2,7 @@ package dev.pando.testkit;
 
 import dev.pando.HostOptions;
 import dev.pando.RaftOptions;
+import dev.pando.testkit.fault.Faults;
 import dev.pando.testkit.fault.HostFaults;
 import dev.pando.testkit.hosts.FleetOperator;
 import dev.pando.testkit.hosts.FleetPlacement;
@@ -13,29 +14,19 @@ import dev.pando.testkit.hosts.Placement;
 import dev.pando.testkit.hosts.ReplicaOperator;
 import dev.pando.testkit.hosts.SimulatedHost;
 import dev.pando.testkit.hosts.SimulatedHosts;
-import dev.pando.testkit.plan.Plan;
-import dev.pando.testkit.plan.PlanGenerator;
-import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.situation.Situations;
 import dev.pando.testkit.trace.Trace;
 import dev.pando.testkit.workload.FileMachines;
 import dev.pando.testkit.workload.GroupLoads;
 import dev.pando.testkit.world.SeededRandom;
-import dev.pando.testkit.world.World;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One simulation run of hosts with many groups. It places the groups, starts their workloads and injects the planned
- * faults. It then heals all faults and runs the {@link HostChecks}.
- */
-final class HostRun {
+/** A run of hosts with many groups. {@link HostChecks} has the checks that follow the faults. */
+final class HostRun extends Run {
     private static final long MILLI = 1_000_000;
     private static final long OPERATOR_INTERVAL_NANOS = 200 * MILLI;
 
@@ -47,10 +38,6 @@ final class HostRun {
     /** The share of fleets that form during the faults. */
     private static final int EARLY_FAULTS_PER_MILLE = 200;
 
-    private final SimulationOptions options;
-    private final long seed;
-    private final Plan plan;
-    private final World world;
     private final SimulatedHosts hosts;
     private final HostSupervisor supervisor;
     private final List<ReplicaOperator> operators;
@@ -60,24 +47,15 @@ final class HostRun {
 
     private final GroupLoads loads;
     private final HostFaults faults;
+    private final HostChecks checks;
     private final Trace trace;
-    private final TraceReporter reporter;
-    private final Fingerprint fingerprint;
-    private final List<LeaderCount> leaders = new ArrayList<>();
-    private final SituationCounter reached;
 
     private boolean isOperated = true;
 
     HostRun(SimulationOptions options, long seed, Trace trace) {
+        super(options, seed, trace);
         this.trace = trace;
-        this.options = options;
-        this.seed = seed;
-        plan = PlanGenerator.generate(options, seed);
-        world = Run.newWorld(plan, seed);
         world.setJournalFileBytes(4096 * world.newRandom("journal").skewed(8, 256));
-        reporter = new TraceReporter(world, trace);
-        reached = new SituationCounter(reporter::situation);
-        fingerprint = new Fingerprint(world);
         hosts = new SimulatedHosts(world, hostOptions(world.newRandom("host options")), reached, this::observe);
         IntStream.range(0, plan.members()).forEach(number -> hosts.add());
         supervisor = new HostSupervisor(hosts);
@@ -91,6 +69,7 @@ final class HostRun {
         loads = new GroupLoads(
                 hosts, placements, plan.workload(), options.plan().operations());
         faults = new HostFaults(hosts, supervisor, loads, reporter, plan.workload());
+        checks = new HostChecks(hosts, supervisor, operators, fleet, loads);
         world.machines().forEach(reporter::machine);
     }
 
@@ -99,7 +78,7 @@ final class HostRun {
     }
 
     private SimulatedHosts.Options hostOptions(SeededRandom random) {
-        RaftOptions base = Run.memberOptions(plan, seed);
+        RaftOptions base = memberOptions(plan, seed);
         FileMachines files = new FileMachines(world, plan.workload(), reached, found -> hosts.violated(found));
         RaftOptions group = GroupLoads.register(base, plan.workload(), files)
                 .joinTimeout(Duration.ofSeconds(random.nextInt(5, 20)));
@@ -122,47 +101,27 @@ final class HostRun {
     }
 
     private void observe(GroupHistory group) {
-        LeaderCount count = new LeaderCount();
-        leaders.add(count);
         Situations.detectors(group.history(), reached, faults::isPartitioned).forEach(group.history()::add);
-        List.of(faults.observer(), fingerprint, count).forEach(group.history()::add);
+        group.history().add(faults.observer());
+        track(group.history(), new LeaderCount());
         if (trace != Trace.NONE) {
             group.history()
                     .add(new GroupTrace(world, trace, group.name(), group.name().equals(nameOf(0))));
         }
     }
 
-    SimulationResult run() {
-        Violation violation = null;
-        try {
-            runPhases();
-        } catch (Violation found) {
-            violation = found;
-        } catch (RuntimeException | StackOverflowError broken) {
-            violation = new Violation("Simulation", "uncaught exception: " + broken, broken);
-        } finally {
-            world.close();
-        }
-        if (violation != null) {
-            reporter.violated(violation);
-        }
-        SortedMap<String, Integer> counts = new TreeMap<>();
-        faults.counts().forEach((kind, count) -> counts.put(kind.name(), count));
-        return new SimulationResult(
-                seed,
-                violation,
-                plan.members(),
-                world.nowNanos(),
-                loads.completed(),
-                leaders.stream().mapToInt(LeaderCount::changes).sum(),
-                plan.faults().size(),
-                counts,
-                reached.counts(),
-                fingerprint.hash());
+    @Override
+    Faults faults() {
+        return faults;
     }
 
-    private void runPhases() {
-        HostChecks checks = new HostChecks(hosts, supervisor, operators, fleet, loads);
+    @Override
+    long completedOperations() {
+        return loads.completed();
+    }
+
+    @Override
+    void start() {
         supervisor.startAll();
         operate();
         if (fleet != null && world.newRandom("formation").happens(EARLY_FAULTS_PER_MILLE)) {
@@ -170,16 +129,19 @@ final class HostRun {
         } else {
             checks.awaitSettled("at the start");
         }
+    }
 
-        plan.faults().stream()
-                .filter(fault -> options.plan().allows(fault.number()))
-                .forEach(faults::plan);
+    @Override
+    void runWorkload() {
         loads.begin();
         if (fleet != null) {
             fleet.callFor(plan.faultNanos());
         }
         hosts.pass(plan.faultNanos());
+    }
 
+    @Override
+    void heal() {
         reporter.happened(null, "all faults end");
         loads.stop();
         faults.healAll();
@@ -188,9 +150,13 @@ final class HostRun {
         isOperated = true;
         checks.operationsEnd();
         checks.groupsServe();
-        checks.idleGroupsFallSilentAndKeepTime();
+    }
+
+    @Override
+    void verify() {
+        checks.idleGroupsQuiesceAndKeepTime();
         reporter.happened(null, "a host is lost");
-        checks.silentGroupsElectLeaders(world.newRandom("last failure"));
+        checks.quiescentGroupsElectLeaders(world.newRandom("last failure"));
         reporter.happened(null, "all hosts crash");
         checks.dataSurvivesReplay();
     }

@@ -40,7 +40,7 @@ final class LeaderCount implements Observer {
     }
 
     @Override
-    public void ready(MemberHistory member, Ready ready) {
+    public void onReady(MemberHistory member, Ready ready) {
         for (Message message : ready.messages()) {
             preVotes += message instanceof Message.VoteRequest request && request.pre() ? 1 : 0;
         }

@@ -1,178 +1,79 @@
 package dev.pando.testkit;
 
-import dev.pando.MemberEvent;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
-import dev.pando.Status;
-import dev.pando.core.CoreOptions;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.runtime.local.LocalMember;
 import dev.pando.storage.LogOptions;
-import dev.pando.testkit.cluster.Cluster;
-import dev.pando.testkit.cluster.MembershipStatus;
-import dev.pando.testkit.fault.ClusterFaults;
 import dev.pando.testkit.fault.Faults;
-import dev.pando.testkit.fault.MistakeFaults;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
-import dev.pando.testkit.invariant.Invariants;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.plan.PlanGenerator;
 import dev.pando.testkit.situation.SituationCounter;
-import dev.pando.testkit.situation.Situations;
 import dev.pando.testkit.trace.Trace;
-import dev.pando.testkit.workload.Clients;
-import dev.pando.testkit.workload.Load;
-import dev.pando.testkit.workload.LocalDefects;
-import dev.pando.testkit.workload.Mistakes;
-import dev.pando.testkit.workload.Registrations;
-import dev.pando.testkit.world.Machine;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
 import dev.pando.transport.testing.MemoryOptions;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One simulation run. It grows the cluster, starts the clients and injects the planned faults. It then heals all faults
- * and checks that the cluster serves requests again and that its members agree.
+ * One simulation run, of a cluster or of hosts. It starts the servers, runs a workload under the planned faults, heals
+ * all faults and verifies the outcome.
  */
-final class Run implements Cluster.Host {
-    private static final long MILLI = 1_000_000;
-    private static final long SECOND = 1_000 * MILLI;
-    private static final long SLICE_NANOS = 20 * MILLI;
-    private static final long SCAN_NANOS = 5 * SECOND;
+abstract sealed class Run permits ClusterRun, HostRun {
+    /** High enough that each member scrubs all its data several times per run. */
+    private static final int SCRUB_BYTES_PER_SECOND = 16 << 20;
 
-    /** How long a member may keep running after a disk failure. Allows for a pause and a stalled disk. */
-    private static final long FAIL_STOP_NANOS = 15 * SECOND;
-
-    private static final long GROW_NANOS = 60 * SECOND;
-    private static final long AFTERMATH_NANOS = 3 * SECOND;
-    private static final long SETTLE_NANOS = 60 * SECOND;
-
-    /** Detects livelock. Many times the number of tasks in the busiest time slice of a healthy run. */
-    private static final int MAX_TASKS_PER_SLICE = 500_000;
-
-    /** The share of members that get a non-default leader priority. */
-    private static final int PREFERRED_PER_MILLE = 300;
-
+    final long seed;
+    final Plan plan;
+    final World world;
+    final TraceReporter reporter;
+    final SituationCounter reached;
     private final SimulationOptions options;
-    private final long seed;
-    private final Plan plan;
-    private final World world;
-    private final ClusterHistory history;
-    private final Cluster cluster;
-    private final Load load;
-    private final LocalDefects defects;
-
-    /** Null if the run tests an application, which registers its own state machines and makes its own mistakes. */
-    private final @Nullable Registrations registrations;
-
-    private final @Nullable Mistakes mistakes;
-    private final TraceReporter reporter;
-    private final Faults faults;
     private final Fingerprint fingerprint;
-    private final SituationCounter reached;
-    private final LeaderCount leaders = new LeaderCount();
+    private final List<LeaderCount> leaderCounts = new ArrayList<>();
     private @Nullable Violation violation;
-    private long lastScanNanos;
 
-    Run(SimulationOptions options, long seed, Trace trace, Load.@Nullable Factory application) {
-        if (options.groups() > 0) {
-            throw new IllegalArgumentException(
-                    "A simulation of groups runs only the built-in workload. Set groups to 0.");
-        }
+    Run(SimulationOptions options, long seed, Trace trace) {
         this.options = options;
         this.seed = seed;
         plan = PlanGenerator.generate(options, seed);
         world = newWorld(plan, seed);
-        history = new ClusterHistory(this::violated);
         reporter = new TraceReporter(world, trace);
         reached = new SituationCounter(reporter::situation);
-        int preferred =
-                plan.faults().isEmpty() ? 0 : PREFERRED_PER_MILLE; // without faults, only elections choose the leader
-        cluster = new Cluster(world, preferred, plan.olderPerMille(), history, this, reached, this::violated);
-        int operations = options.plan().operations();
-        defects = new LocalDefects(world, cluster, history, reached, this::violated);
-        MistakeFaults mistakeFaults = null;
-        if (application == null) {
-            registrations =
-                    new Registrations(world, plan.workload(), cluster.disks(), defects, reached, this::violated);
-            mistakes = new Mistakes(world, cluster, history, plan, defects, reached, this::violated);
-            mistakeFaults = new MistakeFaults(
-                    world, cluster, history, registrations, mistakes, defects, reporter, reached, this::violated);
-            load = new Clients(
-                    world, cluster, plan.workload(), operations, this::termAt, mistakes, reached, this::violated);
-        } else {
-            registrations = null;
-            mistakes = null;
-            load = application.create(world, cluster, history, plan.workload(), this::violated);
-        }
-        faults = new ClusterFaults(
-                world, cluster, history, reporter, mistakeFaults, load::enlargeNextWrite, plan.workload());
         fingerprint = new Fingerprint(world);
-        Invariants.of(history, world.time()::nowNanos, plan.electionTimeoutMs() / CoreOptions.DEFAULT.electionTicks())
-                .forEach(history::add);
-        Situations.detectors(history, reached, faults::isPartitioned).forEach(history::add);
-        history.add(fingerprint);
-        history.add(leaders);
-        if (trace != Trace.NONE) {
-            history.add(reporter);
-        }
     }
 
-    static World newWorld(Plan plan, long seed) {
-        World world = new World(
-                seed,
-                memberOptions(plan, seed),
-                plan.bounds(),
-                MemoryOptions.defaults().withDelays(plan.minDelayNanos(), plan.maxDelayNanos()));
-        world.setUnfilledFrom(world.newRandom("files of the log").oneOf(List.of(1, 1_000, LogOptions.UNFILLED_FROM)));
-        if (world.newRandom("platform").nextInt(8) == 0) {
-            world.useWindowsDisks();
-        }
-        return world;
-    }
+    abstract void start();
 
-    private long termAt(long index) {
-        return history.committed().get((int) index - 1).term();
-    }
+    /** Starts the workload, and advances time to the end of the planned faults. */
+    abstract void runWorkload();
 
-    /** High enough that each member scrubs all its data several times per run. */
-    private static final int SCRUB_BYTES_PER_SECOND = 16 << 20;
+    /** Ends the faults and the workload, and checks that requests succeed again. */
+    abstract void heal();
 
-    /** Runs that compact the log use small segments, so that compaction has segments to delete. */
-    static RaftOptions memberOptions(Plan plan, long seed) {
-        RaftOptions options = Raft.options()
-                .electionTimeout(Duration.ofMillis(plan.electionTimeoutMs()))
-                .segmentBytes(plan.workload().compactEvery() == 0 ? 64 << 10 : 16 << 10)
-                .catchUpLogBytes(SeededRandom.forPurpose(seed, "catch-up log").skewed(64 << 10, 4 << 20))
-                .scrubBytesPerSecond(SCRUB_BYTES_PER_SECOND);
-        long rate = plan.workload().snapshotBytesPerSecond();
-        return rate == 0 ? options : options.snapshotBytesPerSecond(rate);
-    }
+    abstract void verify();
 
-    /** Keeps only the first violation, because later ones may be its consequences. */
-    private void violated(Violation found) {
-        if (violation == null) {
-            violation = found;
-        }
-    }
+    abstract Faults faults();
 
-    SimulationResult run() {
+    abstract long completedOperations();
+
+    final SimulationResult run() {
         try {
-            grow();
-            injectFaults();
+            start();
+            plan.faults().stream()
+                    .filter(fault -> options.plan().allows(fault.number()))
+                    .forEach(faults()::plan);
+            runWorkload();
             heal();
             verify();
         } catch (Violation found) {
@@ -186,76 +87,66 @@ final class Run implements Cluster.Host {
         if (found != null) {
             reporter.violated(found);
         }
-        return result();
-    }
-
-    private SimulationResult result() {
         SortedMap<String, Integer> counts = new TreeMap<>();
-        faults.counts().forEach((kind, count) -> counts.put(kind.name(), count));
+        faults().counts().forEach((kind, count) -> counts.put(kind.name(), count));
         return new SimulationResult(
                 seed,
                 violation,
                 plan.members(),
                 world.nowNanos(),
-                load.completed(),
-                leaders.changes(),
+                completedOperations(),
+                leaderCounts.stream().mapToInt(LeaderCount::changes).sum(),
                 plan.faults().size(),
                 counts,
                 reached.counts(),
                 fingerprint.hash());
     }
 
-    // Phases of a run
-
-    private void grow() {
-        cluster.bootstrap();
-        while (cluster.memberships().size() < plan.members()) {
-            await(() -> !cluster.isSettling(), GROW_NANOS, "the cluster to add its next member");
-            cluster.join(false);
+    private static World newWorld(Plan plan, long seed) {
+        World world = new World(
+                seed,
+                memberOptions(plan, seed),
+                plan.bounds(),
+                MemoryOptions.defaults().withDelays(plan.minDelayNanos(), plan.maxDelayNanos()));
+        world.setUnfilledFrom(world.newRandom("files of the log").oneOf(List.of(1, 1_000, LogOptions.UNFILLED_FROM)));
+        if (world.newRandom("platform").nextInt(8) == 0) {
+            world.useWindowsDisks();
         }
-        await(() -> !cluster.isSettling(), GROW_NANOS, "the cluster to reach its planned size");
+        return world;
     }
 
-    private void injectFaults() {
-        plan.faults().stream()
-                .filter(fault -> options.plan().allows(fault.number()))
-                .forEach(faults::plan);
-        load.begin(cluster.running().stream().map(Machine::address).toList());
-        int preVotes = leaders.preVotes();
-        pass(plan.faultNanos());
-        if (faults.counts().keySet().equals(Set.of(FaultKind.SLOW_LINK)) && leaders.preVotes() > preVotes) {
-            throw new Violation("StableLeadership", "slow links alone made a member time out and start an election");
+    /** Runs that compact the log use small segments, so that compaction has segments to delete. */
+    static RaftOptions memberOptions(Plan plan, long seed) {
+        RaftOptions options = Raft.options()
+                .electionTimeout(Duration.ofMillis(plan.electionTimeoutMs()))
+                .segmentBytes(plan.workload().compactEvery() == 0 ? 64 << 10 : 16 << 10)
+                .catchUpLogBytes(SeededRandom.forPurpose(seed, "catch-up log").skewed(64 << 10, 4 << 20))
+                .scrubBytesPerSecond(SCRUB_BYTES_PER_SECOND);
+        long rate = plan.workload().snapshotBytesPerSecond();
+        return rate == 0 ? options : options.snapshotBytesPerSecond(rate);
+    }
+
+    /** Includes a cluster in the fingerprint and in the count of leader changes. */
+    final void track(ClusterHistory history, LeaderCount leaders) {
+        history.add(fingerprint);
+        history.add(leaders);
+        leaderCounts.add(leaders);
+    }
+
+    /** Keeps only the first violation, because later ones may be its consequences. */
+    final void violated(Violation found) {
+        if (violation == null) {
+            violation = found;
         }
     }
 
-    private void heal() {
-        faults.healAll();
-        defects.end();
-        if (plan.leavesMinorityDead()) {
-            cluster.quorumGuard().crashMinorityPermanently(world.newRandom("burial"));
+    final void throwViolation() {
+        if (violation != null) {
+            throw violation;
         }
-        cluster.down().forEach(cluster::start);
-        cluster.upgrade();
-        pass(AFTERMATH_NANOS);
-        cluster.restartStrandedMembers();
-        load.stop();
-        await(this::isSettled, SETTLE_NANOS, "all members to have the same log after the faults were healed");
-        List<CompletableFuture<?>> probes = load.probes(cluster.running());
-        await(
-                () -> probes.stream().allMatch(CompletableFuture::isDone) && isSettled(),
-                SETTLE_NANOS,
-                "every member and client to append and read after the faults were healed");
-        probes.forEach(Run::hasSucceeded);
-        if (mistakes != null) {
-            mistakes.repeatAfterHealing(faults.counts().keySet(), this::await);
-            await(this::isSettled, SETTLE_NANOS, "all members to have the same state after the last mistakes");
-            mistakes.repeatDefect(faults.counts().keySet(), this::await);
-            await(this::isSettled, SETTLE_NANOS, "all members to have the same state after the last defect");
-        }
-        await(this::isQuiet, SETTLE_NANOS, "the task and network queues to drain");
     }
 
-    static void hasSucceeded(CompletableFuture<?> probe) {
+    static void checkSucceeded(CompletableFuture<?> probe) {
         try {
             probe.join();
         } catch (CompletionException | CancellationException e) {
@@ -263,27 +154,14 @@ final class Run implements Cluster.Host {
         }
     }
 
-    private void verify() {
-        check();
-        history.scan();
-        check();
-        if (plan.bounds().preVote()) {
-            leaders.check(faults.counts().values().stream()
-                    .mapToInt(Integer::intValue)
-                    .sum());
-        }
-        for (MemberHistory member : history.members()) {
-            if (member.isUp() && !history.isSuspect(member.machine())) {
-                hasStored(member, history.committed());
-            }
-        }
-        cluster.running().forEach(machine -> load.checkIsSame(machine, history.committed()));
-        pass(SLICE_NANOS);
-        load.verify(history.committed());
-        check();
+    /** Checks that each running member without corruption has the committed log on disk. */
+    static void checkStoredLogs(ClusterHistory history) {
+        history.members().stream()
+                .filter(member -> member.isUp() && !history.isSuspect(member.machine()))
+                .forEach(member -> checkStoredLog(member, history.committed()));
     }
 
-    static void hasStored(MemberHistory member, List<LogEntry> committed) {
+    private static void checkStoredLog(MemberHistory member, List<LogEntry> committed) {
         List<LogEntry> stored;
         try {
             stored = member.stored();
@@ -293,148 +171,5 @@ final class Run implements Cluster.Host {
         if (!stored.equals(committed.subList((int) member.baseIndex(), committed.size()))) {
             throw new Violation("SameLog", member + " has a log on disk that differs from the committed log");
         }
-    }
-
-    // Progress checks
-
-    private boolean isSettled() {
-        cluster.down().forEach(cluster::start);
-        cluster.upgrade();
-        if (!cluster.down().isEmpty()
-                || cluster.isSettling()
-                || cluster.administration().hasInFlight()
-                || !cluster.with(MembershipStatus.LEAVING).isEmpty()
-                || cluster.leader() == null
-                || cluster.misplaced() != null
-                || !cluster.isLevelRaised()) {
-            return false;
-        }
-        long last = history.committedIndex();
-        for (Machine machine : cluster.running()) {
-            LocalMember member = machine.member();
-            MemberHistory known = history.on(machine);
-            if (member == null
-                    || known == null
-                    || known.durable().size() != last) { // the others can commit without its disk
-                return false;
-            }
-            Status status = member.status();
-            if (status.leader().isEmpty()
-                    || status.lastIndex() != last
-                    || status.appliedIndex() != last
-                    || !load.isAt(machine, last)) {
-                return false;
-            }
-        }
-        return load.open() == 0;
-    }
-
-    private boolean isQuiet() {
-        return world.machines().stream().allMatch(machine -> machine.backlog() < 10)
-                && world.network().queuedBytes() < 100_000;
-    }
-
-    // Time
-
-    /** Advances virtual time until the condition holds. Reports a liveness violation after the timeout. */
-    private void await(BooleanSupplier condition, long withinNanos, String what) {
-        long end = world.nowNanos() + withinNanos;
-        while (!condition.getAsBoolean()) {
-            if (world.nowNanos() >= end) {
-                throw new Violation(
-                        "Liveness",
-                        "timed out after " + withinNanos / SECOND + " s waiting for " + what + "; current state: "
-                                + describe());
-            }
-            pass(SLICE_NANOS);
-        }
-    }
-
-    private void pass(long nanos) {
-        long end = world.nowNanos() + nanos;
-        while (world.nowNanos() < end) {
-            slice(Math.min(end, world.nowNanos() + SLICE_NANOS));
-            if (world.nowNanos() - lastScanNanos >= SCAN_NANOS) {
-                lastScanNanos = world.nowNanos();
-                cluster.checkThatFailedDisksStopMembers(FAIL_STOP_NANOS);
-                history.scan();
-                check();
-            }
-        }
-    }
-
-    private void slice(long end) {
-        int tasks = 0;
-        while (world.time().nextNanos() <= end) {
-            world.time().runNext();
-            check();
-            if (++tasks > MAX_TASKS_PER_SLICE) {
-                throw new Violation(
-                        "Liveness", "livelock: tasks keep scheduling further tasks, so virtual time does not advance");
-            }
-        }
-        world.time().runFor(end - world.nowNanos());
-    }
-
-    private void check() {
-        if (violation != null) {
-            throw violation;
-        }
-    }
-
-    private String describe() {
-        StringBuilder text = new StringBuilder();
-        cluster.memberships().forEach((machine, membership) -> {
-            LocalMember member = machine.member();
-            text.append(machine).append(' ').append(membership).append(' ');
-            MemberHistory known = history.on(machine);
-            text.append(member == null || known == null ? "down" : known);
-            if (member != null && known != null && known.isUp()) {
-                text.append(", applied to ").append(member.status().appliedIndex());
-            }
-            if (known != null && known.leads()) {
-                text.append(", followers ").append(known.core().followers());
-            }
-            text.append("; ");
-        });
-        String misplaced = cluster.misplaced();
-        text.append(misplaced == null ? "" : misplaced + "; ");
-        return text + "committed up to " + history.committedIndex() + ", " + load.open() + " operations pending";
-    }
-
-    // Machine lifecycle callbacks
-
-    @Override
-    public RaftOptions options(Machine machine, RaftOptions base) {
-        return registrations == null ? load.options(machine, base) : registrations.register(machine, base);
-    }
-
-    @Override
-    public void started(Machine machine, LocalMember member, Executor executor) {
-        reporter.machine(machine);
-        reporter.started(machine);
-        load.memberStarted(machine, member, executor);
-    }
-
-    @Override
-    public void ended(Machine machine) {
-        load.memberEnded(machine);
-        reporter.down(machine);
-    }
-
-    @Override
-    public void stopped(Machine machine) {
-        load.memberStopped(machine);
-        reporter.down(machine);
-    }
-
-    @Override
-    public void noted(Machine machine, String what) {
-        reporter.happened(machine, what);
-    }
-
-    @Override
-    public boolean isExpected(MemberEvent divergence) {
-        return defects.explains(divergence);
     }
 }

@@ -47,7 +47,7 @@ public final class Simulation {
     public static SimulationResult run(SimulationOptions options, long seed, Trace trace) {
         return options.groups() > 0
                 ? new HostRun(options, seed, trace).run()
-                : new Run(options, seed, trace, null).run();
+                : new ClusterRun(options, seed, trace, null).run();
     }
 
     /**
@@ -59,6 +59,6 @@ public final class Simulation {
     public static SimulationResult run(SimulationOptions options, long seed, Trace trace, ProgramUnderTest<?> program) {
         Load.Factory load = (world, cluster, history, plan, onViolation) ->
                 new ProgramLoad<>(world, cluster, plan, options.plan().operations(), program);
-        return new Run(options, seed, trace, load).run();
+        return new ClusterRun(options, seed, trace, load).run();
     }
 }

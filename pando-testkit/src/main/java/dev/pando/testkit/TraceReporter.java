@@ -9,7 +9,7 @@ import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.history.Observer;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.trace.Trace;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import dev.pando.transport.Packet;
 import dev.pando.transport.testing.NetworkTap;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class TraceReporter implements Observer, FaultListener, NetworkTap {
     private final World world;
     private final Trace trace;
-    private final Map<Machine, String> roles = new HashMap<>();
+    private final Map<SimulatedMachine, String> roles = new HashMap<>();
     private final Map<String, Integer> hosts = new HashMap<>();
 
     /** For each pair of hosts, the group of each channel number. */
@@ -37,7 +37,7 @@ final class TraceReporter implements Observer, FaultListener, NetworkTap {
     }
 
     /** Reports a new machine. If the run is traced, also taps the network so that packets are reported. */
-    void machine(Machine machine) {
+    void machine(SimulatedMachine machine) {
         if (hosts.putIfAbsent(machine.host(), machine.number()) == null) {
             trace.machine(world.nowNanos(), machine.number(), machine.host());
         }
@@ -66,7 +66,7 @@ final class TraceReporter implements Observer, FaultListener, NetworkTap {
     private int numberAt(String host) {
         return world.machines().stream()
                 .filter(machine -> machine.host().equals(host))
-                .mapToInt(Machine::number)
+                .mapToInt(SimulatedMachine::number)
                 .findFirst()
                 .orElseGet(() -> hosts.getOrDefault(host, 0));
     }
@@ -77,7 +77,7 @@ final class TraceReporter implements Observer, FaultListener, NetworkTap {
     }
 
     @Override
-    public void wrote(MemberHistory member, Ready.Persist persist) {
+    public void onPersisted(MemberHistory member, Ready.Persist persist) {
         trace.mark(world.nowNanos(), member.machine().number(), Trace.Mark.SYNC, describe(persist));
     }
 
@@ -89,7 +89,7 @@ final class TraceReporter implements Observer, FaultListener, NetworkTap {
     }
 
     @Override
-    public void commits(MemberHistory member, LogEntry entry) {
+    public void onCommit(MemberHistory member, LogEntry entry) {
         trace.mark(world.nowNanos(), member.machine().number(), markOf(entry), "commits " + entry);
     }
 
@@ -101,11 +101,11 @@ final class TraceReporter implements Observer, FaultListener, NetworkTap {
         return member.core().role().name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    void started(Machine machine) {
+    void started(SimulatedMachine machine) {
         trace.mark(world.nowNanos(), machine.number(), Trace.Mark.START, "starts");
     }
 
-    void down(Machine machine) {
+    void down(SimulatedMachine machine) {
         if (roles.remove(machine) != null) {
             trace.role(world.nowNanos(), machine.number(), "down", 0);
             trace.mark(world.nowNanos(), machine.number(), Trace.Mark.STOP, "process ended");
@@ -121,12 +121,12 @@ final class TraceReporter implements Observer, FaultListener, NetworkTap {
     }
 
     @Override
-    public void happened(@Nullable Machine machine, String what) {
+    public void happened(@Nullable SimulatedMachine machine, String what) {
         trace.mark(world.nowNanos(), number(machine), Trace.Mark.FAULT, what);
     }
 
     @Override
-    public long began(@Nullable Machine machine, String what) {
+    public long began(@Nullable SimulatedMachine machine, String what) {
         trace.begin(world.nowNanos(), ++spans, number(machine), what);
         return spans;
     }
@@ -136,12 +136,12 @@ final class TraceReporter implements Observer, FaultListener, NetworkTap {
         trace.end(world.nowNanos(), number);
     }
 
-    private static int number(@Nullable Machine machine) {
+    private static int number(@Nullable SimulatedMachine machine) {
         return machine == null ? -1 : machine.number();
     }
 
     @Override
-    public void ready(MemberHistory member, Ready ready) {
+    public void onReady(MemberHistory member, Ready ready) {
         Role role = member.core().role();
         String now = role.name() + member.core().term();
         if (!now.equals(roles.put(member.machine(), now))) {

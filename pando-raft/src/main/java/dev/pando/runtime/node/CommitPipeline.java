@@ -43,7 +43,7 @@ final class CommitPipeline implements SnapshotListener {
 
     /** Called on the writer's loop. */
     void wrote(List<Ready.Persist> batch) {
-        observer.wrote(batch);
+        observer.onPersisted(batch);
         long bytes = 0;
         for (Ready.Persist persist : batch) {
             bytes += Entries.bytesOf(persist.entries());
@@ -71,7 +71,7 @@ final class CommitPipeline implements SnapshotListener {
 
     void applied(List<LogEntry> entries) {
         RaftCore core = node.core();
-        observer.applies(core, entries);
+        observer.beforeApply(core, entries);
         for (EntryRun run : Entries.runsOf(entries)) {
             components.sessions.apply(run);
             components.retention.applied(run.first(), run.size());
@@ -143,7 +143,7 @@ final class CommitPipeline implements SnapshotListener {
 
     @Override
     public void fetched(MemberId from, SnapshotPoint point) {
-        observer.fetched(node.core(), from);
+        observer.onSnapshotFetched(node.core(), from);
         components.installer.fetched(from);
         node.step(new Event.SnapshotFetched(point));
     }
@@ -152,7 +152,7 @@ final class CommitPipeline implements SnapshotListener {
     public void installed(AppliedState state, boolean hasStateMachines) {
         checkSnapshot(hasStateMachines);
         SnapshotPoint point = state.point();
-        observer.installs(node.core(), point);
+        observer.beforeSnapshotInstall(node.core(), point);
         components.sessions.replaceWith(state.sessions());
         components.dispatcher.installed(point.index());
         if (components.machines != null) {

@@ -96,13 +96,13 @@ final class QuiescingNode implements Replica {
     public void onQuiescent() {
         components.writer.settleNow();
         components.memory.trim();
-        observer.quiesces(node.core());
+        observer.onQuiesced(node.core());
     }
 
     @Override
     public void onResume(long skippedTicks, boolean wasQuiescent, WakeCause cause) {
         if (wasQuiescent) {
-            observer.wakes(node.core(), cause);
+            observer.beforeWake(node.core(), cause);
         }
         components.peers.resume();
         components.poller.renewReports();

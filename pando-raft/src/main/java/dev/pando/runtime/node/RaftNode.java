@@ -97,7 +97,7 @@ public final class RaftNode implements NodeContext {
         this.components = new NodeComponents(this, resources);
         this.quiescence = components.quiescence;
         loop().afterTasks(this::flush);
-        observer.begins(core, resources.store());
+        observer.onStart(core, resources.store());
     }
 
     /** Must be called before any task that can stop the node is submitted to its event loop. */
@@ -207,7 +207,7 @@ public final class RaftNode implements NodeContext {
         }
         while (!stopped && core.hasReady()) {
             Ready ready = core.ready();
-            observer.ready(core, ready);
+            observer.onReady(core, ready);
             processReady(ready);
         }
         if (core.isToldOfRemoval() && !stopped) {
@@ -260,7 +260,7 @@ public final class RaftNode implements NodeContext {
     private void send(Message message, boolean isCommitAwaited) {
         if (!stopped
                 && !(message instanceof Message.AppendResponse && components.lifecycle.withholdsAcknowledgements())) {
-            observer.sends(core, message);
+            observer.beforeSend(core, message);
             components.peers.send(message, isCommitAwaited);
         }
     }
@@ -310,7 +310,7 @@ public final class RaftNode implements NodeContext {
         if (quiescence != null) {
             quiescence.beforeStep(event);
         }
-        observer.steps(core, event);
+        observer.beforeStep(core, event);
         core.step(event);
     }
 
@@ -328,7 +328,7 @@ public final class RaftNode implements NodeContext {
 
     @Override
     public void servesByLease() {
-        observer.servesByLease(core);
+        observer.beforeLeaseRead(core);
     }
 
     @Override
@@ -383,7 +383,7 @@ public final class RaftNode implements NodeContext {
         }
         stopped = true;
         stopCause = cause;
-        observer.stops();
+        observer.onStop();
         if (quiescence != null) {
             quiescence.stop();
         }

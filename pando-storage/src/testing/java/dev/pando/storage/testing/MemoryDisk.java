@@ -5,6 +5,7 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.DiskFullException;
 import dev.pando.storage.JournalBarrier;
 import java.io.IOException;
+import java.io.SyncFailedException;
 import java.nio.ByteBuffer;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
@@ -426,7 +427,7 @@ public final class MemoryDisk implements Disk {
         change();
         if (++syncs == failSyncAt) {
             failed = directory;
-            throw new IOException("Injected: the sync of folder " + directory + " failed.");
+            throw syncFailure("folder " + directory);
         }
         for (Iterator<NameChange> changes = pendingNames.iterator(); changes.hasNext(); ) {
             NameChange change = changes.next();
@@ -497,6 +498,12 @@ public final class MemoryDisk implements Disk {
             throw new IOException("The path has no parent directory: " + path);
         }
         return parent;
+    }
+
+    /** A plain exception, as a file channel throws. Its cause lets a test distinguish it from other failures. */
+    private static IOException syncFailure(String target) {
+        String message = "Injected: the sync of " + target + " failed.";
+        return new IOException(message, new SyncFailedException(message));
     }
 
     private void alive(int owner) throws IOException {
@@ -608,7 +615,7 @@ public final class MemoryDisk implements Disk {
                 if (++syncs == failSyncAt) {
                     failed = path.endsWith(JournalBarrier.FILE_NAME) ? path.getParent() : path;
                     file.failSync(random);
-                    throw new IOException("Injected: the sync of " + path + " failed.");
+                    throw syncFailure(path.toString());
                 }
                 syncFile(file);
             }

@@ -12,7 +12,7 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -32,16 +32,16 @@ public final class AdminOperations {
     private final ClusterHistory history;
     private final Consumer<Violation> onViolation;
     private final LongSupplier nowNanos;
-    private final List<Asked> open = new ArrayList<>();
+    private final List<Request> open = new ArrayList<>();
 
     /** Until this time, a requested reconfiguration may still take effect even though no response confirmed it. */
     private long mayChangeUntilNanos;
 
     /** The machine that received the latest reconfiguration request. */
-    private @Nullable Machine reconfiguring;
+    private @Nullable SimulatedMachine reconfiguring;
 
     /** A request that is pending until it completes or its member stops. */
-    private record Asked(Machine machine, LocalMember member, CompletableFuture<?> answer) {
+    private record Request(SimulatedMachine machine, LocalMember member, CompletableFuture<?> answer) {
         boolean isOver() {
             return answer.isDone() || machine.member() != member;
         }
@@ -56,7 +56,7 @@ public final class AdminOperations {
 
     /** Returns whether a running member has an admin operation in flight. */
     public boolean hasInFlight() {
-        open.removeIf(Asked::isOver);
+        open.removeIf(Request::isOver);
         return !open.isEmpty();
     }
 
@@ -65,7 +65,7 @@ public final class AdminOperations {
      *
      * @param target the new leader, or null for any member
      */
-    public void transfer(Machine asked, @Nullable MemberHistory target) {
+    public void transfer(SimulatedMachine asked, @Nullable MemberHistory target) {
         LocalMember member = asked.member();
         if (member == null) {
             return;
@@ -73,7 +73,7 @@ public final class AdminOperations {
         long term = member.term().number();
         CompletableFuture<Void> answer =
                 target == null ? member.transferLeadershipAsync() : member.transferLeadershipAsync(target.id());
-        open.add(new Asked(asked, member, answer));
+        open.add(new Request(asked, member, answer));
         answer.whenComplete((done, failure) -> {
             checkFailure(asked, failure);
             if (failure == null && target != null && target.lastLedTerm() < term) {
@@ -85,10 +85,10 @@ public final class AdminOperations {
     }
 
     /** Asks a running member to remove another. The future never completes if the asked process ends first. */
-    public CompletableFuture<Void> remove(Machine asked, MemberId victim) {
+    public CompletableFuture<Void> remove(SimulatedMachine asked, MemberId victim) {
         LocalMember member = Objects.requireNonNull(asked.member());
         CompletableFuture<Void> answer = member.removeAsync(victim);
-        open.add(new Asked(asked, member, answer));
+        open.add(new Request(asked, member, answer));
         answer.whenComplete((done, failure) -> {
             checkFailure(asked, failure);
             if (failure == null && cluster.committedConfiguration().contains(victim)) {
@@ -106,10 +106,10 @@ public final class AdminOperations {
      *
      * @param wanted the promotions, demotions and removals
      */
-    public CompletableFuture<Void> reconfigure(Machine asked, Reconfiguration wanted) {
+    public CompletableFuture<Void> reconfigure(SimulatedMachine asked, Reconfiguration wanted) {
         LocalMember member = Objects.requireNonNull(asked.member());
         CompletableFuture<Void> answer = member.reconfigureAsync(wanted);
-        open.add(new Asked(asked, member, answer));
+        open.add(new Request(asked, member, answer));
         mayChangeUntilNanos = Long.MAX_VALUE;
         reconfiguring = asked;
         long before = committedConfigurationIndex();
@@ -129,7 +129,7 @@ public final class AdminOperations {
     }
 
     /** Notes that a process ended. A reconfiguration that it received may still take effect. */
-    void ended(Machine machine) {
+    void ended(SimulatedMachine machine) {
         if (machine == reconfiguring && mayChangeUntilNanos == Long.MAX_VALUE) {
             mayChangeUntilNanos = nowNanos.getAsLong() + LATE_NANOS;
         }
@@ -165,7 +165,7 @@ public final class AdminOperations {
         return change instanceof Change.Demote ? configuration.isReplica(member) : !configuration.contains(member);
     }
 
-    private void checkFailure(Machine asked, @Nullable Throwable failure) {
+    private void checkFailure(SimulatedMachine asked, @Nullable Throwable failure) {
         if (failure != null && !(failure instanceof RaftException)) {
             onViolation.accept(new Violation(
                     "Program", asked + " failed an admin operation with an unexpected exception: " + failure, failure));

@@ -28,7 +28,7 @@ import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * Manages the members of a run: starts and restarts them, makes them join and leave, and checks why each one stops. It
  * is a violation if a member stops or fails to start for a reason that no fault explains.
  */
-public final class Cluster implements Machine.Owner, FaultTargets {
+public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
     /** How long the simulated operator waits for a leader before upgrading members as they advise. */
     private static final long TIMEOUT_NANOS = 15_000_000_000L;
 
@@ -64,42 +64,42 @@ public final class Cluster implements Machine.Owner, FaultTargets {
     private final QuorumGuard quorumGuard;
     private final Versions versions;
     private final DiskFaultTracker disks;
-    private final Map<Machine, MembershipStatus> memberships = new LinkedHashMap<>();
+    private final Map<SimulatedMachine, MembershipStatus> memberships = new LinkedHashMap<>();
 
     /** Machines whose removal was ever requested. The removal may take effect later even if the request failed. */
-    private final Set<Machine> mayBeRemoved = new LinkedHashSet<>();
+    private final Set<SimulatedMachine> mayBeRemoved = new LinkedHashSet<>();
 
     /** Maps each machine being removed to the machine that received the request, until that request completes. */
-    private final Map<Machine, Machine> expelled = new LinkedHashMap<>();
+    private final Map<SimulatedMachine, SimulatedMachine> expelled = new LinkedHashMap<>();
 
     /** The join settings of each machine that was added through a join or a replacement. */
-    private final Map<Machine, Admission> admissions = new LinkedHashMap<>();
+    private final Map<SimulatedMachine, Admission> admissions = new LinkedHashMap<>();
 
     /** Machines that joined as read replicas or were asked to become one. All others must end up as voters. */
-    private final Set<Machine> mayBeReplicas = new LinkedHashSet<>();
+    private final Set<SimulatedMachine> mayBeReplicas = new LinkedHashSet<>();
 
     /** The last time at which a leader was observed. */
     private long ledNanos = Long.MAX_VALUE;
 
     /** The addresses of other members that each machine was given at its last start. */
-    private final Map<Machine, List<String>> hints = new LinkedHashMap<>();
+    private final Map<SimulatedMachine, List<String>> hints = new LinkedHashMap<>();
 
     /** Receives member lifecycle events, and runs applications next to the members. */
     public interface Host {
         /** Completes the options of a process that is about to start. */
-        RaftOptions options(Machine machine, RaftOptions base);
+        RaftOptions options(SimulatedMachine machine, RaftOptions base);
 
         /** Called when a member has started. */
-        void started(Machine machine, LocalMember member, Executor executor);
+        void started(SimulatedMachine machine, LocalMember member, Executor executor);
 
         /** Called when a machine's process has ended. */
-        void ended(Machine machine);
+        void ended(SimulatedMachine machine);
 
         /** Called when a member has stopped by itself while its process keeps running. */
-        void stopped(Machine machine);
+        void stopped(SimulatedMachine machine);
 
         /** Reports an event on a machine for the trace. */
-        void noted(Machine machine, String what);
+        void noted(SimulatedMachine machine, String what);
 
         /** Returns whether an injected fault explains a divergence. */
         boolean isExpected(MemberEvent divergence);
@@ -143,12 +143,12 @@ public final class Cluster implements Machine.Owner, FaultTargets {
     }
 
     @Override
-    public void noteFailing(Machine machine) {
+    public void noteFailing(SimulatedMachine machine) {
         disks.noteFailing(machine);
     }
 
     @Override
-    public void noteFull(Machine machine, boolean isFull) {
+    public void noteFull(SimulatedMachine machine, boolean isFull) {
         disks.noteFull(machine, isFull);
     }
 
@@ -158,11 +158,11 @@ public final class Cluster implements Machine.Owner, FaultTargets {
     }
 
     /** Returns every machine that ever had a member, with its current status. */
-    public Map<Machine, MembershipStatus> memberships() {
+    public Map<SimulatedMachine, MembershipStatus> memberships() {
         return memberships;
     }
 
-    public List<Machine> with(MembershipStatus membership) {
+    public List<SimulatedMachine> with(MembershipStatus membership) {
         return memberships.entrySet().stream()
                 .filter(entry -> entry.getValue() == membership)
                 .map(Map.Entry::getKey)
@@ -170,21 +170,21 @@ public final class Cluster implements Machine.Owner, FaultTargets {
     }
 
     @Override
-    public List<Machine> running() {
+    public List<SimulatedMachine> running() {
         return memberships.keySet().stream()
                 .filter(machine -> machine.member() != null)
                 .toList();
     }
 
     @Override
-    public List<Machine> everybody() {
+    public List<SimulatedMachine> runningWithClients() {
         return world.machines().stream()
                 .filter(machine -> memberships.containsKey(machine) ? machine.member() != null : machine.isUp())
                 .toList();
     }
 
     /** Returns the machines whose member is down and will be restarted. */
-    public List<Machine> down() {
+    public List<SimulatedMachine> down() {
         return memberships.entrySet().stream()
                 .filter(entry -> entry.getKey().member() == null
                         && (entry.getValue() == MembershipStatus.MEMBER
@@ -195,7 +195,7 @@ public final class Cluster implements Machine.Owner, FaultTargets {
 
     /** Returns the machine of the leader with the highest term, or null if there is no leader. */
     @Override
-    public @Nullable Machine leader() {
+    public @Nullable SimulatedMachine leader() {
         MemberHistory latest = null;
         for (MemberHistory member : history.members()) {
             if (member.leads()
@@ -218,8 +218,8 @@ public final class Cluster implements Machine.Owner, FaultTargets {
     }
 
     /** Adds a new member on a new machine. */
-    public Machine join(boolean isReplica) {
-        Machine machine = newMachine();
+    public SimulatedMachine join(boolean isReplica) {
+        SimulatedMachine machine = newMachine();
         admissions.put(machine, new Admission(List.of(), isReplica, null));
         if (isReplica) {
             mayBeReplicas.add(machine);
@@ -228,8 +228,8 @@ public final class Cluster implements Machine.Owner, FaultTargets {
         return machine;
     }
 
-    private Machine newMachine() {
-        Machine machine = world.machine(this);
+    private SimulatedMachine newMachine() {
+        SimulatedMachine machine = world.machine(this);
         int priority = preferences.happens(preferredPerMille) ? preferences.nextInt(1, 3) : 0;
         machine.tune(options -> host.options(machine, options.priority(priority)));
         memberships.put(machine, MembershipStatus.MEMBER);
@@ -238,7 +238,7 @@ public final class Cluster implements Machine.Owner, FaultTargets {
 
     /** Starts the machine's member, new or from its existing data, unless it is already running. */
     @Override
-    public void start(Machine machine) {
+    public void start(SimulatedMachine machine) {
         MembershipStatus membership = memberships.get(machine);
         if (machine.isUp() && machine.member() == null && !machine.isRepairing()) {
             machine.kill(); // end the process of the stopped member
@@ -292,7 +292,7 @@ public final class Cluster implements Machine.Owner, FaultTargets {
                                 memberOn(machine).status().protocolLevel()));
     }
 
-    private void upgrade(Machine machine) {
+    private void upgrade(SimulatedMachine machine) {
         if (!versions.isOlder(machine)) {
             return;
         }
@@ -307,10 +307,10 @@ public final class Cluster implements Machine.Owner, FaultTargets {
     /** Returns whether the protocol level is the highest that all members support. Always true if some are down. */
     public boolean isLevelRaised() {
         Configuration committed = committedConfiguration();
-        List<Machine> members = running().stream()
+        List<SimulatedMachine> members = running().stream()
                 .filter(machine -> committed.contains(memberOn(machine).self().id()))
                 .toList();
-        int common = members.stream().mapToInt(Machine::highestLevel).min().orElse(committed.level());
+        int common = members.stream().mapToInt(SimulatedMachine::highestLevel).min().orElse(committed.level());
         return committed.level() >= Math.min(common, ProtocolLevel.AUTOMATIC)
                 || members.size() < committed.servers().size();
     }
@@ -324,39 +324,39 @@ public final class Cluster implements Machine.Owner, FaultTargets {
         Configuration committed = committedConfiguration();
         Set<String> inhabited = running().stream()
                 .filter(machine -> committed.contains(memberOn(machine).self().id()))
-                .map(Machine::address)
+                .map(SimulatedMachine::address)
                 .collect(toSet());
-        for (Machine machine : running()) {
+        for (SimulatedMachine machine : running()) {
             Peer self = memberOn(machine).self();
             if (!committed.contains(self.id()) && addressesKnownTo(machine).noneMatch(inhabited::contains)) {
                 restartWithAddresses(machine);
             }
         }
         // The same applies to members whose log is being repaired.
-        world.machines().stream().filter(Machine::isRepairing).forEach(this::restartWithAddresses);
+        world.machines().stream().filter(SimulatedMachine::isRepairing).forEach(this::restartWithAddresses);
     }
 
-    private void restartWithAddresses(Machine machine) {
+    private void restartWithAddresses(SimulatedMachine machine) {
         host.noted(machine, "is restarted with current member addresses");
         machine.kill();
         start(machine);
     }
 
-    private Stream<String> addressesKnownTo(Machine machine) {
+    private Stream<String> addressesKnownTo(SimulatedMachine machine) {
         Roster roster = memberOn(machine).roster();
         Stream<Peer> peers =
                 Stream.of(roster.voters(), roster.learners(), roster.replicas()).flatMap(List::stream);
         return Stream.concat(hints.getOrDefault(machine, List.of()).stream(), peers.map(Peer::address));
     }
 
-    private static LocalMember memberOn(Machine machine) {
+    private static LocalMember memberOn(SimulatedMachine machine) {
         return Objects.requireNonNull(machine.member());
     }
 
     /** Returns the addresses of the members that can admit the joiner or tell it where the others are. */
-    private List<String> addresses(Machine joiner) {
+    private List<String> addresses(SimulatedMachine joiner) {
         List<String> addresses = new ArrayList<>();
-        for (Map.Entry<Machine, MembershipStatus> entry : memberships.entrySet()) {
+        for (Map.Entry<SimulatedMachine, MembershipStatus> entry : memberships.entrySet()) {
             if (entry.getKey() != joiner && entry.getValue() != MembershipStatus.LEFT) {
                 addresses.add(entry.getKey().address());
             }
@@ -365,13 +365,13 @@ public final class Cluster implements Machine.Owner, FaultTargets {
     }
 
     /** Wipes a machine's data. The machine never returns. */
-    public void wipe(Machine machine) {
+    public void wipe(SimulatedMachine machine) {
         loseData(machine);
         lose(machine);
     }
 
     /** Wipes a machine's data and starts a new member on it that replaces the old one. */
-    public void replace(Machine machine) {
+    public void replace(SimulatedMachine machine) {
         MemberId lost = Objects.requireNonNull(machine.member()).self().id();
         loseData(machine);
         history.damaged(machine);
@@ -381,7 +381,7 @@ public final class Cluster implements Machine.Owner, FaultTargets {
     }
 
     /** Ends the machine's process and changes its address for the next start. */
-    public void move(Machine machine, boolean isCrash) {
+    public void move(SimulatedMachine machine, boolean isCrash) {
         if (isCrash) {
             machine.crash();
         } else {
@@ -392,7 +392,7 @@ public final class Cluster implements Machine.Owner, FaultTargets {
     }
 
     /** Crashes two machines and exchanges their addresses for the next start. */
-    public void swap(Machine one, Machine other) {
+    public void swap(SimulatedMachine one, SimulatedMachine other) {
         one.crash();
         other.crash();
         one.swapAddresses(other);
@@ -401,13 +401,13 @@ public final class Cluster implements Machine.Owner, FaultTargets {
     }
 
     /** Returns whether the machine's member replaced an earlier one. */
-    public boolean isReplacement(Machine machine) {
+    public boolean isReplacement(SimulatedMachine machine) {
         Admission admission = admissions.get(machine);
         return admission != null && admission.replaced() != null;
     }
 
     /** Wipes the disk and checks that the member cannot resume under its old identity. */
-    private void loseData(Machine machine) {
+    private void loseData(SimulatedMachine machine) {
         machine.kill();
         machine.disk().wipe();
         history.damaged(machine);
@@ -421,13 +421,13 @@ public final class Cluster implements Machine.Owner, FaultTargets {
     }
 
     /** Crashes a machine permanently. */
-    public void crashPermanently(Machine machine) {
+    public void crashPermanently(SimulatedMachine machine) {
         machine.crash();
         memberships.put(machine, MembershipStatus.DEAD);
         host.noted(machine, "stays down");
     }
 
-    private void lose(Machine machine) {
+    private void lose(SimulatedMachine machine) {
         memberships.put(machine, MembershipStatus.LOST);
         history.damaged(machine);
         machine.kill();
@@ -435,7 +435,7 @@ public final class Cluster implements Machine.Owner, FaultTargets {
     }
 
     /** Makes the machine's member request to leave. */
-    public void leave(Machine machine) {
+    public void leave(SimulatedMachine machine) {
         LocalMember member = machine.member();
         if (member == null) {
             return;
@@ -452,7 +452,7 @@ public final class Cluster implements Machine.Owner, FaultTargets {
     }
 
     /** Asks another member to remove this machine's member, which stops when it learns of the removal. */
-    public void expel(Machine machine, Machine asked) {
+    public void expel(SimulatedMachine machine, SimulatedMachine asked) {
         LocalMember victim = machine.member();
         if (victim != null && asked.member() != null) {
             expelled(machine, asked, administration.remove(asked, victim.self().id()));
@@ -465,7 +465,7 @@ public final class Cluster implements Machine.Owner, FaultTargets {
      * @param demoted the voters to turn into read replicas
      * @param victim the member to remove, or null for none
      */
-    public void reconfigure(Machine asked, Reconfiguration wanted, Set<Machine> demoted, @Nullable Machine victim) {
+    public void reconfigure(SimulatedMachine asked, Reconfiguration wanted, Set<SimulatedMachine> demoted, @Nullable SimulatedMachine victim) {
         mayBeReplicas.addAll(demoted);
         CompletableFuture<Void> answer = administration.reconfigure(asked, wanted);
         if (victim != null) {
@@ -473,7 +473,7 @@ public final class Cluster implements Machine.Owner, FaultTargets {
         }
     }
 
-    private void expelled(Machine machine, Machine asked, CompletableFuture<Void> answer) {
+    private void expelled(SimulatedMachine machine, SimulatedMachine asked, CompletableFuture<Void> answer) {
         leaves(machine);
         expelled.put(machine, asked);
         answer.whenComplete((done, failure) -> {
@@ -488,11 +488,11 @@ public final class Cluster implements Machine.Owner, FaultTargets {
      * The member that received these removal requests is gone and the outcome is unknown, so the targets now request to
      * leave themselves.
      */
-    private void expulsionsEnd(Machine asked) {
-        List<Machine> victims = expelled.keySet().stream()
+    private void expulsionsEnd(SimulatedMachine asked) {
+        List<SimulatedMachine> victims = expelled.keySet().stream()
                 .filter(machine -> expelled.get(machine) == asked)
                 .toList();
-        for (Machine machine : victims) {
+        for (SimulatedMachine machine : victims) {
             expelled.remove(machine);
             if (memberships.get(machine) == MembershipStatus.LEAVING) {
                 leave(machine);
@@ -500,7 +500,7 @@ public final class Cluster implements Machine.Owner, FaultTargets {
         }
     }
 
-    private void leaves(Machine machine) {
+    private void leaves(SimulatedMachine machine) {
         memberships.put(machine, MembershipStatus.LEAVING);
         mayBeRemoved.add(machine);
     }
@@ -511,7 +511,7 @@ public final class Cluster implements Machine.Owner, FaultTargets {
      */
     public @Nullable String misplaced() {
         Configuration committed = committedConfiguration();
-        for (Machine machine : with(MembershipStatus.MEMBER)) {
+        for (SimulatedMachine machine : with(MembershipStatus.MEMBER)) {
             LocalMember member = machine.member();
             if (member == null || !isInPlace(machine, committed, member.self())) {
                 return machine + " does not have its intended role or address";
@@ -524,7 +524,7 @@ public final class Cluster implements Machine.Owner, FaultTargets {
         return null;
     }
 
-    private boolean isInPlace(Machine machine, Configuration committed, Peer member) {
+    private boolean isInPlace(SimulatedMachine machine, Configuration committed, Peer member) {
         boolean isThere = committed.servers().contains(new Server(member.id(), machine.address()));
         return isThere
                 && (committed.isVoter(member.id())
@@ -544,7 +544,7 @@ public final class Cluster implements Machine.Owner, FaultTargets {
     }
 
     /** Records that a member has left, and checks that it is no longer in the committed configuration. */
-    private void left(Machine machine) {
+    private void left(SimulatedMachine machine) {
         memberships.put(machine, MembershipStatus.LEFT);
         host.noted(machine, "has left");
         Configuration committed = committedConfiguration();
@@ -558,13 +558,13 @@ public final class Cluster implements Machine.Owner, FaultTargets {
     }
 
     /** Returns whether a removal of this member was ever requested, and so may have taken effect or still may. */
-    public boolean mayBeRemoved(Machine machine) {
+    public boolean mayBeRemoved(SimulatedMachine machine) {
         return mayBeRemoved.contains(machine);
     }
 
     /** Checks that each member whose disk failed has stopped, allowing time for it to notice. Called periodically. */
     public void checkThatFailedDisksStopMembers(long timeoutNanos) {
-        for (Machine machine : running()) {
+        for (SimulatedMachine machine : running()) {
             if (disks.isFailureOverdue(machine, world.nowNanos(), timeoutNanos)) {
                 onViolation.accept(new Violation(
                         "FailStop", machine + " is still running although a write or fsync on its disk failed"));
@@ -575,12 +575,12 @@ public final class Cluster implements Machine.Owner, FaultTargets {
     // Machine lifecycle callbacks
 
     @Override
-    public CoreObserver witness(Machine machine) {
-        return history.witness(machine);
+    public CoreObserver coreObserver(SimulatedMachine machine) {
+        return history.coreObserver(machine);
     }
 
     @Override
-    public void started(Machine machine, LocalMember member, Executor executor) {
+    public void started(SimulatedMachine machine, LocalMember member, Executor executor) {
         disks.started(machine);
         member.onEvent(event -> {
             if (event.kind() == MemberEvent.Kind.MENDED) {
@@ -595,14 +595,14 @@ public final class Cluster implements Machine.Owner, FaultTargets {
         }
     }
 
-    private void repairedOnline(Machine machine) {
+    private void repairedOnline(SimulatedMachine machine) {
         reached.reached(Situation.MENDED_IN_USE);
         history.repairedOnline(machine);
         disks.repairedOne(machine);
     }
 
     @Override
-    public void ended(Machine machine) {
+    public void ended(SimulatedMachine machine) {
         disks.ended(machine);
         history.ended(machine);
         host.ended(machine);
@@ -611,7 +611,7 @@ public final class Cluster implements Machine.Owner, FaultTargets {
     }
 
     @Override
-    public void stopped(Machine machine, @Nullable Throwable cause) {
+    public void stopped(SimulatedMachine machine, @Nullable Throwable cause) {
         history.ended(machine);
         host.stopped(machine);
         MembershipStatus membership = memberships.get(machine);
@@ -644,21 +644,21 @@ public final class Cluster implements Machine.Owner, FaultTargets {
      * Returns whether the member failed because the cluster's protocol level is too new for its version, as reported by
      * its own log or by other members.
      */
-    private boolean isTooOld(Machine machine, @Nullable Throwable cause) {
+    private boolean isTooOld(SimulatedMachine machine, @Nullable Throwable cause) {
         return versions.isOlder(machine)
                 && cause instanceof RaftException
                 && String.valueOf(cause.getMessage()).contains("has reached protocol level");
     }
 
     @Override
-    public void notReady(Machine machine, @Nullable Throwable cause) {
+    public void notReady(SimulatedMachine machine, @Nullable Throwable cause) {
         if (isTooOld(machine, cause)) {
             leftBehind(machine);
         }
     }
 
     /** Upgrades a member that was told its version is too old, after checking that the new level is committed. */
-    private void leftBehind(Machine machine) {
+    private void leftBehind(SimulatedMachine machine) {
         if (!hasLeftOlderBehind()) {
             onViolation.accept(new Violation(
                     "RaiseIsCommitted", machine + " was told of a new protocol level that is not committed"));
@@ -666,7 +666,7 @@ public final class Cluster implements Machine.Owner, FaultTargets {
         world.time().schedule(0, () -> upgrade(machine)); // deferred, so as not to restart inside the stop callback
     }
 
-    private void refused(Machine machine, RaftException refusal) {
+    private void refused(SimulatedMachine machine, RaftException refusal) {
         boolean isUnusable = refusal instanceof InvalidDataException;
         if (isUnusable && hasLeft(machine, refusal)) {
             return;
@@ -689,7 +689,7 @@ public final class Cluster implements Machine.Owner, FaultTargets {
     }
 
     /** Repairs a corrupt member from its peers, which have the data and must be able to supply it. */
-    private void repair(Machine machine, RaftException refusal) {
+    private void repair(SimulatedMachine machine, RaftException refusal) {
         if (!MemberBootstrap.isRepairable(refusal)) {
             onViolation.accept(new Violation(
                     "MembersComeBack",
@@ -727,7 +727,7 @@ public final class Cluster implements Machine.Owner, FaultTargets {
     }
 
     /** Detects a member that recorded its removal on disk and crashed before reporting it. */
-    private boolean hasLeft(Machine machine, RaftException refusal) {
+    private boolean hasLeft(SimulatedMachine machine, RaftException refusal) {
         boolean isGone = mayBeRemoved.contains(machine)
                 && String.valueOf(refusal.getMessage()).contains("was removed from its cluster");
         if (isGone) {
@@ -737,7 +737,7 @@ public final class Cluster implements Machine.Owner, FaultTargets {
     }
 
     @Override
-    public void broke(Machine machine, Throwable failure) {
+    public void broke(SimulatedMachine machine, Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         onViolation.accept(

@@ -3,7 +3,7 @@ package dev.pando.testkit.cluster;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,26 +19,26 @@ public final class DiskFaultTracker {
      * Machines with a failing or full disk since their member last started successfully. The member may stop, and is
      * then restarted.
      */
-    private final Set<Machine> failing = new HashSet<>();
+    private final Set<SimulatedMachine> failing = new HashSet<>();
 
-    private final Set<Machine> full = new HashSet<>();
+    private final Set<SimulatedMachine> full = new HashSet<>();
 
     /**
      * The number of unrepaired corruptions on each machine; absent if there are none. The member may stop, and may
      * permanently refuse to start.
      */
-    private final Map<Machine, Integer> corruptionCounts = new HashMap<>();
+    private final Map<SimulatedMachine, Integer> corruptionCounts = new HashMap<>();
 
-    private final Set<Machine> everCorrupted = new HashSet<>();
+    private final Set<SimulatedMachine> everCorrupted = new HashSet<>();
 
     /** The corrupted snapshot files, the latest of which may still be in use. */
-    private final Map<Machine, Set<Path>> corruptSnapshots = new HashMap<>();
+    private final Map<SimulatedMachine, Set<Path>> corruptSnapshots = new HashMap<>();
 
     /** Machines on which only snapshots are corrupt. */
-    private final Set<Machine> onlySnapshotsCorrupt = new HashSet<>();
+    private final Set<SimulatedMachine> onlySnapshotsCorrupt = new HashSet<>();
 
     /** When each disk failure was first observed. */
-    private final Map<Machine, Long> failedSince = new HashMap<>();
+    private final Map<SimulatedMachine, Long> failedSince = new HashMap<>();
 
     DiskFaultTracker(ClusterHistory history, SituationCounter reached) {
         this.reached = reached;
@@ -46,12 +46,12 @@ public final class DiskFaultTracker {
     }
 
     /** Records that a write, fsync or read on the machine is about to fail. */
-    public void noteFailing(Machine machine) {
+    public void noteFailing(SimulatedMachine machine) {
         failing.add(machine);
     }
 
     /** Records that the machine's disk is full, or has space again. */
-    public void noteFull(Machine machine, boolean isFull) {
+    public void noteFull(SimulatedMachine machine, boolean isFull) {
         if (isFull) {
             full.add(machine);
             failing.add(machine);
@@ -60,12 +60,12 @@ public final class DiskFaultTracker {
         }
     }
 
-    boolean isFull(Machine machine) {
+    boolean isFull(SimulatedMachine machine) {
         return full.contains(machine);
     }
 
     /** Records that a file on the machine is about to be corrupted. */
-    public void noteCorruption(Machine machine, Path file) {
+    public void noteCorruption(SimulatedMachine machine, Path file) {
         history.suspect(machine);
         everCorrupted.add(machine);
         corruptionCounts.merge(machine, 1, Integer::sum);
@@ -78,7 +78,7 @@ public final class DiskFaultTracker {
         }
     }
 
-    boolean hasCorruption(Machine machine) {
+    boolean hasCorruption(SimulatedMachine machine) {
         return corruptionCounts.containsKey(machine);
     }
 
@@ -86,34 +86,34 @@ public final class DiskFaultTracker {
      * Returns whether the machine ever had corruption. A crash can bring back an obsolete corrupt file that had been
      * deleted.
      */
-    public boolean wasCorrupted(Machine machine) {
+    public boolean wasCorrupted(SimulatedMachine machine) {
         return everCorrupted.contains(machine);
     }
 
     /** Returns whether the machine's disk is failing, full or corrupt. */
-    public boolean hasTrouble(Machine machine) {
+    public boolean hasTrouble(SimulatedMachine machine) {
         return failing.contains(machine) || hasCorruption(machine);
     }
 
     /** Called when the machine's member has started. */
-    void started(Machine machine) {
+    void started(SimulatedMachine machine) {
         if (!full.contains(machine)) {
             failing.remove(machine);
         }
     }
 
-    void ended(Machine machine) {
+    void ended(SimulatedMachine machine) {
         failedSince.remove(machine);
     }
 
     /** Called after a startup repair of the log, which does not check snapshots. */
-    void repaired(Machine machine) {
+    void repaired(SimulatedMachine machine) {
         onlySnapshotsCorrupt.add(machine);
         recheckSnapshots(machine);
     }
 
     /** If only snapshots are corrupt, checks which still exist: a corrupt one can be replaced without any event. */
-    private void recheckSnapshots(Machine machine) {
+    private void recheckSnapshots(SimulatedMachine machine) {
         if (onlySnapshotsCorrupt.contains(machine)) {
             Set<Path> left = corruptSnapshots.computeIfAbsent(machine, m -> new HashSet<>());
             left.retainAll(machine.disk().files().keySet());
@@ -122,7 +122,7 @@ public final class DiskFaultTracker {
         }
     }
 
-    private void clearIfRepaired(Machine machine) {
+    private void clearIfRepaired(SimulatedMachine machine) {
         if (corruptionCounts.getOrDefault(machine, 0) == 0) {
             corruptionCounts.remove(machine);
             corruptSnapshots.remove(machine);
@@ -132,13 +132,13 @@ public final class DiskFaultTracker {
     }
 
     /** Called after one online repair. Any further corruption may be in the same file, or not yet detected. */
-    void repairedOne(Machine machine) {
+    void repairedOne(SimulatedMachine machine) {
         corruptionCounts.computeIfPresent(machine, (m, count) -> count - 1);
         clearIfRepaired(machine);
     }
 
     /** Returns whether the disk failed so long ago that the member must have stopped. Call it periodically. */
-    boolean isFailureOverdue(Machine machine, long nowNanos, long timeoutNanos) {
+    boolean isFailureOverdue(SimulatedMachine machine, long nowNanos, long timeoutNanos) {
         recheckSnapshots(machine);
         Path failed = machine.disk().failed();
         // A segment that is being preallocated holds no data yet, so its failure only surfaces at the next write.

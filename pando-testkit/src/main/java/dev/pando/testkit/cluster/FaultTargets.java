@@ -1,26 +1,26 @@
 package dev.pando.testkit.cluster;
 
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The machines of a run, as process, network and I/O faults see them. They run either members or hosts. */
 public interface FaultTargets {
     /** Returns the machines with a running member or host. */
-    List<Machine> running();
+    List<SimulatedMachine> running();
 
     /** Returns the machines with a running member, host or client. */
-    List<Machine> everybody();
+    List<SimulatedMachine> runningWithClients();
 
     /** Returns the machine of a leader, which faults prefer, or null. */
-    @Nullable Machine leader();
+    @Nullable SimulatedMachine leader();
 
     /** Starts the machine's member or host, unless it is running. */
-    void start(Machine machine);
+    void start(SimulatedMachine machine);
 
     /** Records that a write, fsync or read on the machine is about to fail. */
-    void noteFailing(Machine machine);
+    void noteFailing(SimulatedMachine machine);
 
     /** Records that the machine's disk is full, or has space again. */
-    void noteFull(Machine machine, boolean isFull);
+    void noteFull(SimulatedMachine machine, boolean isFull);
 }

@@ -5,7 +5,7 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -24,7 +24,7 @@ public final class QuorumGuard {
     /**
      * The machines whose addresses clients were given. At least one must stay, or clients could be cut off too long.
      */
-    private final Set<Machine> known = new LinkedHashSet<>();
+    private final Set<SimulatedMachine> known = new LinkedHashSet<>();
 
     QuorumGuard(Cluster cluster, ClusterHistory history) {
         this.cluster = cluster;
@@ -36,12 +36,12 @@ public final class QuorumGuard {
         known.addAll(cluster.running());
     }
 
-    private boolean isLastKnown(Machine machine) {
+    private boolean isLastKnown(SimulatedMachine machine) {
         return known.contains(machine) && known.stream().noneMatch(other -> other != machine && isToStay(other));
     }
 
     /** Returns whether the machine is certain to stay. An unconfirmed removal may still take effect. */
-    private boolean isToStay(Machine machine) {
+    private boolean isToStay(SimulatedMachine machine) {
         return cluster.memberships().get(machine) == MembershipStatus.MEMBER
                 && !cluster.mayBeRemoved(machine)
                 && !cluster.disks().hasCorruption(machine);
@@ -51,7 +51,7 @@ public final class QuorumGuard {
      * Returns whether this member may lose its data permanently. Every configuration that a member may act on must keep
      * a quorum without the lost members.
      */
-    public boolean mayLoseData(Machine machine) {
+    public boolean mayLoseData(SimulatedMachine machine) {
         if (isChanging() || machine.member() == null || isLastKnown(machine)) {
             return false;
         }
@@ -59,23 +59,23 @@ public final class QuorumGuard {
     }
 
     /** Returns whether a member may change its address. One address known to clients must remain valid. */
-    public boolean mayMove(Machine machine) {
+    public boolean mayMove(SimulatedMachine machine) {
         return !isLastKnown(machine);
     }
 
     /** Like {@link #mayMove}, for two members at once. */
-    public boolean maySwap(Machine one, Machine other) {
+    public boolean maySwap(SimulatedMachine one, SimulatedMachine other) {
         return known.isEmpty() || known.stream().anyMatch(third -> third != one && third != other && isToStay(third));
     }
 
     /** Records that the machine is no longer at the address that clients know. */
-    void moved(Machine machine) {
+    void moved(SimulatedMachine machine) {
         known.remove(machine);
     }
 
     /** Keeps some of the stopped machines down permanently, as long as the rest form a quorum. */
     public void crashMinorityPermanently(SeededRandom random) {
-        for (Machine machine : cluster.down()) {
+        for (SimulatedMachine machine : cluster.down()) {
             boolean isSpare = cluster.with(MembershipStatus.LEAVING).isEmpty()
                     && !cluster.administration().mayChange()
                     && !isLastKnown(machine)
@@ -112,7 +112,7 @@ public final class QuorumGuard {
     }
 
     /** Returns whether a member may leave, given the members that will never return. */
-    public boolean mayLeave(Machine machine) {
+    public boolean mayLeave(SimulatedMachine machine) {
         return mayChange(machine, Set.of(), List.of());
     }
 
@@ -123,11 +123,11 @@ public final class QuorumGuard {
      * @param demoted the voters that become read replicas
      * @param promoted the read replicas that become voters
      */
-    public boolean mayChange(@Nullable Machine leaving, Set<Machine> demoted, List<Server> promoted) {
+    public boolean mayChange(@Nullable SimulatedMachine leaving, Set<SimulatedMachine> demoted, List<Server> promoted) {
         if (isChanging() || (leaving != null && (leaving.member() == null || isLastKnown(leaving)))) {
             return false;
         }
-        Machine leading = cluster.leader();
+        SimulatedMachine leading = cluster.leader();
         MemberHistory leader = leading == null ? null : history.on(leading);
         if (leader == null || leader.core().configuration().configuration().isJoint()) {
             return false;
@@ -143,12 +143,12 @@ public final class QuorumGuard {
     }
 
     /** Joint consensus needs a majority of both the old and the new voters (§4.3). */
-    private boolean keepsQuorum(Configuration configuration, Machine lost) {
+    private boolean keepsQuorum(Configuration configuration, SimulatedMachine lost) {
         return keepsMajority(configuration.voters(), lost)
                 && (!configuration.isJoint() || keepsMajority(configuration.outgoing(), lost));
     }
 
-    private boolean keepsMajority(List<Server> voters, @Nullable Machine lost) {
+    private boolean keepsMajority(List<Server> voters, @Nullable SimulatedMachine lost) {
         int alive = 0;
         for (Server server : voters) {
             MemberHistory member = history.member(server.id());

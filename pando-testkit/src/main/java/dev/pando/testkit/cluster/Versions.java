@@ -1,7 +1,7 @@
 package dev.pando.testkit.cluster;
 
 import dev.pando.core.membership.ProtocolLevel;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -19,7 +19,7 @@ final class Versions {
     private final SeededRandom random;
 
     /** Machines that are permanently upgraded, because the cluster no longer supports the older version. */
-    private final Set<Machine> upgraded = new LinkedHashSet<>();
+    private final Set<SimulatedMachine> upgraded = new LinkedHashSet<>();
 
     private boolean isOver;
 
@@ -38,7 +38,7 @@ final class Versions {
     }
 
     /** Chooses the version for a member that is about to start. */
-    void choose(Machine machine) {
+    void choose(SimulatedMachine machine) {
         if (olderPerMille == 0 || isOver) {
             return;
         }
@@ -47,12 +47,12 @@ final class Versions {
     }
 
     /** Returns whether the machine runs the older version in a mixed-version run. */
-    boolean isOlder(Machine machine) {
+    boolean isOlder(SimulatedMachine machine) {
         return olderPerMille > 0 && machine.highestLevel() == OLDER;
     }
 
     /** Makes the machine use the newer version for all future starts. */
-    void upgrade(Machine machine) {
+    void upgrade(SimulatedMachine machine) {
         upgraded.add(machine);
         machine.setHighestLevel(NEWER);
     }

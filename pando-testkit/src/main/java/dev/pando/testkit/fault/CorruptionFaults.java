@@ -6,7 +6,7 @@ import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.cluster.Cluster;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -45,12 +45,12 @@ final class CorruptionFaults {
     }
 
     boolean inject(Injection injection) {
-        Machine victim = injection.victim(cluster.running(), cluster.leader());
+        SimulatedMachine victim = injection.victim(cluster.running(), cluster.leader());
         return victim != null && damage(injection, victim);
     }
 
     /** Corrupts a file, either while the machine is off (detected at the next start) or while it runs. */
-    private boolean damage(Injection injection, Machine victim) {
+    private boolean damage(Injection injection, SimulatedMachine victim) {
         if (!cluster.quorumGuard().mayLoseData(victim)) {
             return false;
         }
@@ -83,7 +83,7 @@ final class CorruptionFaults {
     }
 
     /** Also corrupts the snapshot, because the log and the snapshot are each used to repair the other. */
-    private void corruptSnapshotToo(Injection injection, Machine victim) throws IOException {
+    private void corruptSnapshotToo(Injection injection, SimulatedMachine victim) throws IOException {
         Place snapshot = snapshot(victim);
         if (snapshot != null) {
             cluster.disks().noteCorruption(victim, snapshot.file());
@@ -96,7 +96,7 @@ final class CorruptionFaults {
      * Corrupts both copies of one or both states in the vote file; the member would not notice anything less. The
      * machine is crashed first, because a running member might rewrite them.
      */
-    private boolean loseVote(Injection injection, Machine victim) {
+    private boolean loseVote(Injection injection, SimulatedMachine victim) {
         Path vote = victim.disk().files().keySet().stream()
                 .filter(path -> path.endsWith("vote"))
                 .findFirst()
@@ -117,7 +117,7 @@ final class CorruptionFaults {
         return true;
     }
 
-    private static void corruptVote(SeededRandom random, Machine victim, Path vote) throws IOException {
+    private static void corruptVote(SeededRandom random, SimulatedMachine victim, Path vote) throws IOException {
         int states = random.nextInt(3); // the first, the second, or both
         for (int block = 0; block < 4; block++) {
             if (states == 2 || block % 2 == states) {
@@ -126,7 +126,7 @@ final class CorruptionFaults {
         }
     }
 
-    static void damage(Injection injection, Machine victim, Place place) throws IOException {
+    static void damage(Injection injection, SimulatedMachine victim, Place place) throws IOException {
         SeededRandom random = injection.random();
         switch (injection.kind()) {
             case BIT_ROT -> corruptBytes(random, victim, place, 0);
@@ -141,7 +141,7 @@ final class CorruptionFaults {
         }
     }
 
-    private static void corruptBytes(SeededRandom random, Machine victim, Place place, int offset) throws IOException {
+    private static void corruptBytes(SeededRandom random, SimulatedMachine victim, Place place, int offset) throws IOException {
         int at = offset + random.nextInt(place.bytes());
         int mask = 1 << random.nextInt(8);
         if (random.nextInt(4) == 0) {
@@ -151,7 +151,7 @@ final class CorruptionFaults {
         }
     }
 
-    private @Nullable Place place(Injection injection, Machine victim) {
+    private @Nullable Place place(Injection injection, SimulatedMachine victim) {
         Place file = checkpointFile(injection.random(), victim, Path.of("/"));
         if (file != null) {
             return file;
@@ -162,7 +162,7 @@ final class CorruptionFaults {
     }
 
     /** Returns one of the checkpoint files under a directory in half of the calls, and otherwise null. */
-    static @Nullable Place checkpointFile(SeededRandom random, Machine victim, Path directory) {
+    static @Nullable Place checkpointFile(SeededRandom random, SimulatedMachine victim, Path directory) {
         List<Place> files = victim.disk().files().entrySet().stream()
                 .map(file -> new Place(file.getKey(), file.getValue().length))
                 .filter(place -> place.file().startsWith(directory)
@@ -173,7 +173,7 @@ final class CorruptionFaults {
     }
 
     /** Returns the current snapshot file, or null. */
-    private static @Nullable Place snapshot(Machine victim) {
+    private static @Nullable Place snapshot(SimulatedMachine victim) {
         return victim.disk().files().descendingMap().entrySet().stream()
                 .filter(file -> file.getKey().toString().endsWith(".snapshot"))
                 .map(file -> new Place(file.getKey(), file.getValue().length))
@@ -182,7 +182,7 @@ final class CorruptionFaults {
     }
 
     /** Picks an entry that a later sync mark follows, and returns its file up to the end of that entry. */
-    private @Nullable Place entry(Injection injection, Machine victim) {
+    private @Nullable Place entry(Injection injection, SimulatedMachine victim) {
         MemberHistory member = history.on(victim);
         if (member == null || member.markedIndex() == 0) {
             return null;

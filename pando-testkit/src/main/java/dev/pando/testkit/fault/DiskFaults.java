@@ -1,7 +1,7 @@
 package dev.pando.testkit.fault;
 
 import dev.pando.testkit.cluster.FaultTargets;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 
 /** Makes disks slow, full or failing. {@link CorruptionFaults} changes what they store. */
@@ -17,7 +17,7 @@ final class DiskFaults {
     }
 
     boolean inject(Injection injection) {
-        Machine victim = injection.victim(targets.running(), targets.leader());
+        SimulatedMachine victim = injection.victim(targets.running(), targets.leader());
         if (victim == null) {
             return false;
         }
@@ -58,13 +58,13 @@ final class DiskFaults {
     }
 
     /** Records a pending I/O failure. The member stops when it hits the failure, and is then restarted. */
-    private void fails(Injection injection, Machine victim, String what) {
+    private void fails(Injection injection, SimulatedMachine victim, String what) {
         targets.noteFailing(victim);
         listener.happened(victim, what);
         scheduleRestart(injection.lastsNanos(), victim);
     }
 
-    private void scheduleRestart(long afterNanos, Machine victim) {
+    private void scheduleRestart(long afterNanos, SimulatedMachine victim) {
         world.time().schedule(afterNanos, () -> {
             if (victim.member() == null) {
                 targets.start(victim);
@@ -72,7 +72,7 @@ final class DiskFaults {
         });
     }
 
-    private boolean fill(Injection injection, Machine victim) {
+    private boolean fill(Injection injection, SimulatedMachine victim) {
         victim.disk().setCapacity(victim.disk().used() + injection.random().nextInt(100_000));
         targets.noteFull(victim, true);
         lasting(injection, victim, "disk is full", () -> {
@@ -83,7 +83,7 @@ final class DiskFaults {
         return true;
     }
 
-    private void lasting(Injection injection, Machine victim, String what, Runnable afterwards) {
+    private void lasting(Injection injection, SimulatedMachine victim, String what, Runnable afterwards) {
         long number = listener.began(victim, what);
         world.time().schedule(injection.lastsNanos(), () -> {
             listener.ended(number);

@@ -4,7 +4,7 @@ import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.cluster.FaultTargets;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.plan.PlannedFault;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
 import java.util.Collection;
@@ -42,7 +42,7 @@ public abstract sealed class Faults permits ClusterFaults, HostFaults {
     }
 
     /** Periodically restarts stopped processes. Most faults schedule their own restart; this covers the rest. */
-    final void restartPeriodically(long intervalNanos, Supplier<List<Machine>> down) {
+    final void restartPeriodically(long intervalNanos, Supplier<List<SimulatedMachine>> down) {
         world.time().schedule(intervalNanos, () -> {
             if (!isOver) {
                 down.get().stream()
@@ -107,11 +107,11 @@ public abstract sealed class Faults permits ClusterFaults, HostFaults {
     public abstract void healAll();
 
     /** @param servers the machines of the members or hosts */
-    final void heal(Collection<Machine> servers) {
+    final void heal(Collection<SimulatedMachine> servers) {
         isOver = true;
         network.healAll();
-        world.machines().forEach(Machine::recover);
-        for (Machine machine : servers) {
+        world.machines().forEach(SimulatedMachine::recover);
+        for (SimulatedMachine machine : servers) {
             machine.disk().recover();
             targets.noteFull(machine, false);
         }

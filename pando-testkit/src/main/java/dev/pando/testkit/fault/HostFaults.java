@@ -6,7 +6,7 @@ import dev.pando.testkit.hosts.SimulatedHost;
 import dev.pando.testkit.hosts.SimulatedHosts;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.workload.GroupLoads;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import java.util.List;
 
 /** The faults of a run of hosts with many groups. */
@@ -40,7 +40,7 @@ public final class HostFaults extends Faults {
         return processes;
     }
 
-    private List<Machine> machines() {
+    private List<SimulatedMachine> machines() {
         return hosts.all().stream().map(SimulatedHost::machine).toList();
     }
 
@@ -75,7 +75,7 @@ public final class HostFaults extends Faults {
     }
 
     private boolean crashInReplay(Injection injection) {
-        Machine victim = injection.victim(supervisor.running(), supervisor.leader());
+        SimulatedMachine victim = injection.victim(supervisor.running(), supervisor.leader());
         if (victim == null) {
             return false;
         }
@@ -88,7 +88,7 @@ public final class HostFaults extends Faults {
     }
 
     private boolean tearJournal(Injection injection) {
-        Machine victim = injection.victim(supervisor.running(), supervisor.leader());
+        SimulatedMachine victim = injection.victim(supervisor.running(), supervisor.leader());
         if (victim == null) {
             return false;
         }

@@ -2,7 +2,7 @@ package dev.pando.testkit.fault;
 
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.plan.PlannedFault;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,12 +18,12 @@ record Injection(FaultKind kind, long lastsNanos, SeededRandom random) {
     }
 
     /** Picks the favourite half of the time, and otherwise a random machine. Returns null if the list is empty. */
-    @Nullable Machine victim(List<Machine> machines, @Nullable Machine favourite) {
+    @Nullable SimulatedMachine victim(List<SimulatedMachine> machines, @Nullable SimulatedMachine favourite) {
         if (machines.isEmpty()) {
             return null;
         }
         boolean prefers = random.nextBoolean();
-        Machine any = random.oneOf(machines);
+        SimulatedMachine any = random.oneOf(machines);
         return prefers && favourite != null && machines.contains(favourite) ? favourite : any;
     }
 }

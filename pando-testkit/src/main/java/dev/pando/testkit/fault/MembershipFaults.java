@@ -10,7 +10,7 @@ import dev.pando.testkit.cluster.Cluster;
 import dev.pando.testkit.cluster.MembershipStatus;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -79,7 +79,7 @@ final class MembershipFaults {
     }
 
     /** Returns the host of the new member; null if there is none. */
-    @Nullable Machine join(Injection injection) {
+    @Nullable SimulatedMachine join(Injection injection) {
         long members = cluster.memberships().values().stream()
                 .filter(membership -> membership != MembershipStatus.LEFT)
                 .count();
@@ -87,14 +87,14 @@ final class MembershipFaults {
             return null;
         }
         boolean isReplica = injection.random().happens(REPLICA_PER_MILLE);
-        Machine machine = cluster.join(isReplica);
+        SimulatedMachine machine = cluster.join(isReplica);
         listener.happened(machine, isReplica ? "joins as a replica" : "joins");
         maybeCrashDuringChange(injection, machine);
         return machine;
     }
 
     private boolean leave(Injection injection) {
-        Machine leaver = injection.victim(running(), cluster.leader());
+        SimulatedMachine leaver = injection.victim(running(), cluster.leader());
         if (leaver == null || !cluster.quorumGuard().mayLeave(leaver)) {
             return false;
         }
@@ -105,7 +105,7 @@ final class MembershipFaults {
     }
 
     private boolean wipe(Injection injection) {
-        Machine victim = injection.victim(running(), cluster.leader());
+        SimulatedMachine victim = injection.victim(running(), cluster.leader());
         if (victim == null || !cluster.quorumGuard().mayLoseData(victim)) {
             return false;
         }
@@ -116,8 +116,8 @@ final class MembershipFaults {
     }
 
     /** Returns the host of the new member; null if there is none. */
-    @Nullable Machine replace(Injection injection) {
-        Machine victim = injection.victim(running(), cluster.leader());
+    @Nullable SimulatedMachine replace(Injection injection) {
+        SimulatedMachine victim = injection.victim(running(), cluster.leader());
         if (victim == null
                 || cluster.isReplacement(victim)
                 || history.isSuspect(victim)
@@ -131,11 +131,11 @@ final class MembershipFaults {
     }
 
     private boolean move(Injection injection) {
-        Machine victim = injection.victim(running(), cluster.leader());
+        SimulatedMachine victim = injection.victim(running(), cluster.leader());
         if (victim == null || !cluster.quorumGuard().mayMove(victim)) {
             return false;
         }
-        Machine other = injection.random().oneOf(running());
+        SimulatedMachine other = injection.random().oneOf(running());
         if (other != victim
                 && cluster.quorumGuard().maySwap(victim, other)
                 && injection.random().nextBoolean()) {
@@ -153,14 +153,14 @@ final class MembershipFaults {
 
     /** Asks a random member to transfer leadership to a random target, which may be down, a learner or the leader. */
     private boolean transfer(Injection injection) {
-        List<Machine> running = running();
+        List<SimulatedMachine> running = running();
         List<MemberHistory> targets = history.members().stream()
                 .filter(member -> cluster.memberships().get(member.machine()) == MembershipStatus.MEMBER)
                 .toList();
         if (running.isEmpty() || targets.isEmpty()) {
             return false;
         }
-        Machine asked = injection.random().oneOf(running);
+        SimulatedMachine asked = injection.random().oneOf(running);
         MemberHistory target = injection.random().oneOf(targets);
         boolean isNamed = injection.random().happens(NAMED_PER_MILLE);
         String to = isNamed ? target.machine().toString() : "any member";
@@ -171,13 +171,13 @@ final class MembershipFaults {
 
     /** May isolate the asked member, so that its request fails, or the removed member, so that it is not notified. */
     private boolean remove(Injection injection) {
-        Machine victim = injection.victim(running(), cluster.leader());
-        List<Machine> others =
+        SimulatedMachine victim = injection.victim(running(), cluster.leader());
+        List<SimulatedMachine> others =
                 running().stream().filter(machine -> machine != victim).toList();
         if (victim == null || others.isEmpty() || !cluster.quorumGuard().mayLeave(victim)) {
             return false;
         }
-        Machine asked = Objects.requireNonNull(injection.victim(others, cluster.leader()));
+        SimulatedMachine asked = Objects.requireNonNull(injection.victim(others, cluster.leader()));
         listener.happened(asked, "is asked to remove " + victim);
         if (injection.random().happens(ISOLATED_PER_MILLE)) {
             network.cutOff(injection.random().nextBoolean() ? asked : victim, injection.lastsNanos());
@@ -188,7 +188,7 @@ final class MembershipFaults {
     }
 
     /** Sometimes crashes a participant in a change, or the leader, before the change completes. */
-    private void maybeCrashDuringChange(Injection injection, Machine participant) {
+    private void maybeCrashDuringChange(Injection injection, SimulatedMachine participant) {
         if (injection.random().happens(CRASHED_PER_MILLE)) {
             boolean isLeader = injection.random().nextBoolean();
             long afterNanos = injection.random().skewed(CHANGE_NANOS / 100, CHANGE_NANOS);
@@ -198,7 +198,7 @@ final class MembershipFaults {
 
     /** Demotes some voters, promotes some replicas and possibly removes one member, all in one change. */
     private boolean reconfigure(Injection injection) {
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         MemberHistory leading = leader == null ? null : history.on(leader);
         if (leading == null) {
             return false;
@@ -206,9 +206,9 @@ final class MembershipFaults {
         ConfigurationAt current = leading.core().configuration();
         Draft draft = new Draft(current.configuration());
         running().forEach(machine -> draft.add(machine, injection.random().nextInt(4)));
-        List<Machine> others =
+        List<SimulatedMachine> others =
                 running().stream().filter(machine -> machine != draft.victim).toList();
-        Machine asked = injection.victim(others, leader);
+        SimulatedMachine asked = injection.victim(others, leader);
         if (asked == null
                 || draft.changes.isEmpty()
                 || !cluster.quorumGuard().mayChange(draft.victim, draft.demoted, draft.promoted)
@@ -229,7 +229,7 @@ final class MembershipFaults {
     }
 
     /** If the asked member dies before the change is made, the member to be removed leaves alone; that must be safe. */
-    private boolean mayGoAlone(@Nullable Machine victim) {
+    private boolean mayGoAlone(@Nullable SimulatedMachine victim) {
         return victim == null || cluster.quorumGuard().mayLeave(victim);
     }
 
@@ -238,10 +238,10 @@ final class MembershipFaults {
         private final Configuration current;
         private final List<Change> changes = new ArrayList<>();
         private final List<Server> promoted = new ArrayList<>();
-        private final Set<Machine> demoted = new LinkedHashSet<>();
+        private final Set<SimulatedMachine> demoted = new LinkedHashSet<>();
 
         /** The member to remove, or null. */
-        private @Nullable Machine victim;
+        private @Nullable SimulatedMachine victim;
 
         Draft(Configuration current) {
             this.current = current;
@@ -252,7 +252,7 @@ final class MembershipFaults {
          *
          * @param randomValue a random number from 0 to 3 that selects the change
          */
-        void add(Machine machine, int randomValue) {
+        void add(SimulatedMachine machine, int randomValue) {
             MemberId member = Objects.requireNonNull(machine.member()).self().id();
             if (current.isReplica(member) && randomValue != 0) {
                 changes.add(new Change.Promote(member));
@@ -271,7 +271,7 @@ final class MembershipFaults {
     private boolean removeDead(Injection injection) {
         List<MemberId> lost = new ArrayList<>(cluster.administration().lost());
         if (lost.isEmpty()) {
-            Machine victim = injection.victim(running(), cluster.leader());
+            SimulatedMachine victim = injection.victim(running(), cluster.leader());
             MemberHistory member = victim == null ? null : history.on(victim);
             if (victim == null || member == null || !cluster.quorumGuard().mayLoseData(victim)) {
                 return false;
@@ -280,18 +280,18 @@ final class MembershipFaults {
             cluster.crashPermanently(victim);
             lost.add(member.id());
         }
-        List<Machine> running = running();
+        List<SimulatedMachine> running = running();
         if (running.isEmpty()) {
             return false;
         }
-        Machine asked = injection.random().oneOf(running);
+        SimulatedMachine asked = injection.random().oneOf(running);
         MemberId victim = injection.random().oneOf(lost);
         listener.happened(asked, "is asked to remove " + victim.brief());
         cluster.administration().remove(asked, victim);
         return true;
     }
 
-    private List<Machine> running() {
+    private List<SimulatedMachine> running() {
         return cluster.running().stream()
                 .filter(machine -> cluster.memberships().get(machine) == MembershipStatus.MEMBER)
                 .toList();

@@ -19,7 +19,7 @@ import dev.pando.testkit.workload.LocalDefects;
 import dev.pando.testkit.workload.Mistakes;
 import dev.pando.testkit.workload.Registrations;
 import dev.pando.testkit.workload.Registrations.Variant;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.util.List;
 import java.util.function.Consumer;
@@ -43,7 +43,7 @@ public final class MistakeFaults implements Observer {
     private final Consumer<Violation> onViolation;
 
     /** The host of all mismatched joiners, which is not one of the cluster's. Null until the first. */
-    private @Nullable Machine joiner;
+    private @Nullable SimulatedMachine joiner;
 
     private boolean isOver;
 
@@ -89,7 +89,7 @@ public final class MistakeFaults implements Observer {
         registrations.heal();
     }
 
-    private boolean report(@Nullable Machine host, String what) {
+    private boolean report(@Nullable SimulatedMachine host, String what) {
         if (host != null) {
             listener.happened(host, what);
         }
@@ -103,8 +103,8 @@ public final class MistakeFaults implements Observer {
         }
         defects.submit();
         int choice = injection.random().nextInt(4);
-        Machine added = choice == 0 ? membership.join(injection) : choice == 1 ? membership.replace(injection) : null;
-        Machine victim = added != null ? added : injection.victim(established(), cluster.leader());
+        SimulatedMachine added = choice == 0 ? membership.join(injection) : choice == 1 ? membership.replace(injection) : null;
+        SimulatedMachine victim = added != null ? added : injection.victim(established(), cluster.leader());
         if (victim == null) {
             return false;
         }
@@ -123,11 +123,11 @@ public final class MistakeFaults implements Observer {
 
     /** A bug in a snapshot method usually affects all members, so half of these faults do. */
     private boolean throwInSnapshots(Injection injection) {
-        Machine victim = injection.victim(cluster.running(), cluster.leader());
+        SimulatedMachine victim = injection.victim(cluster.running(), cluster.leader());
         if (victim == null || mistakes.useHealthyMachine(injection.random()) == null) {
             return false;
         }
-        for (Machine host : injection.random().nextBoolean() ? List.of(victim) : cluster.running()) {
+        for (SimulatedMachine host : injection.random().nextBoolean() ? List.of(victim) : cluster.running()) {
             registrations.throwInSnapshots(host, injection.lastsNanos());
             long number = listener.began(host, "snapshots throw");
             world.time().schedule(injection.lastsNanos(), () -> listener.ended(number));
@@ -137,7 +137,7 @@ public final class MistakeFaults implements Observer {
 
     /** Restarts a member with options that contradict its data. The start must fail, and a correct one must work. */
     private boolean resumeMismatched(Injection injection) {
-        Machine victim = injection.victim(established(), cluster.leader());
+        SimulatedMachine victim = injection.victim(established(), cluster.leader());
         MemberHistory member = victim == null ? null : history.on(victim);
         if (victim == null || member == null || cluster.disks().hasTrouble(victim)) {
             return false; // the check covers only data that can be read
@@ -177,14 +177,14 @@ public final class MistakeFaults implements Observer {
 
     /** Below protocol level 2, the leader may be a version that does not check joiners. */
     private boolean joinMismatched(Injection injection) {
-        List<String> via = cluster.running().stream().map(Machine::address).toList();
+        List<String> via = cluster.running().stream().map(SimulatedMachine::address).toList();
         if (via.isEmpty()
                 || (joiner != null && joiner.isUp())
                 || history.committed().stream().noneMatch(MistakeFaults::hasCatalog)
                 || history.committed().stream().noneMatch(registrations::showsUse)) {
             return false;
         }
-        Machine host = joiner == null ? newJoiner() : joiner;
+        SimulatedMachine host = joiner == null ? newJoiner() : joiner;
         joiner = host;
         host.disk().wipe();
         Variant variant = mismatch(injection, true);
@@ -194,15 +194,15 @@ public final class MistakeFaults implements Observer {
         return true;
     }
 
-    private Machine newJoiner() {
-        Machine host = world.machine(new Machine.Owner() {
+    private SimulatedMachine newJoiner() {
+        SimulatedMachine host = world.machine(new SimulatedMachine.Owner() {
             @Override
-            public void notReady(Machine machine, @Nullable Throwable cause) {
+            public void notReady(SimulatedMachine machine, @Nullable Throwable cause) {
                 reached.reachedIf(String.valueOf(cause).contains("state machine"), Situation.MISMATCHED_JOIN_REJECTED);
             }
 
             @Override
-            public void broke(Machine machine, Throwable failure) {
+            public void broke(SimulatedMachine machine, Throwable failure) {
                 cluster.broke(machine, failure);
             }
         });
@@ -211,8 +211,8 @@ public final class MistakeFaults implements Observer {
     }
 
     @Override
-    public void commits(MemberHistory member, LogEntry entry) {
-        Machine host = joiner;
+    public void onCommit(MemberHistory member, LogEntry entry) {
+        SimulatedMachine host = joiner;
         if (host != null
                 && entry.kind() == EntryKind.CONFIG
                 && Configuration.decode(entry.payload()).servers().stream()
@@ -224,7 +224,7 @@ public final class MistakeFaults implements Observer {
 
     /** Rolls back the upgrade that added a state machine on one member, and later repeats the upgrade. */
     private boolean restartWithoutSpare(Injection injection) {
-        Machine victim = injection.victim(established(), cluster.leader());
+        SimulatedMachine victim = injection.victim(established(), cluster.leader());
         if (victim == null || !registrations.hasMachines()) {
             return false;
         }
@@ -243,9 +243,9 @@ public final class MistakeFaults implements Observer {
     }
 
     /** Returns the running members that have finished joining and are not leaving. */
-    private List<Machine> established() {
+    private List<SimulatedMachine> established() {
         return cluster.with(MembershipStatus.MEMBER).stream()
-                .filter(Machine::isReady)
+                .filter(SimulatedMachine::isReady)
                 .toList();
     }
 }

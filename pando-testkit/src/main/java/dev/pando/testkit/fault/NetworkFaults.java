@@ -2,7 +2,7 @@ package dev.pando.testkit.fault;
 
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.cluster.FaultTargets;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import dev.pando.transport.testing.PacketFaults;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ final class NetworkFaults {
 
     boolean inject(Injection injection) {
         boolean areMembers = injection.kind() == FaultKind.CHAIN || injection.kind() == FaultKind.FALSE_RESETS;
-        List<Machine> machines = new ArrayList<>(areMembers ? targets.running() : targets.everybody());
+        List<SimulatedMachine> machines = new ArrayList<>(areMembers ? targets.running() : targets.runningWithClients());
         if (machines.size() < 2) {
             return false;
         }
@@ -69,7 +69,7 @@ final class NetworkFaults {
         };
     }
 
-    private boolean partition(Injection injection, List<Machine> machines) {
+    private boolean partition(Injection injection, List<SimulatedMachine> machines) {
         int groups = injection.random().happens(200) ? 3 : 2;
         int[] group = new int[machines.size()];
         for (int i = 0; i < group.length; i++) {
@@ -86,27 +86,27 @@ final class NetworkFaults {
         return cutFor(injection.lastsNanos(), links, null, "partition " + groups(machines, group));
     }
 
-    private static String groups(List<Machine> machines, int[] group) {
-        Map<Integer, List<Machine>> sides = new LinkedHashMap<>();
+    private static String groups(List<SimulatedMachine> machines, int[] group) {
+        Map<Integer, List<SimulatedMachine>> sides = new LinkedHashMap<>();
         for (int i = 0; i < group.length; i++) {
             sides.computeIfAbsent(group[i], g -> new ArrayList<>()).add(machines.get(i));
         }
         return String.join(" | ", sides.values().stream().map(Object::toString).toList());
     }
 
-    private boolean isolation(Injection injection, List<Machine> machines) {
-        Machine victim = injection.victim(machines, targets.leader());
+    private boolean isolation(Injection injection, List<SimulatedMachine> machines) {
+        SimulatedMachine victim = injection.victim(machines, targets.leader());
         return victim != null && cutOff(victim, injection.lastsNanos());
     }
 
     /** Isolates a machine from all others for the given time. */
-    boolean cutOff(Machine victim, long nanos) {
+    boolean cutOff(SimulatedMachine victim, long nanos) {
         return cutFor(nanos, linksOf(victim), victim, "isolated");
     }
 
-    private List<Link> linksOf(Machine machine) {
+    private List<Link> linksOf(SimulatedMachine machine) {
         List<Link> links = new ArrayList<>();
-        for (Machine other : targets.everybody()) {
+        for (SimulatedMachine other : targets.runningWithClients()) {
             if (other != machine) {
                 links.add(link(machine, other));
                 links.add(link(other, machine));
@@ -116,8 +116,8 @@ final class NetworkFaults {
     }
 
     /** The large write takes up to three seconds per link, which is several election timeouts. */
-    private boolean slowLink(Injection injection, List<Machine> machines) {
-        Machine victim = injection.victim(machines, targets.leader());
+    private boolean slowLink(Injection injection, List<SimulatedMachine> machines) {
+        SimulatedMachine victim = injection.victim(machines, targets.leader());
         if (victim == null) {
             return false;
         }
@@ -144,10 +144,10 @@ final class NetworkFaults {
         world.network().bandwidth(link.from(), link.to(), 0);
     }
 
-    private boolean oneWay(Injection injection, List<Machine> machines) {
-        Machine from = injection.victim(machines, targets.leader());
+    private boolean oneWay(Injection injection, List<SimulatedMachine> machines) {
+        SimulatedMachine from = injection.victim(machines, targets.leader());
         machines.remove(from);
-        Machine to = injection.random().oneOf(machines);
+        SimulatedMachine to = injection.random().oneOf(machines);
         if (from == null) {
             return false;
         }
@@ -157,8 +157,8 @@ final class NetworkFaults {
                 injection.lastsNanos(), List.of(link), from, "one-way cut from " + link.from() + " to " + link.to());
     }
 
-    private boolean chain(Injection injection, List<Machine> machines) {
-        List<Machine> row = new ArrayList<>();
+    private boolean chain(Injection injection, List<SimulatedMachine> machines) {
+        List<SimulatedMachine> row = new ArrayList<>();
         while (!machines.isEmpty()) {
             row.add(machines.remove(injection.random().nextInt(machines.size())));
         }
@@ -173,10 +173,10 @@ final class NetworkFaults {
         return cutFor(injection.lastsNanos(), links, null, "chain " + row);
     }
 
-    private boolean flapping(Injection injection, List<Machine> machines) {
-        Machine a = injection.victim(machines, targets.leader());
+    private boolean flapping(Injection injection, List<SimulatedMachine> machines) {
+        SimulatedMachine a = injection.victim(machines, targets.leader());
         machines.remove(a);
-        Machine b = injection.random().oneOf(machines);
+        SimulatedMachine b = injection.random().oneOf(machines);
         if (a == null) {
             return false;
         }
@@ -188,10 +188,10 @@ final class NetworkFaults {
         return true;
     }
 
-    private boolean broken(Injection injection, List<Machine> machines) {
-        Machine a = injection.victim(machines, targets.leader());
+    private boolean broken(Injection injection, List<SimulatedMachine> machines) {
+        SimulatedMachine a = injection.victim(machines, targets.leader());
         machines.remove(a);
-        Machine b = injection.random().oneOf(machines);
+        SimulatedMachine b = injection.random().oneOf(machines);
         if (a == null) {
             return false;
         }
@@ -201,13 +201,13 @@ final class NetworkFaults {
     }
 
     /** Clients still reach the victim, so a leader goes on serving lease reads while its followers suspect it. */
-    private boolean falseResets(Injection injection, List<Machine> members) {
-        Machine victim = injection.victim(members, targets.leader());
+    private boolean falseResets(Injection injection, List<SimulatedMachine> members) {
+        SimulatedMachine victim = injection.victim(members, targets.leader());
         if (victim == null || isOver) {
             return false;
         }
         members.remove(victim);
-        List<Machine> others =
+        List<SimulatedMachine> others =
                 injection.random().happens(300) ? List.of(injection.random().oneOf(members)) : members;
         List<Link> pairs = others.stream()
                 .map(other -> victim.host().compareTo(other.host()) < 0 ? link(victim, other) : link(other, victim))
@@ -252,11 +252,11 @@ final class NetworkFaults {
         return true;
     }
 
-    private static Link link(Machine from, Machine to) {
+    private static Link link(SimulatedMachine from, SimulatedMachine to) {
         return new Link(from.host(), to.host());
     }
 
-    private boolean cutFor(long nanos, List<Link> links, @Nullable Machine machine, String what) {
+    private boolean cutFor(long nanos, List<Link> links, @Nullable SimulatedMachine machine, String what) {
         if (links.isEmpty() || isOver) {
             return false;
         }

@@ -6,7 +6,7 @@ import dev.pando.testkit.cluster.FaultTargets;
 import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.history.Observer;
 import dev.pando.testkit.plan.Plan;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -58,12 +58,12 @@ final class ProcessFaults implements Observer {
     }
 
     @Override
-    public void ready(MemberHistory member, Ready ready) {
+    public void onReady(MemberHistory member, Ready ready) {
         Ready.Persist persist = ready.persist();
         if (persist != null && persist.restart() != null && !isOver.getAsBoolean()) {
             Injection injection = atInstalls.poll();
             if (injection != null) {
-                Machine victim = member.machine();
+                SimulatedMachine victim = member.machine();
                 victim.disk().dieAtOperation(1 + injection.random().nextInt(INSTALL_OPERATIONS));
                 listener.happened(victim, "will crash while installing a snapshot");
                 scheduleRestart(injection, victim);
@@ -76,7 +76,7 @@ final class ProcessFaults implements Observer {
             return atInstalls.add(injection);
         }
         boolean mayBeClient = injection.kind() == FaultKind.PAUSE || injection.kind() == FaultKind.SLOW_PROCESSOR;
-        Machine victim = injection.victim(mayBeClient ? targets.everybody() : targets.running(), targets.leader());
+        SimulatedMachine victim = injection.victim(mayBeClient ? targets.runningWithClients() : targets.running(), targets.leader());
         if (victim == null) {
             return false;
         }
@@ -122,16 +122,16 @@ final class ProcessFaults implements Observer {
         return true;
     }
 
-    private void crash(Injection injection, Machine victim) {
+    private void crash(Injection injection, SimulatedMachine victim) {
         listener.happened(victim, "crashes");
         victim.crash();
         scheduleRestart(injection, victim);
     }
 
     /** After a delay, crashes the machine that the supplier then returns, if its member is still running. */
-    void crashAfter(long nanos, Injection injection, Supplier<@Nullable Machine> victim) {
+    void crashAfter(long nanos, Injection injection, Supplier<@Nullable SimulatedMachine> victim) {
         world.time().schedule(nanos, () -> {
-            Machine now = victim.get();
+            SimulatedMachine now = victim.get();
             if (!isOver.getAsBoolean() && now != null && now.member() != null) {
                 crash(injection, now);
             }
@@ -139,7 +139,7 @@ final class ProcessFaults implements Observer {
     }
 
     /** Crashes the machine at one of its next disk operations, which may be left half done. */
-    private void crashInWrite(Injection injection, Machine victim) {
+    private void crashInWrite(Injection injection, SimulatedMachine victim) {
         if (aimsAtFiles(injection)) {
             crashAfterCreating(".file", injection, victim);
         } else {
@@ -153,18 +153,18 @@ final class ProcessFaults implements Observer {
         return hasFiles && injection.random().nextBoolean();
     }
 
-    private void crashAfterCreating(String suffix, Injection injection, Machine victim) {
+    private void crashAfterCreating(String suffix, Injection injection, SimulatedMachine victim) {
         victim.disk().dieAfterCreating(suffix, injection.random().skewed(1, CHECKPOINT_OPERATIONS));
         listener.happened(victim, "will crash after it creates a " + suffix);
     }
 
     private void blackout(Injection injection) {
-        List<Machine> all = new ArrayList<>(targets.running());
-        for (Machine machine : all) {
+        List<SimulatedMachine> all = new ArrayList<>(targets.running());
+        for (SimulatedMachine machine : all) {
             listener.happened(machine, "crashes in a blackout");
             machine.crash();
         }
-        for (Machine machine : all) {
+        for (SimulatedMachine machine : all) {
             Injection alone = new Injection(
                     injection.kind(),
                     injection.lastsNanos() + injection.random().nextLong(500_000_000),
@@ -173,7 +173,7 @@ final class ProcessFaults implements Observer {
         }
     }
 
-    private void drift(Injection injection, Machine victim) {
+    private void drift(Injection injection, SimulatedMachine victim) {
         int most = areClocksReliable ? RELIABLE_CLOCK_PERCENT : CLOCK_PERCENT;
         double rate = 1 + injection.random().nextInt(-most, most + 1) / 100.0;
         victim.runClockAt(rate);
@@ -181,12 +181,12 @@ final class ProcessFaults implements Observer {
         world.time().schedule(injection.lastsNanos(), () -> victim.runClockAt(1));
     }
 
-    private void lasting(Injection injection, Machine victim, String what) {
+    private void lasting(Injection injection, SimulatedMachine victim, String what) {
         long number = listener.began(victim, what);
         world.time().schedule(injection.lastsNanos(), () -> listener.ended(number));
     }
 
-    void scheduleRestart(Injection injection, Machine victim) {
+    void scheduleRestart(Injection injection, SimulatedMachine victim) {
         world.time().schedule(injection.lastsNanos(), () -> {
             if (victim.member() == null) {
                 targets.start(victim);

@@ -13,7 +13,7 @@ import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.testkit.Violation;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -38,7 +38,7 @@ public final class ClusterHistory {
     private final Consumer<Violation> onViolation;
 
     /** Machines whose disk has been corrupted. */
-    private final Set<Machine> suspects = new HashSet<>();
+    private final Set<SimulatedMachine> suspects = new HashSet<>();
 
     /** The longest log prefix that any member has known to be committed. Append-only. */
     private final List<LogEntry> committed = new ArrayList<>();
@@ -76,7 +76,7 @@ public final class ClusterHistory {
     }
 
     /** Returns the member that runs or last ran on a machine, or null if there is none. */
-    public @Nullable MemberHistory on(Machine machine) {
+    public @Nullable MemberHistory on(SimulatedMachine machine) {
         MemberHistory last = null;
         for (MemberHistory member : members.values()) {
             if (member.machine() == machine && (last == null || member.isUp() || !member.isDamaged())) {
@@ -87,19 +87,19 @@ public final class ClusterHistory {
     }
 
     /** Records that data on a machine was corrupted and may be unreadable. */
-    public void suspect(Machine machine) {
+    public void suspect(SimulatedMachine machine) {
         suspects.add(machine);
     }
 
     /** Records a log repair. The log is as it was before, except that uncommitted entries may now be a leader's. */
-    public void repaired(Machine machine) {
+    public void repaired(SimulatedMachine machine) {
         MemberHistory member = on(machine);
         if (member != null) {
             repaired(member);
         }
     }
 
-    /** Like {@link #repaired(Machine)}, for a machine that may have had several members. */
+    /** Like {@link #repaired(SimulatedMachine)}, for a machine that may have had several members. */
     public void repaired(MemberHistory member) {
         int same = Math.min(member.durable.size(), committed.size());
         while (same > 0 && !member.durable.get(same - 1).equals(committed.get(same - 1))) {
@@ -109,7 +109,7 @@ public final class ClusterHistory {
     }
 
     /** Records that all copies of the term and vote on a machine are corrupt. */
-    public void voteLost(Machine machine) {
+    public void voteLost(SimulatedMachine machine) {
         MemberHistory member = on(machine);
         if (member != null) {
             member.voteLost = true;
@@ -117,7 +117,7 @@ public final class ClusterHistory {
     }
 
     /** Records an online repair: data was either restored, or discarded because a snapshot covers it. */
-    public void repairedOnline(Machine machine) {
+    public void repairedOnline(SimulatedMachine machine) {
         MemberHistory member = on(machine);
         if (member == null || member.store == null) {
             return;
@@ -130,17 +130,17 @@ public final class ClusterHistory {
     }
 
     /** Records that the machine no longer has corrupt data. */
-    public void markIntact(Machine machine) {
+    public void markIntact(SimulatedMachine machine) {
         suspects.remove(machine);
     }
 
     /** Returns whether the machine may have undetected corruption. */
-    public boolean isSuspect(Machine machine) {
+    public boolean isSuspect(SimulatedMachine machine) {
         return suspects.contains(machine);
     }
 
     /** Records that a member's data is or may be lost, so that its durable state is no longer relied on. */
-    public void damaged(Machine machine) {
+    public void damaged(SimulatedMachine machine) {
         for (MemberHistory member : members.values()) {
             if (member.machine() == machine) {
                 member.damaged = true;
@@ -149,10 +149,10 @@ public final class ClusterHistory {
     }
 
     /** Records that a machine's process has ended. */
-    public void ended(Machine machine) {
+    public void ended(SimulatedMachine machine) {
         for (MemberHistory member : members.values()) {
             if (member.machine() == machine && member.isUp()) {
-                tell(observer -> observer.ends(member));
+                notifyObservers(observer -> observer.beforeProcessEnd(member));
                 member.core = null;
                 member.store = null;
             }
@@ -161,18 +161,18 @@ public final class ClusterHistory {
 
     /** Runs the checks that are too expensive for every step. */
     public void scan() {
-        tell(Observer::scan);
+        notifyObservers(Observer::scan);
     }
 
     /** Returns an observer that records the actions of this machine's member. */
-    public CoreObserver witness(Machine machine) {
+    public CoreObserver coreObserver(SimulatedMachine machine) {
         return new ProcessObserver(machine);
     }
 
-    private void tell(Consumer<Observer> news) {
+    private void notifyObservers(Consumer<Observer> callback) {
         for (Observer observer : observers) {
             try {
-                news.accept(observer);
+                callback.accept(observer);
             } catch (Violation violation) {
                 onViolation.accept(violation);
             }
@@ -181,13 +181,13 @@ public final class ClusterHistory {
 
     /** Records the actions of one member process. */
     private final class ProcessObserver implements CoreObserver {
-        private final Machine machine;
+        private final SimulatedMachine machine;
         private @Nullable MemberHistory known;
 
         /** Corruption that an earlier process left unrepaired, or null if none was encountered. */
         private @Nullable CorruptLogException discardedCorruption;
 
-        ProcessObserver(Machine machine) {
+        ProcessObserver(SimulatedMachine machine) {
             this.machine = machine;
         }
 
@@ -200,14 +200,14 @@ public final class ClusterHistory {
         }
 
         @Override
-        public void begins(RaftCore core, LogStore store) {
+        public void onStart(RaftCore core, LogStore store) {
             MemberHistory member = members.computeIfAbsent(core.self(), id -> new MemberHistory(id, machine));
             known = member;
             member.core = core;
             member.store = store;
             List<LogEntry> found = readAll(store, member);
             HardState hardState = store.recoveredHardState();
-            tell(observer -> observer.begins(member, hardState, found));
+            notifyObservers(observer -> observer.onStart(member, hardState, found));
             member.voteLost = false;
             member.begin(found);
             member.durable.clear();
@@ -223,15 +223,15 @@ public final class ClusterHistory {
         }
 
         @Override
-        public void fetched(RaftCore core, MemberId from) {
+        public void onSnapshotFetched(RaftCore core, MemberId from) {
             MemberHistory member = member();
-            tell(observer -> observer.fetched(member, from));
+            notifyObservers(observer -> observer.onSnapshotFetched(member, from));
         }
 
         @Override
-        public void installs(RaftCore core, SnapshotPoint point) {
+        public void beforeSnapshotInstall(RaftCore core, SnapshotPoint point) {
             MemberHistory member = member();
-            tell(observer -> observer.installs(member, point));
+            notifyObservers(observer -> observer.beforeSnapshotInstall(member, point));
             member.applied = point.index();
         }
 
@@ -291,14 +291,14 @@ public final class ClusterHistory {
         }
 
         @Override
-        public void steps(RaftCore core, Event event) {
+        public void beforeStep(RaftCore core, Event event) {
             MemberHistory member = member();
             member.hasLed |= member.leads();
-            tell(observer -> observer.steps(member, event));
+            notifyObservers(observer -> observer.beforeStep(member, event));
         }
 
         @Override
-        public void ready(RaftCore core, Ready ready) {
+        public void onReady(RaftCore core, Ready ready) {
             MemberHistory member = member();
             Ready.Persist persist = ready.persist();
             SnapshotPoint restart = persist == null ? null : persist.restart();
@@ -306,13 +306,13 @@ public final class ClusterHistory {
                 member.restart(prefix(member, restart.index()));
             }
             member.mirror(persist);
-            tell(observer -> observer.ready(member, ready));
+            notifyObservers(observer -> observer.onReady(member, ready));
             for (long index = committed.size() + 1L; index <= ready.commitIndex(); index++) {
                 if (index > member.log.size()) {
                     break; // the commit index invariant has already reported this
                 }
                 LogEntry entry = member.log.get((int) index - 1);
-                tell(observer -> observer.commits(member, entry));
+                notifyObservers(observer -> observer.onCommit(member, entry));
                 committed.add(entry);
             }
             member.reportedCommit = ready.commitIndex();
@@ -323,11 +323,11 @@ public final class ClusterHistory {
         }
 
         @Override
-        public void wrote(List<Ready.Persist> batch) {
+        public void onPersisted(List<Ready.Persist> batch) {
             MemberHistory member = member();
             member.writing();
             for (Ready.Persist persist : batch) {
-                tell(observer -> observer.wrote(member, persist));
+                notifyObservers(observer -> observer.onPersisted(member, persist));
                 SnapshotPoint restart = persist.restart();
                 if (restart != null) {
                     member.durable.clear();
@@ -344,21 +344,21 @@ public final class ClusterHistory {
         }
 
         @Override
-        public void sends(RaftCore core, Message message) {
+        public void beforeSend(RaftCore core, Message message) {
             MemberHistory member = member();
-            tell(observer -> observer.sends(member, message));
+            notifyObservers(observer -> observer.beforeSend(member, message));
         }
 
         @Override
-        public void servesByLease(RaftCore core) {
+        public void beforeLeaseRead(RaftCore core) {
             MemberHistory member = member();
-            tell(observer -> observer.servesByLease(member));
+            notifyObservers(observer -> observer.beforeLeaseRead(member));
         }
 
         @Override
-        public void applies(RaftCore core, List<LogEntry> entries) {
+        public void beforeApply(RaftCore core, List<LogEntry> entries) {
             MemberHistory member = member();
-            tell(observer -> observer.applies(member, entries));
+            notifyObservers(observer -> observer.beforeApply(member, entries));
             member.applied = entries.get(entries.size() - 1).index();
         }
     }

@@ -8,7 +8,7 @@ import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.storage.LogStore;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberHistory {
     private final MemberId id;
-    private final Machine machine;
+    private final SimulatedMachine machine;
 
     /** The log as the Raft core sees it. The disk may lag behind. */
     final List<LogEntry> log = new ArrayList<>();
@@ -92,7 +92,7 @@ public final class MemberHistory {
      */
     boolean voteLost;
 
-    MemberHistory(MemberId id, Machine machine) {
+    MemberHistory(MemberId id, SimulatedMachine machine) {
         this.id = id;
         this.machine = machine;
     }
@@ -101,7 +101,7 @@ public final class MemberHistory {
         return id;
     }
 
-    public Machine machine() {
+    public SimulatedMachine machine() {
         return machine;
     }
 

@@ -19,43 +19,43 @@ public interface Observer {
      *
      * @param found all recovered entries
      */
-    default void begins(MemberHistory member, HardState foundHardState, List<LogEntry> found) {}
+    default void onStart(MemberHistory member, HardState foundHardState, List<LogEntry> found) {}
 
     /** Called before the Raft core processes an event. */
-    default void steps(MemberHistory member, Event event) {}
+    default void beforeStep(MemberHistory member, Event event) {}
 
     /**
      * Called when the Raft core emits a Ready. {@link MemberHistory#log} already includes it, while
      * {@link MemberHistory#reportedCommit} is still that of the previous Ready.
      */
-    default void ready(MemberHistory member, Ready ready) {}
+    default void onReady(MemberHistory member, Ready ready) {}
 
     /** Called, in index order, when this member is the first to commit an entry. */
-    default void commits(MemberHistory member, LogEntry entry) {}
+    default void onCommit(MemberHistory member, LogEntry entry) {}
 
     /** Called when the store reports a write as durable, before {@link MemberHistory#durable} includes it. */
-    default void wrote(MemberHistory member, Ready.Persist persist) {}
+    default void onPersisted(MemberHistory member, Ready.Persist persist) {}
 
     /** Called before a message is passed to the network. */
-    default void sends(MemberHistory member, Message message) {}
+    default void beforeSend(MemberHistory member, Message message) {}
 
     /** Called when a complete snapshot has been received from another member. */
-    default void fetched(MemberHistory member, MemberId from) {}
+    default void onSnapshotFetched(MemberHistory member, MemberId from) {}
 
     /**
      * Called before a snapshot is installed in place of applying the entries that it covers.
      * {@link MemberHistory#applied} still has its previous value.
      */
-    default void installs(MemberHistory member, SnapshotPoint point) {}
+    default void beforeSnapshotInstall(MemberHistory member, SnapshotPoint point) {}
 
     /** Called before this leader serves a read index based only on its lease. */
-    default void servesByLease(MemberHistory member) {}
+    default void beforeLeaseRead(MemberHistory member) {}
 
     /** Called before entries are applied. {@link MemberHistory#applied} still has its previous value. */
-    default void applies(MemberHistory member, List<LogEntry> entries) {}
+    default void beforeApply(MemberHistory member, List<LogEntry> entries) {}
 
     /** Called before a member's process ends. */
-    default void ends(MemberHistory member) {}
+    default void beforeProcessEnd(MemberHistory member) {}
 
     /** Called periodically, for checks that are too expensive for every step. */
     default void scan() {}

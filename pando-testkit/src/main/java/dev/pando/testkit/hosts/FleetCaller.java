@@ -15,7 +15,7 @@ import dev.pando.internal.EventLoop;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;
 import dev.pando.testkit.world.HostObserver;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 final class FleetCaller {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    private final Machine machine;
+    private final SimulatedMachine machine;
     private final Environment process;
     private final HostConnections connections;
     private final FleetClient client;
@@ -46,7 +46,7 @@ final class FleetCaller {
         return process.loop(LoopKind.RAFT, "caller", failure -> {});
     }
 
-    Machine machine() {
+    SimulatedMachine machine() {
         return machine;
     }
 

@@ -40,7 +40,7 @@ public final class FleetHistory {
     private Consumer<String> onDeleted = name -> {};
 
     /** The fleet that has committed last, and was not dissolved by that. */
-    private @Nullable Replay current;
+    private @Nullable MetadataChecker current;
 
     private record Context(long index, long timeMs, RandomGenerator random) implements CommandContext {}
 
@@ -49,7 +49,7 @@ public final class FleetHistory {
     }
 
     void observe(GroupHistory metadata) {
-        metadata.history().add(new Replay(metadata));
+        metadata.history().add(new MetadataChecker(metadata));
     }
 
     /** Sets the listener that receives a group's name as soon as its deletion is committed. */
@@ -107,18 +107,18 @@ public final class FleetHistory {
         }
     }
 
-    private final class Replay implements Observer {
+    private final class MetadataChecker implements Observer {
         private final GroupHistory group;
         private final MetadataMachine machine = new MetadataMachine(() -> {});
         private final Set<ClusterId> deleted = new HashSet<>();
         private Metadata state = Metadata.EMPTY;
 
-        Replay(GroupHistory group) {
+        MetadataChecker(GroupHistory group) {
             this.group = group;
         }
 
         @Override
-        public void commits(MemberHistory member, LogEntry entry) {
+        public void onCommit(MemberHistory member, LogEntry entry) {
             if (entry.kind() != EntryKind.DATA || entry.machine() != MetadataMachine.TYPE.id()) {
                 return;
             }

@@ -11,7 +11,7 @@ import dev.pando.fleet.metadata.OperationRecord;
 import dev.pando.internal.Async;
 import dev.pando.internal.Failures;
 import dev.pando.testkit.Violation;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ public final class FleetOperator {
 
     private final SimulatedHosts hosts;
     private final List<String> names;
-    private final BiConsumer<Machine, String> onCall;
+    private final BiConsumer<SimulatedMachine, String> onCall;
     private final SeededRandom random;
     private final List<FleetCaller> callers = new ArrayList<>();
 
@@ -38,7 +38,7 @@ public final class FleetOperator {
     private String lastProblem = "none";
 
     /** Configures hosts that have not started: they get a list of peers, join one that has, or await the first call. */
-    public FleetOperator(SimulatedHosts hosts, List<String> names, BiConsumer<Machine, String> onCall) {
+    public FleetOperator(SimulatedHosts hosts, List<String> names, BiConsumer<SimulatedMachine, String> onCall) {
         this.hosts = hosts;
         this.names = names;
         this.onCall = onCall;

@@ -56,7 +56,7 @@ public final class GroupHistory {
         if (known != null && history.isSuspect(host.machine())) {
             history.repaired(known); // a host repairs a log without being asked
         }
-        return history.witness(host.machine());
+        return history.coreObserver(host.machine());
     }
 
     Standing standing() {
@@ -131,18 +131,18 @@ public final class GroupHistory {
 
     private final class Progress implements Observer {
         @Override
-        public void steps(MemberHistory member, Event event) {
+        public void beforeStep(MemberHistory member, Event event) {
             steps++;
             lastStepNanos = world.nowNanos();
         }
 
         @Override
-        public void sends(MemberHistory member, Message message) {
+        public void beforeSend(MemberHistory member, Message message) {
             messages++;
         }
 
         @Override
-        public void commits(MemberHistory member, LogEntry entry) {
+        public void onCommit(MemberHistory member, LogEntry entry) {
             lastCommitNanos = world.nowNanos();
             if (entry.kind() == EntryKind.CONFIG) {
                 configuration = Configuration.decode(entry.payload());

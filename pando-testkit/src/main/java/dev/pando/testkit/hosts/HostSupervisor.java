@@ -3,7 +3,7 @@ package dev.pando.testkit.hosts;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.FaultTargets;
 import dev.pando.testkit.history.MemberHistory;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
 import java.util.HashSet;
 import java.util.List;
@@ -16,9 +16,9 @@ public final class HostSupervisor implements FaultTargets {
     private final SeededRandom random;
 
     /** Machines whose disk was failing or full during their current or last process. */
-    private final Set<Machine> failing = new HashSet<>();
+    private final Set<SimulatedMachine> failing = new HashSet<>();
 
-    private final Set<Machine> full = new HashSet<>();
+    private final Set<SimulatedMachine> full = new HashSet<>();
 
     public HostSupervisor(SimulatedHosts hosts) {
         this.hosts = hosts;
@@ -26,7 +26,7 @@ public final class HostSupervisor implements FaultTargets {
     }
 
     @Override
-    public List<Machine> running() {
+    public List<SimulatedMachine> running() {
         return hosts.all().stream()
                 .filter(SimulatedHost::isUp)
                 .map(SimulatedHost::machine)
@@ -34,13 +34,13 @@ public final class HostSupervisor implements FaultTargets {
     }
 
     @Override
-    public List<Machine> everybody() {
-        return hosts.world().machines().stream().filter(Machine::isUp).toList();
+    public List<SimulatedMachine> runningWithClients() {
+        return hosts.world().machines().stream().filter(SimulatedMachine::isUp).toList();
     }
 
     /** Returns the machine of the controller or of a random group's leader, or null. */
     @Override
-    public @Nullable Machine leader() {
+    public @Nullable SimulatedMachine leader() {
         GroupHistory metadata = hosts.fleets().metadata();
         MemberHistory leader = metadata != null && random.nextBoolean()
                 ? metadata.leader()
@@ -51,7 +51,7 @@ public final class HostSupervisor implements FaultTargets {
     }
 
     @Override
-    public void start(Machine machine) {
+    public void start(SimulatedMachine machine) {
         SimulatedHost host = hosts.on(machine);
         if (!host.isUp()) {
             checkFailure(host, "has stopped");
@@ -75,12 +75,12 @@ public final class HostSupervisor implements FaultTargets {
     }
 
     @Override
-    public void noteFailing(Machine machine) {
+    public void noteFailing(SimulatedMachine machine) {
         failing.add(machine);
     }
 
     @Override
-    public void noteFull(Machine machine, boolean isFull) {
+    public void noteFull(SimulatedMachine machine, boolean isFull) {
         if (isFull) {
             full.add(machine);
             failing.add(machine);

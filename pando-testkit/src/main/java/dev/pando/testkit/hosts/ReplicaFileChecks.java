@@ -55,14 +55,14 @@ final class ReplicaFileChecks implements Observer {
     }
 
     @Override
-    public void begins(MemberHistory member, HardState hardState, List<LogEntry> found) {
+    public void onStart(MemberHistory member, HardState hardState, List<LogEntry> found) {
         if (deleted.contains(member.id())) {
             throw new Violation("RemovedNeverReturn", member + " starts again after its files were deleted");
         }
     }
 
     @Override
-    public void commits(MemberHistory member, LogEntry entry) {
+    public void onCommit(MemberHistory member, LogEntry entry) {
         if (entry.kind() == EntryKind.CONFIG) {
             scan(); // the last moment at which a removed member is a voter
             committed = Configuration.decode(entry.payload());

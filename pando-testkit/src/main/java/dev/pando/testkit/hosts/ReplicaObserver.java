@@ -30,7 +30,7 @@ final class ReplicaObserver implements CoreObserver {
     private boolean isStopped;
 
     /** Receives the steps once the cluster is known, until the replica stops. */
-    private CoreObserver witness = NONE;
+    private CoreObserver delegate = NONE;
 
     /** Also receives the writes that finish after the stop. */
     private CoreObserver writes = NONE;
@@ -42,7 +42,7 @@ final class ReplicaObserver implements CoreObserver {
     }
 
     @Override
-    public void begins(RaftCore core, LogStore opened) {
+    public void onStart(RaftCore core, LogStore opened) {
         if (host.hasCopiedDisk() && hosts.historyOf(core.self()) != null) {
             isStopped = true;
             return;
@@ -55,14 +55,14 @@ final class ReplicaObserver implements CoreObserver {
     private void assign(RaftCore core, @Nullable GroupHistory cluster) {
         if (cluster != null && !host.disk().isDead()) {
             group = cluster;
-            witness = cluster.replicaStarts(host, core.self());
-            writes = witness;
-            witness.begins(core, Objects.requireNonNull(store));
+            delegate = cluster.replicaStarts(host, core.self());
+            writes = delegate;
+            delegate.onStart(core, Objects.requireNonNull(store));
         }
     }
 
     @Override
-    public void steps(RaftCore core, Event event) {
+    public void beforeStep(RaftCore core, Event event) {
         if (isStopped) {
             return;
         }
@@ -71,7 +71,7 @@ final class ReplicaObserver implements CoreObserver {
         } else if (event instanceof Event.Received received) {
             receives(core, received.message());
         }
-        witness.steps(core, event);
+        delegate.beforeStep(core, event);
     }
 
     private void receives(RaftCore core, Message message) {
@@ -87,37 +87,37 @@ final class ReplicaObserver implements CoreObserver {
     }
 
     @Override
-    public void ready(RaftCore core, Ready ready) {
-        witness.ready(core, ready);
+    public void onReady(RaftCore core, Ready ready) {
+        delegate.onReady(core, ready);
     }
 
     @Override
-    public void wrote(List<Ready.Persist> batch) {
-        writes.wrote(batch);
+    public void onPersisted(List<Ready.Persist> batch) {
+        writes.onPersisted(batch);
     }
 
     @Override
-    public void sends(RaftCore core, Message message) {
-        witness.sends(core, message);
+    public void beforeSend(RaftCore core, Message message) {
+        delegate.beforeSend(core, message);
     }
 
     @Override
-    public void fetched(RaftCore core, MemberId from) {
-        witness.fetched(core, from);
+    public void onSnapshotFetched(RaftCore core, MemberId from) {
+        delegate.onSnapshotFetched(core, from);
     }
 
     @Override
-    public void installs(RaftCore core, SnapshotPoint point) {
-        witness.installs(core, point);
+    public void beforeSnapshotInstall(RaftCore core, SnapshotPoint point) {
+        delegate.beforeSnapshotInstall(core, point);
     }
 
     @Override
-    public void servesByLease(RaftCore core) {
-        witness.servesByLease(core);
+    public void beforeLeaseRead(RaftCore core) {
+        delegate.beforeLeaseRead(core);
     }
 
     @Override
-    public void quiesces(RaftCore core) {
+    public void onQuiesced(RaftCore core) {
         hosts.reached().reached(Situation.QUIESCED);
         if (core.commitIndex() < core.lastIndex() || core.durableIndex() < core.lastIndex()) {
             hosts.violated(new Violation(
@@ -134,19 +134,19 @@ final class ReplicaObserver implements CoreObserver {
     }
 
     @Override
-    public void wakes(RaftCore core, WakeCause cause) {
+    public void beforeWake(RaftCore core, WakeCause cause) {
         hosts.reached().reached(Situation.valueOf("WOKEN_BY_" + cause));
     }
 
     @Override
-    public void applies(RaftCore core, List<LogEntry> entries) {
-        witness.applies(core, entries);
+    public void beforeApply(RaftCore core, List<LogEntry> entries) {
+        delegate.beforeApply(core, entries);
     }
 
     @Override
-    public void stops() {
+    public void onStop() {
         isStopped = true;
-        witness = NONE;
+        delegate = NONE;
         if (group != null) {
             group.history().ended(host.machine());
         }

@@ -15,7 +15,7 @@ import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.world.HostObserver;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** A simulated machine that runs the production host, across restarts. */
 public final class SimulatedHost {
     private final SimulatedHosts hosts;
-    private final Machine machine;
+    private final SimulatedMachine machine;
     private final Callbacks callbacks = new Callbacks();
     private final Map<LoopKind, Long> tasks = new EnumMap<>(LoopKind.class);
 
@@ -170,7 +170,7 @@ public final class SimulatedHost {
         lastMembers.put(group, member);
     }
 
-    public Machine machine() {
+    public SimulatedMachine machine() {
         return machine;
     }
 
@@ -214,7 +214,7 @@ public final class SimulatedHost {
         return machine.toString();
     }
 
-    private final class Callbacks implements Machine.Owner, HostObserver {
+    private final class Callbacks implements SimulatedMachine.Owner, HostObserver {
         @Override
         public CoreObserver replicaStarts(String group) {
             return new ReplicaObserver(hosts, SimulatedHost.this, group);
@@ -226,18 +226,18 @@ public final class SimulatedHost {
         }
 
         @Override
-        public void ranTask(LoopKind kind) {
+        public void afterTask(LoopKind kind) {
             tasks.merge(kind, 1L, Long::sum);
         }
 
         @Override
-        public void ended(Machine ended) {
+        public void ended(SimulatedMachine ended) {
             runtime = null;
             hosts.histories().forEach(group -> group.history().ended(ended));
         }
 
         @Override
-        public void broke(Machine broken, Throwable thrown) {
+        public void broke(SimulatedMachine broken, Throwable thrown) {
             Throwable cause = unwrap(thrown);
             hosts.violated(
                     cause instanceof Violation violation

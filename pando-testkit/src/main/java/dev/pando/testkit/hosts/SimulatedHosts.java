@@ -12,7 +12,7 @@ import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.invariant.Invariants;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -93,10 +93,10 @@ public final class SimulatedHosts {
     }
 
     /** Adds a machine on which any failed task is a violation. */
-    public Machine newClientMachine() {
-        return world.machine(new Machine.Owner() {
+    public SimulatedMachine newClientMachine() {
+        return world.machine(new SimulatedMachine.Owner() {
             @Override
-            public void broke(Machine broken, Throwable failure) {
+            public void broke(SimulatedMachine broken, Throwable failure) {
                 violated(new Violation("Client", "a client on " + broken + " failed: " + failure, failure));
             }
         });
@@ -107,7 +107,7 @@ public final class SimulatedHosts {
     }
 
     /** Returns the host on a machine, which must have one. */
-    public SimulatedHost on(Machine machine) {
+    public SimulatedHost on(SimulatedMachine machine) {
         return hosts.stream()
                 .filter(host -> host.machine() == machine)
                 .findFirst()

@@ -14,7 +14,7 @@ final class AcknowledgedIsDurable extends Invariant {
     }
 
     @Override
-    public void sends(MemberHistory member, Message message) {
+    public void beforeSend(MemberHistory member, Message message) {
         if (!(message instanceof AppendResponse response) || !response.success()) {
             return;
         }

@@ -20,7 +20,7 @@ final class CommitNeverFalls extends Invariant {
     }
 
     @Override
-    public void begins(MemberHistory member, HardState hardState, List<LogEntry> found) {
+    public void onStart(MemberHistory member, HardState hardState, List<LogEntry> found) {
         long commitIndex = member.core().commitIndex();
         check(
                 commitIndex <= history.committed().size(),
@@ -34,12 +34,12 @@ final class CommitNeverFalls extends Invariant {
     private final List<Long> terms = new ArrayList<>();
 
     @Override
-    public void commits(MemberHistory member, LogEntry entry) {
+    public void onCommit(MemberHistory member, LogEntry entry) {
         terms.add(member.core().term());
     }
 
     @Override
-    public void ready(MemberHistory member, Ready ready) {
+    public void onReady(MemberHistory member, Ready ready) {
         long before = member.reportedCommit();
         check(ready.commitIndex() >= before, "%s lowers its commit index from %s", member, before);
         Ready.Persist persist = ready.persist();

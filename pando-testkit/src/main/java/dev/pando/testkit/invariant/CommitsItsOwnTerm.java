@@ -16,7 +16,7 @@ final class CommitsItsOwnTerm extends Invariant {
     }
 
     @Override
-    public void ready(MemberHistory member, Ready ready) {
+    public void onReady(MemberHistory member, Ready ready) {
         long index = ready.commitIndex();
         if (member.leads()
                 && index > history.committedIndex()

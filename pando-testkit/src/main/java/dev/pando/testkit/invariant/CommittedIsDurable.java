@@ -21,7 +21,7 @@ final class CommittedIsDurable extends Invariant {
      * commit. Also covers a leader that stepped down in the same step, as it does when its own removal is committed.
      */
     @Override
-    public void ready(MemberHistory member, Ready ready) {
+    public void onReady(MemberHistory member, Ready ready) {
         if (!member.hasLed()
                 || ready.commitIndex() <= member.reportedCommit()
                 || ready.commitIndex() > member.log().size()) {

@@ -11,7 +11,7 @@ final class ElectionSafety extends Invariant {
     private final Map<Long, MemberId> leaders = new HashMap<>();
 
     @Override
-    public void ready(MemberHistory member, Ready ready) {
+    public void onReady(MemberHistory member, Ready ready) {
         if (member.leads()) {
             MemberId known = leaders.putIfAbsent(member.core().term(), member.id());
             check(

@@ -4,14 +4,26 @@ import dev.pando.testkit.Violation;
 import dev.pando.testkit.history.Observer;
 import org.jspecify.annotations.Nullable;
 
-/** A property that must hold at every step. Violations are reported under the simple name of the subclass. */
+/** A property that must hold at every step. */
 abstract class Invariant implements Observer {
+    private final String name;
+
+    /** Reports violations under the simple name of the subclass. */
+    Invariant() {
+        name = getClass().getSimpleName();
+    }
+
+    /** Reports violations under a released name, which applications see as {@link Violation#what}. */
+    Invariant(String name) {
+        this.name = name;
+    }
+
 
     /** Throws a violation unless the condition holds. The message is formatted only on failure. */
     @SuppressWarnings("AnnotateFormatMethod") // the annotation is not on the class path
     final void check(boolean holds, String sentence, @Nullable Object... arguments) {
         if (!holds) {
-            throw new Violation(getClass().getSimpleName(), sentence.formatted(arguments));
+            throw new Violation(name, sentence.formatted(arguments));
         }
     }
 }

@@ -6,7 +6,7 @@ import dev.pando.testkit.history.MemberHistory;
 /** Checks that a leader only appends to its log, and never overwrites or deletes entries (figure 3.2; §3.5). */
 final class LeaderAppendOnly extends Invariant {
     @Override
-    public void ready(MemberHistory member, Ready ready) {
+    public void onReady(MemberHistory member, Ready ready) {
         Ready.Persist persist = ready.persist();
         boolean hasLedThroughout =
                 member.leads() && member.ledAtLastReady() == member.core().term();

@@ -18,7 +18,7 @@ final class LeaderCompleteness extends Invariant {
     }
 
     @Override
-    public void ready(MemberHistory member, Ready ready) {
+    public void onReady(MemberHistory member, Ready ready) {
         if (!member.leads() || member.core().term() <= lastTerm) {
             return;
         }

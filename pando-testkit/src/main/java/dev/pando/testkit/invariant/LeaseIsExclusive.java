@@ -8,14 +8,14 @@ final class LeaseIsExclusive extends Invariant {
     private long lastLedTerm;
 
     @Override
-    public void ready(MemberHistory member, Ready ready) {
+    public void onReady(MemberHistory member, Ready ready) {
         if (member.leads()) {
             lastLedTerm = Math.max(lastLedTerm, member.core().term());
         }
     }
 
     @Override
-    public void servesByLease(MemberHistory member) {
+    public void beforeLeaseRead(MemberHistory member) {
         check(
                 lastLedTerm <= member.core().term(),
                 "%s relies on its lease of term %s, but a leader was elected in term %s",

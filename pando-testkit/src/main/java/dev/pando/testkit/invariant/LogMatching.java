@@ -18,12 +18,12 @@ final class LogMatching extends Invariant {
     private record Appended(LogEntry entry, long previousTerm) {}
 
     @Override
-    public void begins(MemberHistory member, HardState hardState, List<LogEntry> found) {
+    public void onStart(MemberHistory member, HardState hardState, List<LogEntry> found) {
         check(member, found, found);
     }
 
     @Override
-    public void ready(MemberHistory member, Ready ready) {
+    public void onReady(MemberHistory member, Ready ready) {
         Ready.Persist persist = ready.persist();
         if (persist != null) {
             check(member, persist.entries(), member.log());

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 /** Checks that a member's log store reports nothing as durable after a write or fsync of a log file has failed. */
 final class NothingIsDurableAfterAFailure extends Invariant {
     @Override
-    public void wrote(MemberHistory member, Ready.Persist persist) {
+    public void onPersisted(MemberHistory member, Ready.Persist persist) {
         Path failed = member.failed();
         // Snapshot files are separate, and their failures are handled on another event loop. A segment that is being
         // preallocated holds no data yet, so its failure only surfaces at the next write.

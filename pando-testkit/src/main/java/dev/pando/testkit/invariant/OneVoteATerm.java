@@ -22,7 +22,7 @@ final class OneVoteATerm extends Invariant {
      * vote again in those later terms.
      */
     @Override
-    public void begins(MemberHistory member, HardState found, List<LogEntry> entries) {
+    public void onStart(MemberHistory member, HardState found, List<LogEntry> entries) {
         if (member.hasLostItsVote()) {
             votes.entrySet()
                     .removeIf(vote -> vote.getKey().voter().equals(member.id())
@@ -31,7 +31,7 @@ final class OneVoteATerm extends Invariant {
     }
 
     @Override
-    public void sends(MemberHistory member, Message message) {
+    public void beforeSend(MemberHistory member, Message message) {
         if (message instanceof VoteResponse response && response.granted() && !response.pre()) {
             vote(member, response.term(), response.to());
         } else if (message instanceof VoteRequest request && !request.pre()) {

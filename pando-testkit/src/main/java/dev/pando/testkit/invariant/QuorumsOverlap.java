@@ -20,7 +20,7 @@ import dev.pando.testkit.history.MemberHistory;
  */
 final class QuorumsOverlap extends Invariant {
     @Override
-    public void ready(MemberHistory member, Ready ready) {
+    public void onReady(MemberHistory member, Ready ready) {
         Ready.Persist persist = ready.persist();
         if (persist == null) {
             return;

@@ -15,7 +15,7 @@ final class RemovedStayOut extends Invariant {
     private final Set<MemberId> removed = new HashSet<>();
 
     @Override
-    public void commits(MemberHistory member, LogEntry entry) {
+    public void onCommit(MemberHistory member, LogEntry entry) {
         if (entry.kind() != EntryKind.CONFIG) {
             return;
         }

@@ -35,7 +35,7 @@ final class ReplicatedTimeIsNotAhead extends Invariant {
     }
 
     @Override
-    public void ready(MemberHistory member, Ready ready) {
+    public void onReady(MemberHistory member, Ready ready) {
         Ready.Persist persist = ready.persist();
         if (persist != null) {
             for (LogEntry entry : persist.entries()) {
@@ -45,7 +45,7 @@ final class ReplicatedTimeIsNotAhead extends Invariant {
     }
 
     @Override
-    public void commits(MemberHistory member, LogEntry entry) {
+    public void onCommit(MemberHistory member, LogEntry entry) {
         long now = nowNanos.getAsLong();
         double most = FASTEST_CLOCK * (now - lastAppendedNanos) / 1e6 + TICKS * tickMs;
         check(

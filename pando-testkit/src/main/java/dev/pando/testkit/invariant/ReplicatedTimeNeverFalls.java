@@ -8,7 +8,7 @@ final class ReplicatedTimeNeverFalls extends Invariant {
     private long lastMs;
 
     @Override
-    public void commits(MemberHistory member, LogEntry entry) {
+    public void onCommit(MemberHistory member, LogEntry entry) {
         check(entry.timeMs() >= lastMs, "%s commits %s, after one at %s ms", member, entry, lastMs);
         lastMs = entry.timeMs();
     }

@@ -20,7 +20,7 @@ final class SessionsInSequence extends Invariant {
     private final SessionDeadlines leases = new SessionDeadlines();
 
     @Override
-    public void commits(MemberHistory member, LogEntry entry) {
+    public void onCommit(MemberHistory member, LogEntry entry) {
         long session = entry.session();
         if (entry.kind() == EntryKind.SESSION) {
             last.putIfAbsent(session, 0L);

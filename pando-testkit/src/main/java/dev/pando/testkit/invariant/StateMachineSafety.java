@@ -18,7 +18,7 @@ final class StateMachineSafety extends Invariant {
     }
 
     @Override
-    public void ready(MemberHistory member, Ready ready) {
+    public void onReady(MemberHistory member, Ready ready) {
         List<LogEntry> committed = history.committed();
         long known = Math.min(ready.commitIndex(), committed.size());
         check(
@@ -39,12 +39,12 @@ final class StateMachineSafety extends Invariant {
     }
 
     @Override
-    public void commits(MemberHistory member, LogEntry entry) {
+    public void onCommit(MemberHistory member, LogEntry entry) {
         check(member.hasLed(), "%s is the first to commit %s, but does not lead", member, entry);
     }
 
     @Override
-    public void applies(MemberHistory member, List<LogEntry> entries) {
+    public void beforeApply(MemberHistory member, List<LogEntry> entries) {
         entries.forEach(entry -> {
             check(entry.index() <= history.committed().size(), "%s applies %s, which is not committed", member, entry);
             same(member, entry);

@@ -13,14 +13,14 @@ import java.util.List;
  */
 final class TermAndVoteNeverGoBack extends Invariant {
     @Override
-    public void begins(MemberHistory member, HardState found, List<LogEntry> entries) {
+    public void onStart(MemberHistory member, HardState found, List<LogEntry> entries) {
         if (!member.hasLostItsVote()) {
             forward(member, found);
         }
     }
 
     @Override
-    public void wrote(MemberHistory member, Ready.Persist persist) {
+    public void onPersisted(MemberHistory member, Ready.Persist persist) {
         HardState next = persist.hardState();
         if (next != null) {
             forward(member, next);

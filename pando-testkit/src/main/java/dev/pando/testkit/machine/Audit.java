@@ -1,8 +1,8 @@
 package dev.pando.testkit.machine;
 
 import dev.pando.testkit.Violation;
-import dev.pando.testkit.machine.Replay.Mismatch;
-import dev.pando.testkit.machine.Replay.Variation;
+import dev.pando.testkit.machine.ReferenceReplay.Mismatch;
+import dev.pando.testkit.machine.ReferenceReplay.Variation;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -25,10 +25,10 @@ final class Audit<C, R> {
 
     private final Subject<C, R> subject;
     private final List<Step> steps;
-    /** See {@link Bystander#changes}. */
+    /** See {@link IdleInstance#changes}. */
     private final String sharedChanges;
 
-    private final Replay<C, R> replay;
+    private final ReferenceReplay<C, R> replay;
 
     /** Started when the reference had applied the last step. */
     private final WallClock clock;
@@ -37,7 +37,7 @@ final class Audit<C, R> {
         this.subject = subject;
         this.steps = steps;
         this.sharedChanges = sharedChanges;
-        this.replay = new Replay<>(subject, steps, false);
+        this.replay = new ReferenceReplay<>(subject, steps, false);
         this.clock = new WallClock();
     }
 
@@ -78,7 +78,7 @@ final class Audit<C, R> {
         // A late view or read needs the steps after its own to differ.
         boolean isLate = variation == Variation.LATE_VIEWS || variation == Variation.LATE_READS;
         int end = isLate ? steps.size() : found.position() + 1;
-        Replay<C, R> detailed = new Replay<>(subject, steps.subList(0, end), true);
+        ReferenceReplay<C, R> detailed = new ReferenceReplay<>(subject, steps.subList(0, end), true);
         WallClock detailedClock = new WallClock();
         detailedClock.awaitAnotherMillisecond();
         Mismatch again = variation == Variation.NONE ? null : detailed.compare(variation, end);
@@ -95,7 +95,7 @@ final class Audit<C, R> {
     }
 
     /** Returns the earliest difference before {@code end} among instances that are all treated alike, or null. */
-    private @Nullable Mismatch earliestUnprovoked(Replay<C, R> detailed, int end) {
+    private @Nullable Mismatch earliestUnprovoked(ReferenceReplay<C, R> detailed, int end) {
         Mismatch earliest = null;
         for (int i = 0; i < REPEATS; i++) {
             Mismatch found = detailed.compare(Variation.NONE, earliest == null ? end : earliest.position());
@@ -138,7 +138,7 @@ final class Audit<C, R> {
 
     /** Tells a snapshot that loses contents from one after which a hash table only iterates in another order. */
     private Violation explainRestore(Mismatch mismatch) {
-        int earliest = Math.max(0, mismatch.position() - Replay.SPARSE);
+        int earliest = Math.max(0, mismatch.position() - ReferenceReplay.SPARSE);
         for (int position = mismatch.position() - (mismatch.isInResult() ? 1 : 0); position >= earliest; position--) {
             Instance<C, R> original = instanceAfter(position);
             String lost = lostFields(original, restored(original, position), position);
@@ -197,8 +197,8 @@ final class Audit<C, R> {
             if (query == null) {
                 continue;
             }
-            Outcome expected = original.query(query);
-            Outcome found = restored.query(query);
+            CallOutcome expected = original.query(query);
+            CallOutcome found = restored.query(query);
             if (expected.isSameAs(twin.query(query), results) && !expected.isSameAs(found, results)) {
                 Variation sides = Variation.RESTORES;
                 String text = "The result of query " + subject.queries().show(query) + " is "

@@ -44,8 +44,8 @@ final class Instance<C, R> {
     }
 
     /** Applies an entry as a batch of its own. */
-    Outcome apply(Step step) {
-        Outcome outcome = applyInBatch(step);
+    CallOutcome apply(Step step) {
+        CallOutcome outcome = applyInBatch(step);
         if (outcome.failure() == null) {
             endBatch();
         }
@@ -57,19 +57,19 @@ final class Instance<C, R> {
     }
 
     /** Handles a due deadline, then applies the entry's command if it has one. */
-    Outcome applyInBatch(Step step) {
+    CallOutcome applyInBatch(Step step) {
         CommandContext context = step.context();
-        Outcome timer = nextDeadlineMs() <= context.timeMs() ? onDeadline(context) : Outcome.NOTHING;
+        CallOutcome timer = nextDeadlineMs() <= context.timeMs() ? onDeadline(context) : CallOutcome.NOTHING;
         byte[] command = step.command();
         return command == null || timer.thrown() != null ? timer : apply(context, command);
     }
 
-    Outcome apply(CommandContext context, byte[] encoded) {
+    CallOutcome apply(CommandContext context, byte[] encoded) {
         C command = subject.commands().decode(encoded);
         return outcome(() -> Objects.requireNonNull(machine.apply(context, command), "apply() returned null."));
     }
 
-    Outcome onDeadline(CommandContext context) {
+    CallOutcome onDeadline(CommandContext context) {
         Throwable thrown = outcome(() -> {
                     machine.onDeadline(context);
                     return null;
@@ -77,18 +77,18 @@ final class Instance<C, R> {
                 .thrown();
         // Wrapped, because a rejection is a failure here too.
         return thrown == null
-                ? Outcome.NOTHING
-                : new Outcome(null, new IllegalStateException("onDeadline() threw " + thrown, thrown));
+                ? CallOutcome.NOTHING
+                : new CallOutcome(null, new IllegalStateException("onDeadline() threw " + thrown, thrown));
     }
 
-    Outcome query(byte[] encoded) {
+    CallOutcome query(byte[] encoded) {
         return subject.readsConcurrently()
                 ? beginRead(encoded).get()
                 : subject.queries().run(subject, machine, encoded);
     }
 
     /** Begins a concurrent read. The supplier runs and closes it. */
-    Supplier<Outcome> beginRead(byte[] encoded) {
+    Supplier<CallOutcome> beginRead(byte[] encoded) {
         return QuerySource.begin((ConcurrentQueryable<?, ?>) machine, encoded, this);
     }
 
@@ -106,8 +106,8 @@ final class Instance<C, R> {
         return release;
     }
 
-    private Outcome outcome(Outcome.Call<R> call) {
-        return Outcome.of(call, subject.results());
+    private CallOutcome outcome(CallOutcome.Call<R> call) {
+        return CallOutcome.of(call, subject.results());
     }
 
     long nextDeadlineMs() {

@@ -13,7 +13,7 @@ import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.workload.Load;
 import dev.pando.testkit.workload.MemberCalls;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
 import java.util.List;
@@ -72,7 +72,7 @@ final class MachineLoad<C, R> implements Load {
 
     /** Small segments let compaction delete entries, so that lagging members need a snapshot. */
     @Override
-    public RaftOptions options(Machine machine, RaftOptions base) {
+    public RaftOptions options(SimulatedMachine machine, RaftOptions base) {
         return base.machine(type, () -> replicas.create(machine.toString()))
                 .compaction(situation -> situation.entries() >= entriesPerSnapshot)
                 .segmentBytes(SEGMENT_BYTES);
@@ -90,15 +90,15 @@ final class MachineLoad<C, R> implements Load {
     }
 
     @Override
-    public void memberStarted(Machine machine, LocalMember member, Executor executor) {}
+    public void memberStarted(SimulatedMachine machine, LocalMember member, Executor executor) {}
 
     @Override
-    public void memberEnded(Machine machine) {
+    public void memberEnded(SimulatedMachine machine) {
         replicas.closeAllOn(machine.toString());
     }
 
     @Override
-    public void memberStopped(Machine machine) {}
+    public void memberStopped(SimulatedMachine machine) {}
 
     @Override
     public void begin(List<String> addresses) {
@@ -122,7 +122,7 @@ final class MachineLoad<C, R> implements Load {
     }
 
     @Override
-    public boolean isAt(Machine machine, long index) {
+    public boolean isAt(SimulatedMachine machine, long index) {
         LocalMember member = machine.member();
         return member != null
                 && member.status()
@@ -132,13 +132,13 @@ final class MachineLoad<C, R> implements Load {
     }
 
     @Override
-    public List<CompletableFuture<?>> probes(List<Machine> machines) {
+    public List<CompletableFuture<?>> probes(List<SimulatedMachine> machines) {
         return calls.callEach(machines);
     }
 
     /** Does nothing, because results are compared as they occur. */
     @Override
-    public void checkIsSame(Machine machine, List<LogEntry> committed) {}
+    public void checkIsSame(SimulatedMachine machine, List<LogEntry> committed) {}
 
     /** Does nothing, because the {@link Audit} also has to run after a violation. */
     @Override

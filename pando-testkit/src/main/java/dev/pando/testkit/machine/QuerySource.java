@@ -81,32 +81,32 @@ public final class QuerySource<Q, A> {
         }
     }
 
-    <C, R> Outcome run(Subject<C, R> subject, StateMachine<C, R> machine, byte[] encoded) {
+    <C, R> CallOutcome run(Subject<C, R> subject, StateMachine<C, R> machine, byte[] encoded) {
         if (isTyped) {
             return read((Queryable<?, ?>) machine, encoded);
         }
         C query = subject.commands().decode(encoded);
-        return Outcome.of(() -> machine.query(query), subject.results());
+        return CallOutcome.of(() -> machine.query(query), subject.results());
     }
 
-    private static <Q, A> Outcome read(Queryable<Q, A> machine, byte[] encoded) {
+    private static <Q, A> CallOutcome read(Queryable<Q, A> machine, byte[] encoded) {
         Q query = decode(machine, encoded);
-        return Outcome.of(() -> machine.read(query), resultsOf(machine));
+        return CallOutcome.of(() -> machine.read(query), resultsOf(machine));
     }
 
     /** See {@link Instance#beginRead}. */
-    static <Q, A> Supplier<Outcome> begin(ConcurrentQueryable<Q, A> machine, byte[] encoded, Instance<?, ?> owner) {
+    static <Q, A> Supplier<CallOutcome> begin(ConcurrentQueryable<Q, A> machine, byte[] encoded, Instance<?, ?> owner) {
         Q query = decode(machine, encoded);
         ConcurrentQueryable.Read<A> read;
         try {
             read = Objects.requireNonNull(machine.beginRead(query), "beginRead() returned null.");
         } catch (Exception | Error e) {
             Check.rethrowFatal(e);
-            return () -> new Outcome(null, e);
+            return () -> new CallOutcome(null, e);
         }
         Runnable close = owner.releaseLater("The read's close()", read::close);
         return () -> {
-            Outcome outcome = Outcome.of(read::run, resultsOf(machine));
+            CallOutcome outcome = CallOutcome.of(read::run, resultsOf(machine));
             close.run();
             return outcome;
         };

@@ -23,14 +23,14 @@ final class Replicas<C, R> {
     private final Consumer<Violation> onViolation;
 
     /** The first outcome seen at each index. */
-    private final Map<Long, Seen> seen = new HashMap<>();
+    private final Map<Long, FirstOutcome> seen = new HashMap<>();
 
     private final List<Replica> open = new ArrayList<>();
 
     /** The last index that instances apply. A repeating timer would otherwise never let the cluster settle. */
     private long lastIndex = Long.MAX_VALUE;
 
-    private record Seen(Outcome outcome, String side) {}
+    private record FirstOutcome(CallOutcome outcome, String side) {}
 
     Replicas(Subject<C, R> subject, Consumer<Violation> onViolation) {
         this.subject = subject;
@@ -112,9 +112,9 @@ final class Replicas<C, R> {
             runReporting(() -> subject.close(instance));
         }
 
-        private byte[] compare(Outcome outcome, byte[] command) {
+        private byte[] compare(CallOutcome outcome, byte[] command) {
             String side = "on member " + host + (isRestored ? ", which restored a snapshot" : "");
-            Seen first = seen.putIfAbsent(index, new Seen(requireNoFailure(outcome, command), side));
+            FirstOutcome first = seen.putIfAbsent(index, new FirstOutcome(requireNoFailure(outcome, command), side));
             CheckedCodec<R> results = subject.results();
             if (first != null && !first.outcome().isSameAs(outcome, results)) {
                 throw Check.DIVERGENCE.violation("The first difference is at " + subject.describe(index, command)
@@ -137,7 +137,7 @@ final class Replicas<C, R> {
             }
         }
 
-        private Outcome requireNoFailure(Outcome outcome, byte @Nullable [] command) {
+        private CallOutcome requireNoFailure(CallOutcome outcome, byte @Nullable [] command) {
             Throwable thrown = outcome.failure();
             if (thrown != null) {
                 throw Check.THROWS.violation(

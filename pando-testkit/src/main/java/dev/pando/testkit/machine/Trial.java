@@ -39,14 +39,14 @@ public final class Trial<C, R> {
     }
 
     private SimulationResult runAndAudit(Function<Load.Factory, SimulationResult> simulator) {
-        Bystander bystander = new Bystander(subject);
+        IdleInstance idleInstance = new IdleInstance(subject);
         SimulationResult result = simulator.apply((world, cluster, history, plan, onViolation) -> {
             load = new MachineLoad<>(subject, world, cluster, history, plan, maxCommands, onViolation);
             return load;
         });
-        bystander.check();
+        idleInstance.check();
         // The audit goes first: members may notice a defect late, and cannot tell its cause.
-        audit = new Audit<>(subject, Objects.requireNonNull(load).steps(), bystander.changes());
+        audit = new Audit<>(subject, Objects.requireNonNull(load).steps(), idleInstance.changes());
         audit.check();
         Violation violation = result.violation();
         if (violation != null) {

@@ -23,10 +23,10 @@ final class Search<S> {
     private final List<Window> windows;
     private final int limit;
     private final Timeline timeline;
-    private final Placed placed;
+    private final LinearizedSet placed;
 
     /** The visited configurations. Stays empty if the search is greedy. */
-    private final Set<Configuration<S>> known = new HashSet<>();
+    private final Set<SearchConfiguration<S>> known = new HashSet<>();
 
     /**
      * Whether each result depends only on the call that it follows and is placed with. If so, it is always safe to
@@ -57,7 +57,7 @@ final class Search<S> {
         this.windows = windows;
         this.limit = limit;
         timeline = new Timeline(windows);
-        placed = new Placed(windows.size());
+        placed = new LinearizedSet(windows.size());
         isGreedy = windows.stream().allMatch(window -> isReadOnly(window) || window.followers() != Window.ANY);
         path = new int[windows.size()];
         state = model.initial();

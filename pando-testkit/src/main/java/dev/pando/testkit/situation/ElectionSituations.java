@@ -32,7 +32,7 @@ final class ElectionSituations implements Observer {
     }
 
     @Override
-    public void ready(MemberHistory member, Ready ready) {
+    public void onReady(MemberHistory member, Ready ready) {
         long term = member.core().term();
         boolean ledBefore = member.ledAtLastReady() != 0;
         if (ledBefore && !member.leads()) {
@@ -69,7 +69,7 @@ final class ElectionSituations implements Observer {
     }
 
     @Override
-    public void sends(MemberHistory member, Message message) {
+    public void beforeSend(MemberHistory member, Message message) {
         if (message instanceof Message.VoteResponse response && response.pre() && !response.granted()) {
             reached.reachedIf(member.core().leader() != null, Situation.PRE_VOTE_REFUSED);
         } else if (message instanceof Message.TimeoutNow order) {
@@ -78,12 +78,12 @@ final class ElectionSituations implements Observer {
     }
 
     @Override
-    public void servesByLease(MemberHistory member) {
+    public void beforeLeaseRead(MemberHistory member) {
         reached.reached(Situation.READ_BY_LEASE);
     }
 
     @Override
-    public void steps(MemberHistory member, Event event) {
+    public void beforeStep(MemberHistory member, Event event) {
         if (event instanceof Event.SuspectedDown suspected) {
             reached.reachedIf(
                     history.members().stream()
@@ -101,7 +101,7 @@ final class ElectionSituations implements Observer {
     }
 
     @Override
-    public void ends(MemberHistory member) {
+    public void beforeProcessEnd(MemberHistory member) {
         if (member.leads()) {
             ledAtEnd.add(member);
         }

@@ -28,13 +28,13 @@ final class LogSituations implements Observer {
     }
 
     @Override
-    public void begins(MemberHistory member, HardState hardState, List<LogEntry> found) {
+    public void onStart(MemberHistory member, HardState hardState, List<LogEntry> found) {
         reached.reachedIf(found.size() > member.durable().size(), Situation.UNSYNCED_TAIL_SURVIVED);
         reached.reachedIf(found.size() < member.log().size(), Situation.TAIL_LOST_IN_CRASH);
     }
 
     @Override
-    public void ready(MemberHistory member, Ready ready) {
+    public void onReady(MemberHistory member, Ready ready) {
         reached.reachedIf(!ready.loads().isEmpty(), Situation.ENTRIES_READ_FOR_FOLLOWER);
         Ready.Persist persist = ready.persist();
         if (persist != null && persist.restart() != null) {
@@ -46,18 +46,18 @@ final class LogSituations implements Observer {
     }
 
     @Override
-    public void fetched(MemberHistory member, MemberId from) {
+    public void onSnapshotFetched(MemberHistory member, MemberId from) {
         MemberId leader = member.core().leader();
         reached.reachedIf(leader != null && !leader.equals(from), Situation.SNAPSHOT_FROM_FOLLOWER);
     }
 
     @Override
-    public void ends(MemberHistory member) {
+    public void beforeProcessEnd(MemberHistory member) {
         reached.reachedIf(installing.remove(member), Situation.CRASHED_IN_INSTALL);
     }
 
     @Override
-    public void wrote(MemberHistory member, Ready.Persist persist) {
+    public void onPersisted(MemberHistory member, Ready.Persist persist) {
         if (persist.restart() != null) {
             installing.remove(member);
         }
@@ -73,20 +73,20 @@ final class LogSituations implements Observer {
     }
 
     @Override
-    public void commits(MemberHistory member, LogEntry entry) {
+    public void onCommit(MemberHistory member, LogEntry entry) {
         reached.reachedIf(entry.term() < member.core().term(), Situation.EARLIER_TERM_COMMITTED);
         reached.reachedIf(leases.next(entry), Situation.CLIENT_SESSION_EXPIRED);
     }
 
     @Override
-    public void sends(MemberHistory member, Message message) {
+    public void beforeSend(MemberHistory member, Message message) {
         if (message instanceof Message.AppendResponse response && !response.success()) {
             reached.reachedIf(response.term() == member.core().term(), Situation.LOGS_DID_NOT_MATCH);
         }
     }
 
     @Override
-    public void steps(MemberHistory member, Event event) {
+    public void beforeStep(MemberHistory member, Event event) {
         if (event instanceof Event.Received received && received.message() instanceof Message.AppendRequest request) {
             reached.reachedIf(request.term() < member.core().term(), Situation.STALE_LEADER_REFUSED);
         } else if (event instanceof Event.Compacted compacted) {

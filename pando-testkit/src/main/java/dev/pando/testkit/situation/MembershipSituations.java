@@ -31,7 +31,7 @@ final class MembershipSituations implements Observer {
     }
 
     @Override
-    public void commits(MemberHistory member, LogEntry entry) {
+    public void onCommit(MemberHistory member, LogEntry entry) {
         if (entry.kind() != EntryKind.CONFIG) {
             return;
         }
@@ -75,7 +75,7 @@ final class MembershipSituations implements Observer {
     }
 
     @Override
-    public void ends(MemberHistory member) {
+    public void beforeProcessEnd(MemberHistory member) {
         reached.reachedIf(
                 member.core().configuration().configuration().isLearner(member.id()), Situation.LEARNER_CRASHED);
         reached.reachedIf(

@@ -19,7 +19,7 @@ import dev.pando.testkit.oracle.Verdict;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ public final class Clients implements Load {
     private final Mistakes mistakes;
 
     /** The client number that the history uses for the session of each machine's member. */
-    private final Map<Machine, Integer> sessions = new LinkedHashMap<>();
+    private final Map<SimulatedMachine, Integer> sessions = new LinkedHashMap<>();
 
     private final List<Remote> remotes = new ArrayList<>();
 
@@ -66,7 +66,7 @@ public final class Clients implements Load {
     private int nextWriteBytes;
 
     /** The number of pending operations, by the machine of the member or client that received them. */
-    private final Map<Machine, int[]> open = new LinkedHashMap<>();
+    private final Map<SimulatedMachine, int[]> open = new LinkedHashMap<>();
 
     public Clients(
             World world,
@@ -126,28 +126,28 @@ public final class Clients implements Load {
     // Applications on the members' machines
 
     @Override
-    public void memberStarted(Machine machine, LocalMember member, Executor executor) {
+    public void memberStarted(SimulatedMachine machine, LocalMember member, Executor executor) {
         store.started(machine, member, executor);
         mistakes.memberStarted(machine, member);
         sessions.put(machine, names++);
     }
 
     @Override
-    public void memberEnded(Machine machine) {
+    public void memberEnded(SimulatedMachine machine) {
         store.ended(machine);
         sessions.remove(machine);
         open.remove(machine);
     }
 
     @Override
-    public void memberStopped(Machine machine) {
+    public void memberStopped(SimulatedMachine machine) {
         store.ended(machine);
         sessions.remove(machine);
         checkCallersNotified(machine, machine.processes(), 0);
     }
 
     /** Checks that no caller still waits for a stopped member once its CPU has been running for two checks in a row. */
-    private void checkCallersNotified(Machine machine, int process, int looks) {
+    private void checkCallersNotified(SimulatedMachine machine, int process, int looks) {
         world.time().schedule(NOTIFY_CHECK_NANOS, () -> {
             int[] count = open.get(machine);
             if (machine.processes() != process || !machine.isUp() || count == null) {
@@ -164,12 +164,12 @@ public final class Clients implements Load {
     }
 
     @Override
-    public boolean isAt(Machine machine, long index) {
+    public boolean isAt(SimulatedMachine machine, long index) {
         return store.isAt(machine, index);
     }
 
     @Override
-    public void checkIsSame(Machine machine, List<LogEntry> committed) {
+    public void checkIsSame(SimulatedMachine machine, List<LogEntry> committed) {
         store.checkIsSame(machine, committed);
         mistakes.checkIsSame(machine);
     }
@@ -186,9 +186,9 @@ public final class Clients implements Load {
         }
         for (int i = 0; i < plan.remoteClients(); i++) {
             SeededRandom random = world.newRandom("remote client " + i);
-            Machine machine = world.machine(new Machine.Owner() {
+            SimulatedMachine machine = world.machine(new SimulatedMachine.Owner() {
                 @Override
-                public void broke(Machine broken, Throwable failure) {
+                public void broke(SimulatedMachine broken, Throwable failure) {
                     onViolation.accept(
                             new Violation("Client", "the client on " + broken + " failed: " + failure, failure));
                 }
@@ -215,9 +215,9 @@ public final class Clients implements Load {
     }
 
     @Override
-    public List<CompletableFuture<?>> probes(List<Machine> machines) {
+    public List<CompletableFuture<?>> probes(List<SimulatedMachine> machines) {
         List<CompletableFuture<?>> probes = new ArrayList<>();
-        for (Machine machine : machines) {
+        for (SimulatedMachine machine : machines) {
             skipRefusedValues();
             probes.add(write(0, Payload.MIN_BYTES, machine));
             probes.add(read(0, machine));
@@ -286,13 +286,13 @@ public final class Clients implements Load {
 
         @Override
         CompletableFuture<?> operation() {
-            List<Machine> usable = cluster.running().stream()
+            List<SimulatedMachine> usable = cluster.running().stream()
                     .filter(machine -> cluster.memberships().get(machine) == MembershipStatus.MEMBER)
                     .toList();
             if (usable.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }
-            Machine machine = random.oneOf(usable);
+            SimulatedMachine machine = random.oneOf(usable);
             return random.nextInt(100) < plan.readPercent()
                     ? read(key(), machine)
                     : write(key(), payloadBytes(), machine);
@@ -301,11 +301,11 @@ public final class Clients implements Load {
 
     /** A remote client on its own machine. */
     private final class Remote extends Client {
-        private final Machine machine;
+        private final SimulatedMachine machine;
         private final ThreadlessClient client;
         private final int name = names++;
 
-        Remote(SeededRandom random, Machine machine, ThreadlessClient client) {
+        Remote(SeededRandom random, SimulatedMachine machine, ThreadlessClient client) {
             super(random);
             this.machine = machine;
             this.client = client;
@@ -356,20 +356,20 @@ public final class Clients implements Load {
         }
     }
 
-    private CompletableFuture<Appended> write(int key, int bytes, Machine machine) {
+    private CompletableFuture<Appended> write(int key, int bytes, SimulatedMachine machine) {
         LocalMember member = memberOn(machine);
         Payload payload = new Payload(key, ++lastValue);
         long call = invoke(sessions.getOrDefault(machine, -1), new Operation.Write(Payload.name(key), payload.value()));
         return recordWrite(machine, call, store.write(member, payload.encode(bytes)));
     }
 
-    private CompletableFuture<?> read(int key, Machine machine) {
+    private CompletableFuture<?> read(int key, SimulatedMachine machine) {
         LocalMember member = memberOn(machine);
         long call = invoke(sessions.getOrDefault(machine, -1), new Operation.Read(Payload.name(key)));
         return found(machine, call, store.read(machine, member, key));
     }
 
-    private CompletableFuture<?> found(Machine machine, long call, CompletableFuture<Long> found) {
+    private CompletableFuture<?> found(SimulatedMachine machine, long call, CompletableFuture<Long> found) {
         int[] count = opened(machine);
         CompletableFuture<Void> read =
                 found.thenAccept(value -> history.completed(call, world.nowNanos(), new Result.Found(value)));
@@ -384,7 +384,7 @@ public final class Clients implements Load {
         return read;
     }
 
-    private static LocalMember memberOn(Machine machine) {
+    private static LocalMember memberOn(SimulatedMachine machine) {
         LocalMember member = machine.member();
         if (member == null) {
             throw new IllegalStateException("No member runs on " + machine + ".");
@@ -396,15 +396,15 @@ public final class Clients implements Load {
         return history.invoke(client, operation, world.nowNanos());
     }
 
-    private int[] opened(Machine machine) {
+    private int[] opened(SimulatedMachine machine) {
         int[] count = open.computeIfAbsent(machine, m -> new int[1]);
         count[0]++;
         return count;
     }
 
-    private CompletableFuture<Appended> recordWrite(Machine machine, long call, CompletableFuture<Appended> append) {
+    private CompletableFuture<Appended> recordWrite(SimulatedMachine machine, long call, CompletableFuture<Appended> append) {
         int[] count = opened(machine);
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         append.whenComplete((where, failure) -> {
             count[0]--;
             if (failure != null) {
@@ -413,7 +413,7 @@ public final class Clients implements Load {
             if (failure == null && where == null) {
                 onViolation.accept(new Violation("TypedErrors", "an append succeeded without returning its position"));
             } else if (failure == null) {
-                Machine now = cluster.leader();
+                SimulatedMachine now = cluster.leader();
                 reached.reachedIf(leader != null && now != null && leader != now, Situation.ANSWERED_BY_ANOTHER_LEADER);
                 history.completed(call, world.nowNanos(), new Result.Written(where.index(), where.term()));
             } else if (checkFailure(failure).mayHaveTakenEffect()) {

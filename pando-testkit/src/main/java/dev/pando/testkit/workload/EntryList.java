@@ -9,7 +9,7 @@ import dev.pando.Snapshot;
 import dev.pando.core.entry.InvalidEntryException;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.testkit.Violation;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,7 +129,7 @@ final class EntryList implements Flow.Subscriber<Entry> {
     }
 
     /** Throws a {@link Violation} unless the machine received exactly the committed entries. */
-    static void checkIsSame(Machine machine, List<Entry> given, List<LogEntry> committed) {
+    static void checkIsSame(SimulatedMachine machine, List<Entry> given, List<LogEntry> committed) {
         for (LogEntry entry : committed) {
             boolean isSame = entry.index() <= given.size()
                     && given.get((int) entry.index() - 1).encoded().equals(entry);

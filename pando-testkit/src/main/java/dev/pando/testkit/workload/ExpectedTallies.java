@@ -50,7 +50,7 @@ final class ExpectedTallies implements Observer {
     }
 
     @Override
-    public void commits(MemberHistory member, LogEntry entry) {
+    public void onCommit(MemberHistory member, LogEntry entry) {
         TallyMachine tally = byId.get(entry.machine());
         if (entry.kind() == EntryKind.CONFIG) {
             configure(Configuration.decode(entry.payload()));

@@ -7,7 +7,7 @@ import dev.pando.testkit.Violation;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -49,7 +49,7 @@ public final class FileMachines {
         });
     }
 
-    private void processEnded(Machine host) {
+    private void processEnded(SimulatedMachine host) {
         new LinkedHashMap<>(open).forEach((directory, machine) -> {
             if (world.ownerOf(directory) == host) {
                 machine.crash();

@@ -17,7 +17,7 @@ import dev.pando.testkit.history.Observer;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.workload.TallyMachine.Command;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.util.HashMap;
 import java.util.List;
@@ -70,7 +70,7 @@ final class HealthRules implements Observer {
     }
 
     @Override
-    public void commits(MemberHistory member, LogEntry entry) {
+    public void onCommit(MemberHistory member, LogEntry entry) {
         if (entry.kind() == EntryKind.CONFIG) {
             committed = Configuration.decode(entry.payload());
             committed.servers().forEach(server -> admissions.putIfAbsent(server.id(), entry.index()));
@@ -78,7 +78,7 @@ final class HealthRules implements Observer {
     }
 
     /** Checks a member on which a state machine is halted. */
-    void checkHalted(Machine host, LocalMember member, MachineStatus halted) {
+    void checkHalted(SimulatedMachine host, LocalMember member, MachineStatus halted) {
         if (member.readiness().isReady() || member.readiness().reason().isEmpty()) {
             onViolation.accept(violation(host + " is halted, but its readiness is " + member.readiness()));
         }
@@ -107,7 +107,7 @@ final class HealthRules implements Observer {
 
     /** Gives the leader of the healed cluster a defect. It must transfer its leadership, and not get it back. */
     void checkLeaderIsReplaced(FaultKind kind, Mistakes.Waiter waiter) {
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         long others = history.members().stream()
                 .filter(member -> member.isUp() && member.machine() != leader && committed.isVoter(member.id()))
                 .count();

@@ -10,7 +10,7 @@ import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.Cluster;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.plan.Plan;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
@@ -31,7 +31,7 @@ final class HealthyOperations {
     private final ClusterHistory history;
     private final Consumer<Violation> onViolation;
     private final boolean areSessionsShort;
-    private final Set<Machine> rejectedAtLevelOne = new HashSet<>();
+    private final Set<SimulatedMachine> rejectedAtLevelOne = new HashSet<>();
 
     HealthyOperations(Cluster cluster, ClusterHistory history, Plan plan, Consumer<Violation> onViolation) {
         this.cluster = cluster;
@@ -45,7 +45,7 @@ final class HealthyOperations {
     }
 
     /** Checks the failure of a sound command or query that the member or client on a host received. */
-    void checkFailure(Machine host, MachineType<?, ?> type, Throwable failure) {
+    void checkFailure(SimulatedMachine host, MachineType<?, ?> type, Throwable failure) {
         Throwable cause = causeOf(failure);
         String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
         boolean isCausedByMistake = cause instanceof MachineHaltedException halted
@@ -67,12 +67,12 @@ final class HealthyOperations {
     }
 
     /** Records that a client sent a bad command while the log could not hold a rejection entry. */
-    void sentBadCommandAtLevelOne(Machine host) {
+    void sentBadCommandAtLevelOne(SimulatedMachine host) {
         rejectedAtLevelOne.add(host);
     }
 
     /** At protocol level 1 a rejection ends the session, and leaves in doubt what a fault had left unanswered. */
-    private boolean isLeftInDoubt(Machine host, String message) {
+    private boolean isLeftInDoubt(SimulatedMachine host, String message) {
         return rejectedAtLevelOne.contains(host) && message.contains("an attempt that got no response");
     }
 
@@ -82,7 +82,7 @@ final class HealthyOperations {
     }
 
     /** Returns whether a fault explains the end of the session of a host's member or client. */
-    boolean mayLoseSession(Machine host) {
+    boolean mayLoseSession(SimulatedMachine host) {
         return cluster.memberships().containsKey(host) ? cluster.mayBeRemoved(host) : areSessionsShort;
     }
 

@@ -7,7 +7,7 @@ import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.Cluster;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.plan.Plan;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,21 +28,21 @@ public interface Load {
     }
 
     /** Adds what the application needs to the options of a member that is about to start. */
-    default RaftOptions options(Machine machine, RaftOptions base) {
+    default RaftOptions options(SimulatedMachine machine, RaftOptions base) {
         return base;
     }
 
     /** Called when a member has started. Starts the application on its machine. */
-    void memberStarted(Machine machine, LocalMember member, Executor executor);
+    void memberStarted(SimulatedMachine machine, LocalMember member, Executor executor);
 
     /** Called when a member's process has ended, and the application with it. */
-    void memberEnded(Machine machine);
+    void memberEnded(SimulatedMachine machine);
 
     /**
      * Called when a member and its application have stopped while the process runs on. Pending callers must be
      * notified.
      */
-    void memberStopped(Machine machine);
+    void memberStopped(SimulatedMachine machine);
 
     /** Starts the clients. */
     void begin(List<String> addresses);
@@ -60,16 +60,16 @@ public interface Load {
     long completed();
 
     /** Returns whether a machine's application has received exactly the entries up to an index. */
-    boolean isAt(Machine machine, long index);
+    boolean isAt(SimulatedMachine machine, long index);
 
     /**
      * At the end of the run, checks that a machine's application received exactly the committed entries. A
      * {@link Violation} may be thrown now or reported shortly afterwards.
      */
-    void checkIsSame(Machine machine, List<LogEntry> committed);
+    void checkIsSame(SimulatedMachine machine, List<LogEntry> committed);
 
     /** Starts an operation on each of these members and on every client, as a liveness check. All must succeed. */
-    List<CompletableFuture<?>> probes(List<Machine> machines);
+    List<CompletableFuture<?>> probes(List<SimulatedMachine> machines);
 
     /**
      * At the end of the run, throws a {@link Violation} if clients or applications observed something

@@ -13,7 +13,7 @@ import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.workload.TallyMachine.Action;
 import dev.pando.testkit.workload.TallyMachine.Command;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -44,7 +44,7 @@ public final class LocalDefects {
     private long lastId;
 
     /** @param isFromJoin whether the member has had the defect since it was created */
-    record Defect(FaultKind kind, Machine host, boolean isFromJoin, long startNanos) {}
+    record Defect(FaultKind kind, SimulatedMachine host, boolean isFromJoin, long startNanos) {}
 
     public LocalDefects(
             World world,
@@ -68,7 +68,7 @@ public final class LocalDefects {
     }
 
     /** Gives a host a defect for a while, and submits commands that show it. */
-    public void begin(FaultKind kind, Machine host, boolean isFromJoin, long forNanos) {
+    public void begin(FaultKind kind, SimulatedMachine host, boolean isFromJoin, long forNanos) {
         Defect defect = new Defect(kind, host, isFromJoin, world.nowNanos());
         active = defect;
         hasDiverged |= kind == FaultKind.DIVERGENCE;
@@ -92,7 +92,7 @@ public final class LocalDefects {
 
     /** Submits a command through the leader, if there is one. The final comparison of states checks its effect. */
     public void submit() {
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         LocalMember member = leader == null ? null : leader.member();
         if (member != null) {
             member.machine(TallyMachine.LOCAL).submitAsync(new Command(Action.COUNT, --lastId, 0));
@@ -108,7 +108,7 @@ public final class LocalDefects {
         }
     }
 
-    private void restart(Machine host) {
+    private void restart(SimulatedMachine host) {
         if (host.member() != null) {
             host.kill();
             cluster.start(host);
@@ -120,7 +120,7 @@ public final class LocalDefects {
     }
 
     /** Handles a halt of the state machine, which the operator has noticed. */
-    void halted(Machine host, MachineStatus halted) {
+    void halted(SimulatedMachine host, MachineStatus halted) {
         Defect defect = active;
         if (defect != null && defect.host == host) {
             reached.reachedIf(defect.kind == FaultKind.DIVERGENCE, Situation.DIVERGED_MEMBER_HALTED);
@@ -128,7 +128,7 @@ public final class LocalDefects {
             reached.reachedIf(host.hasFailedToJoin(), Situation.UNHEALTHY_JOIN_FAILED);
         } else if (hasDiverged && hasWrongSnapshot(halted)) {
             submit();
-            Machine leader = cluster.leader();
+            SimulatedMachine leader = cluster.leader();
             LocalMember member = leader == null ? null : leader.member();
             if (member != null) {
                 member.compactAsync();
@@ -147,13 +147,13 @@ public final class LocalDefects {
     }
 
     /** Repeats a join that has failed because of a wrong snapshot, which the member has since replaced. */
-    void running(Machine host) {
+    void running(SimulatedMachine host) {
         if (hasDiverged && host.hasFailedToJoin()) {
             restart(host);
         }
     }
 
-    TallyMachine.Hooks hooks(Machine host) {
+    TallyMachine.Hooks hooks(SimulatedMachine host) {
         return new TallyMachine.Hooks() {
             @Override
             public void applies(long index) {
@@ -183,7 +183,7 @@ public final class LocalDefects {
     }
 
     /** Gives a new member the fixes for the poison that has been skipped so far. It must still skip those commands. */
-    TallyMachine.Hooks corrected(Machine host) {
+    TallyMachine.Hooks corrected(SimulatedMachine host) {
         Set<Long> skipped = new HashSet<>();
         int operator = MachineIds.of("pando/operator");
         for (LogEntry entry : host.processes() == 1 ? history.committed() : List.<LogEntry>of()) {

@@ -7,7 +7,7 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.util.HashMap;
 import java.util.List;
@@ -64,7 +64,7 @@ final class MachineOperator {
     }
 
     /** Polls a member for as long as it runs. */
-    void watch(Machine host, LocalMember member) {
+    void watch(SimulatedMachine host, LocalMember member) {
         poll(host, member, CompletableFuture.completedFuture(null));
     }
 
@@ -76,7 +76,7 @@ final class MachineOperator {
     }
 
     /** @param before the previous request to this member */
-    private void poll(Machine host, LocalMember member, CompletableFuture<?> before) {
+    private void poll(SimulatedMachine host, LocalMember member, CompletableFuture<?> before) {
         world.time().schedule(POLL_NANOS, () -> {
             if (host.member() != member) {
                 return;

@@ -3,7 +3,7 @@ package dev.pando.testkit.workload;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.cluster.Cluster;
 import dev.pando.testkit.plan.Plan;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ public final class MemberCalls {
     public void begin() {
         int clients = plan.memberClients() + plan.remoteClients();
         world.time().schedule(random.nextLong(2 * plan.thinkNanos() / clients) + 1, () -> {
-            List<Machine> running = cluster.running();
+            List<SimulatedMachine> running = cluster.running();
             if (!isStopped) {
                 if (!running.isEmpty() && callsLeft > 0) {
                     callsLeft--;
@@ -63,13 +63,13 @@ public final class MemberCalls {
     }
 
     /** Makes one call on the member of each machine. */
-    public List<CompletableFuture<?>> callEach(List<Machine> machines) {
+    public List<CompletableFuture<?>> callEach(List<SimulatedMachine> machines) {
         List<CompletableFuture<?>> calls = new ArrayList<>();
         machines.forEach(machine -> calls.add(callOn(machine)));
         return calls;
     }
 
-    private CompletableFuture<?> callOn(Machine machine) {
+    private CompletableFuture<?> callOn(SimulatedMachine machine) {
         LocalMember member = machine.member();
         if (member == null) {
             return CompletableFuture.failedFuture(new IllegalStateException("No member runs on " + machine + "."));
@@ -83,7 +83,7 @@ public final class MemberCalls {
     }
 
     /** Cancels the call if its process ends, because it would otherwise never complete. */
-    private void forgetWithProcess(Machine machine, int process, CompletableFuture<?> pending) {
+    private void forgetWithProcess(SimulatedMachine machine, int process, CompletableFuture<?> pending) {
         world.time().schedule(1_000_000_000, () -> {
             if (pending.isDone()) {
                 return;

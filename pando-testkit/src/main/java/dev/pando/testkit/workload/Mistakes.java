@@ -18,7 +18,7 @@ import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.workload.TallyCalls.Caller;
 import dev.pando.testkit.workload.TallyMachine.Action;
 import dev.pando.testkit.workload.TallyMachine.Command;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
 import java.util.ArrayList;
@@ -96,18 +96,18 @@ public final class Mistakes {
 
     // Calls from the key-value workload
 
-    void memberStarted(Machine host, LocalMember member) {
+    void memberStarted(SimulatedMachine host, LocalMember member) {
         if (hasMachines) {
             operator.watch(host, member);
         }
     }
 
-    void clientStarted(Machine host, ThreadlessClient client) {
+    void clientStarted(SimulatedMachine host, ThreadlessClient client) {
         clients.add(new Caller(host, null, client));
     }
 
     /** Checks the failure of a key-value operation. */
-    void checkFailure(Machine host, Throwable failure) {
+    void checkFailure(SimulatedMachine host, Throwable failure) {
         if (hasMachines) {
             healthy.checkFailure(host, KeyValueMachine.TYPE, failure);
         }
@@ -125,12 +125,12 @@ public final class Mistakes {
     // Mistakes. Each returns the host of the caller that made it, or null if there is no caller.
 
     /** Pipelines bad commands with sound ones. */
-    public @Nullable Machine sendBadCommands(SeededRandom random) {
+    public @Nullable SimulatedMachine sendBadCommands(SeededRandom random) {
         return withCaller(random, caller -> calls.sendBadCommands(caller, random));
     }
 
     /** Halts a state machine, and uses it and the healthy one until the operator reacts. */
-    public @Nullable Machine sendPoison(SeededRandom random, long ignoredNanos) {
+    public @Nullable SimulatedMachine sendPoison(SeededRandom random, long ignoredNanos) {
         boolean isRetirable = random.nextBoolean() && !expected.isRetired(TallyMachine.RETIRABLE);
         MachineType<Command, Long> type = isRetirable ? TallyMachine.RETIRABLE : TallyMachine.FRAGILE;
         return withCaller(random, caller -> {
@@ -148,7 +148,7 @@ public final class Mistakes {
     }
 
     /** Sets a deadline, and stops the workload until shortly after it is due. */
-    public @Nullable Machine idleWithDeadline(SeededRandom random, long delayNanos) {
+    public @Nullable SimulatedMachine idleWithDeadline(SeededRandom random, long delayNanos) {
         long nanos = Math.min(delayNanos, MAX_DELAY_NANOS);
         return withCaller(random, caller -> {
             calls.submit(caller, TallyMachine.HEALTHY, Action.SET_DEADLINE, nanos / MILLI);
@@ -157,11 +157,11 @@ public final class Mistakes {
     }
 
     /** Uses the healthy state machine, so that later snapshots include it. */
-    public @Nullable Machine useHealthyMachine(SeededRandom random) {
+    public @Nullable SimulatedMachine useHealthyMachine(SeededRandom random) {
         return withCaller(random, caller -> calls.count(caller, TallyMachine.HEALTHY));
     }
 
-    private @Nullable Machine withCaller(SeededRandom random, Consumer<Caller> action) {
+    private @Nullable SimulatedMachine withCaller(SeededRandom random, Consumer<Caller> action) {
         List<Caller> callers = random.nextBoolean() && !clients.isEmpty() ? clients : members();
         if (!hasMachines || callers.isEmpty()) {
             return null;
@@ -281,7 +281,7 @@ public final class Mistakes {
     }
 
     /** Starts comparing a member's tallies with the committed log. {@link #verify} checks that all have answered. */
-    void checkIsSame(Machine host) {
+    void checkIsSame(SimulatedMachine host) {
         LocalMember member = host.member();
         if (!hasMachines || member == null) {
             return;
@@ -297,7 +297,7 @@ public final class Mistakes {
         }
     }
 
-    private void checkState(Machine host, MachineType<?, ?> type, Object found) {
+    private void checkState(SimulatedMachine host, MachineType<?, ?> type, Object found) {
         boolean isRetired = expected.isRetired(type);
         if (isRetired ? !(found instanceof NotDoneException) : !found.equals(expected.digest(type))) {
             onViolation.accept(new Violation(

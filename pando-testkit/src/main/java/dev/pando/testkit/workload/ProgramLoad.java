@@ -8,7 +8,7 @@ import dev.pando.testkit.ProgramUnderTest;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.Cluster;
 import dev.pando.testkit.plan.Plan;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
 import java.nio.ByteBuffer;
@@ -23,8 +23,8 @@ import java.util.concurrent.Executor;
 public final class ProgramLoad<P> implements Load {
     private final ProgramUnderTest<P> test;
     private final SeededRandom random;
-    private final Map<Machine, P> programs = new LinkedHashMap<>();
-    private final Map<Machine, EntryList> lists = new LinkedHashMap<>();
+    private final Map<SimulatedMachine, P> programs = new LinkedHashMap<>();
+    private final Map<SimulatedMachine, EntryList> lists = new LinkedHashMap<>();
     private final List<Acknowledged> acknowledged = new ArrayList<>();
     private final MemberCalls calls;
 
@@ -37,19 +37,19 @@ public final class ProgramLoad<P> implements Load {
     }
 
     @Override
-    public void memberStarted(Machine machine, LocalMember member, Executor executor) {
+    public void memberStarted(SimulatedMachine machine, LocalMember member, Executor executor) {
         lists.put(machine, EntryList.of(member, executor, entry -> {}));
         executor.execute(() -> programs.put(machine, test.start(member, executor)));
     }
 
     @Override
-    public void memberEnded(Machine machine) {
+    public void memberEnded(SimulatedMachine machine) {
         lists.remove(machine);
         programs.remove(machine);
     }
 
     @Override
-    public void memberStopped(Machine machine) {
+    public void memberStopped(SimulatedMachine machine) {
         memberEnded(machine);
     }
 
@@ -85,22 +85,22 @@ public final class ProgramLoad<P> implements Load {
     }
 
     @Override
-    public boolean isAt(Machine machine, long index) {
+    public boolean isAt(SimulatedMachine machine, long index) {
         return entries(machine).size() == index;
     }
 
-    private List<Entry> entries(Machine machine) {
+    private List<Entry> entries(SimulatedMachine machine) {
         EntryList list = lists.get(machine);
         return list == null ? List.of() : list.entries();
     }
 
     @Override
-    public void checkIsSame(Machine machine, List<LogEntry> committed) {
+    public void checkIsSame(SimulatedMachine machine, List<LogEntry> committed) {
         EntryList.checkIsSame(machine, entries(machine), committed);
     }
 
     @Override
-    public List<CompletableFuture<?>> probes(List<Machine> machines) {
+    public List<CompletableFuture<?>> probes(List<SimulatedMachine> machines) {
         return calls.callEach(machines);
     }
 

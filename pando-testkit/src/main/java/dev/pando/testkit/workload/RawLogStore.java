@@ -7,7 +7,7 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.oracle.CommittedWrite;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.situation.SituationCounter;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,7 +23,7 @@ final class RawLogStore implements Store {
     private final SituationCounter reached;
 
     /** The application in each machine's current process. */
-    private final Map<Machine, KeyValues> programs = new LinkedHashMap<>();
+    private final Map<SimulatedMachine, KeyValues> programs = new LinkedHashMap<>();
 
     RawLogStore(World world, Plan.Workload plan, SituationCounter reached) {
         this.world = world;
@@ -32,7 +32,7 @@ final class RawLogStore implements Store {
     }
 
     @Override
-    public void started(Machine machine, LocalMember member, Executor executor) {
+    public void started(SimulatedMachine machine, LocalMember member, Executor executor) {
         programs.put(
                 machine,
                 new KeyValues(
@@ -44,7 +44,7 @@ final class RawLogStore implements Store {
     }
 
     @Override
-    public void ended(Machine machine) {
+    public void ended(SimulatedMachine machine) {
         programs.remove(machine);
     }
 
@@ -55,7 +55,7 @@ final class RawLogStore implements Store {
 
     /** Takes a read barrier, waits until it is applied locally, and then reads the machine's own map. */
     @Override
-    public CompletableFuture<Long> read(Machine machine, LocalMember member, int key) {
+    public CompletableFuture<Long> read(SimulatedMachine machine, LocalMember member, int key) {
         KeyValues program = Objects.requireNonNull(programs.get(machine));
         return member.sync()
                 .barrierAsync()
@@ -80,13 +80,13 @@ final class RawLogStore implements Store {
     }
 
     @Override
-    public boolean isAt(Machine machine, long index) {
+    public boolean isAt(SimulatedMachine machine, long index) {
         KeyValues program = programs.get(machine);
         return program != null && program.entries().size() == index;
     }
 
     @Override
-    public void checkIsSame(Machine machine, List<LogEntry> committed) {
+    public void checkIsSame(SimulatedMachine machine, List<LogEntry> committed) {
         KeyValues program = programs.get(machine);
         EntryList.checkIsSame(machine, program == null ? List.of() : program.entries(), committed);
     }

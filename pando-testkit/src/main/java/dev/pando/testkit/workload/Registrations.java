@@ -11,7 +11,7 @@ import dev.pando.testkit.cluster.DiskFaultTracker;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
 import java.io.IOException;
@@ -38,10 +38,10 @@ public final class Registrations {
     private final SeededRandom random;
 
     /** The variant of each host that is being started with one. */
-    private final Map<Machine, Variant> variants = new HashMap<>();
+    private final Map<SimulatedMachine, Variant> variants = new HashMap<>();
 
     /** The time until which each host's snapshots throw. */
-    private final Map<Machine, Long> throwsUntilNanos = new HashMap<>();
+    private final Map<SimulatedMachine, Long> throwsUntilNanos = new HashMap<>();
 
     /** How a member's state machines differ from the cluster's. */
     public enum Variant {
@@ -83,7 +83,7 @@ public final class Registrations {
     }
 
     /** Runs {@code start}, during which a member that starts on this host registers the variant. */
-    public void with(Machine host, Variant variant, Runnable start) {
+    public void with(SimulatedMachine host, Variant variant, Runnable start) {
         variants.put(host, variant);
         try {
             start.run();
@@ -93,7 +93,7 @@ public final class Registrations {
     }
 
     /** Adds the state machines and the compaction policy to the options of one process. */
-    public RaftOptions register(Machine host, RaftOptions base) {
+    public RaftOptions register(SimulatedMachine host, RaftOptions base) {
         Variant variant = variants.getOrDefault(host, Variant.CORRECT);
         if (hasMachines() == (variant == Variant.OTHER_LOG_USE)) {
             return base;
@@ -125,7 +125,7 @@ public final class Registrations {
     }
 
     /** Makes the snapshots and views of the healthy state machine on a host throw for a while. */
-    public void throwInSnapshots(Machine host, long forNanos) {
+    public void throwInSnapshots(SimulatedMachine host, long forNanos) {
         throwsUntilNanos.merge(host, world.nowNanos() + forNanos, Math::max);
     }
 
@@ -136,10 +136,10 @@ public final class Registrations {
 
     /** Observes all instances of the healthy state machine in one process. */
     private final class HealthyHooks implements TallyMachine.Hooks {
-        private final Machine host;
+        private final SimulatedMachine host;
         private long lastIndex;
 
-        HealthyHooks(Machine host) {
+        HealthyHooks(SimulatedMachine host) {
             this.host = host;
         }
 

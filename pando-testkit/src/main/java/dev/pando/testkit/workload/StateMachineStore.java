@@ -8,7 +8,7 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.oracle.CommittedWrite;
 import dev.pando.testkit.plan.Plan;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.World;
 import java.nio.ByteBuffer;
@@ -48,10 +48,10 @@ final class StateMachineStore implements Store {
     }
 
     @Override
-    public void started(Machine machine, LocalMember member, Executor executor) {}
+    public void started(SimulatedMachine machine, LocalMember member, Executor executor) {}
 
     @Override
-    public void ended(Machine machine) {}
+    public void ended(SimulatedMachine machine) {}
 
     @Override
     public CompletableFuture<Appended> write(LocalMember member, byte[] payload) {
@@ -68,7 +68,7 @@ final class StateMachineStore implements Store {
     }
 
     @Override
-    public CompletableFuture<Long> read(Machine machine, LocalMember member, int key) {
+    public CompletableFuture<Long> read(SimulatedMachine machine, LocalMember member, int key) {
         var handle = member.machine(KeyValueMachine.TYPE);
         return (readsConcurrently ? handle.queries(FileMachine.queryTypeOf(KeyValueMachine.TYPE)) : handle)
                 .readAsync(KeyValueMachine.query(key), consistency())
@@ -91,7 +91,7 @@ final class StateMachineStore implements Store {
     }
 
     @Override
-    public boolean isAt(Machine machine, long index) {
+    public boolean isAt(SimulatedMachine machine, long index) {
         LocalMember member = machine.member();
         return member != null
                 && member.status()
@@ -101,14 +101,14 @@ final class StateMachineStore implements Store {
     }
 
     @Override
-    public void checkIsSame(Machine machine, List<LogEntry> committed) {
+    public void checkIsSame(SimulatedMachine machine, List<LogEntry> committed) {
         LocalMember member = machine.member();
         if (member != null) {
             checkIsSame(machine, member, committed);
         }
     }
 
-    void checkIsSame(Machine machine, LocalMember member, List<LogEntry> committed) {
+    void checkIsSame(SimulatedMachine machine, LocalMember member, List<LogEntry> committed) {
         CompletableFuture<KeyValueMachine.Answer> everything = member.machine(KeyValueMachine.TYPE)
                 .readAsync(KeyValueMachine.query(KeyValueMachine.EVERYTHING), Consistency.LOCAL);
         unanswered++;
@@ -118,7 +118,7 @@ final class StateMachineStore implements Store {
         });
     }
 
-    private void check(Machine machine, KeyValueMachine.State found, List<LogEntry> committed) {
+    private void check(SimulatedMachine machine, KeyValueMachine.State found, List<LogEntry> committed) {
         List<KeyValueMachine.Command> expected = new ArrayList<>();
         for (LogEntry entry : committed) {
             if (tookEffect(entry)) {

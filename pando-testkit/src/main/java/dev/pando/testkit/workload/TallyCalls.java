@@ -13,7 +13,7 @@ import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.workload.TallyMachine.Action;
 import dev.pando.testkit.workload.TallyMachine.Command;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,7 @@ final class TallyCalls {
 
     /** A member's own caller or a remote client. Its commands share a session with the key-value workload. */
     record Caller(
-            Machine host,
+            SimulatedMachine host,
             @Nullable LocalMember member,
             @Nullable ThreadlessClient client) {
         boolean isGone() {

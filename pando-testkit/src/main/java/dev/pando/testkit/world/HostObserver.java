@@ -14,5 +14,5 @@ public interface HostObserver {
     default void observe(JournalEvent event) {}
 
     /** Called after each task of a loop, and after each batch of tasks. */
-    default void ranTask(LoopKind kind) {}
+    default void afterTask(LoopKind kind) {}
 }

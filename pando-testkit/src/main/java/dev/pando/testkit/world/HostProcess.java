@@ -12,12 +12,12 @@ import java.util.function.Consumer;
 /** A simulated process that runs a host. The loops of each kind compete for the threads of one pool. */
 final class HostProcess extends SimulatedProcess {
     private final World world;
-    private final Machine machine;
+    private final SimulatedMachine machine;
     private final HostOptions options;
     private final HostObserver observer;
     private final Map<LoopKind, SimulatedPool> pools = new EnumMap<>(LoopKind.class);
 
-    HostProcess(World world, Machine machine, SeededRandom random, HostOptions options, HostObserver observer) {
+    HostProcess(World world, SimulatedMachine machine, SeededRandom random, HostOptions options, HostObserver observer) {
         super(world, machine, random, CoreObserver.NONE, machine.highestLevel());
         this.world = world;
         this.machine = machine;
@@ -29,7 +29,7 @@ final class HostProcess extends SimulatedProcess {
     public EventLoop loop(LoopKind kind, String name, Consumer<Throwable> onFailure) {
         SimulatedPool pool = pools.computeIfAbsent(kind, first -> new SimulatedPool(world.time(), threads(kind)));
         return loop(pool, pace(kind), reported(onFailure), () -> {
-            observer.ranTask(kind);
+            observer.afterTask(kind);
             machine.endIfDiskIsDead();
         });
     }

@@ -20,19 +20,19 @@ import java.util.function.Consumer;
  */
 class SimulatedProcess implements Environment {
     private final World world;
-    private final Machine machine;
+    private final SimulatedMachine machine;
     private final SeededRandom random;
-    private final CoreObserver witness;
+    private final CoreObserver coreObserver;
     private final int highestLevel;
     private final MemoryTransport transport;
     private final List<SimulatedLoop> loops = new ArrayList<>();
     private boolean isStartupOnly;
 
-    SimulatedProcess(World world, Machine machine, SeededRandom random, CoreObserver witness, int highestLevel) {
+    SimulatedProcess(World world, SimulatedMachine machine, SeededRandom random, CoreObserver coreObserver, int highestLevel) {
         this.world = world;
         this.machine = machine;
         this.random = random;
-        this.witness = witness;
+        this.coreObserver = coreObserver;
         this.highestLevel = highestLevel;
         this.transport = world.network().transport(machine.host());
     }
@@ -118,7 +118,7 @@ class SimulatedProcess implements Environment {
 
     @Override
     public CoreObserver observer() {
-        return witness;
+        return coreObserver;
     }
 
     @Override

@@ -22,9 +22,9 @@ public final class World {
     private final MemoryNetwork network;
     private final RaftOptions memberOptions;
     private final CoreOptions bounds;
-    private final List<Machine> machines = new ArrayList<>();
+    private final List<SimulatedMachine> machines = new ArrayList<>();
     private final TemporaryDirectory files = new TemporaryDirectory();
-    private Consumer<Machine> onProcessEnd = machine -> {};
+    private Consumer<SimulatedMachine> onProcessEnd = machine -> {};
     private final List<Runnable> onClose = new ArrayList<>();
     private int unfilledFrom = LogOptions.UNFILLED_FROM;
     private long journalFileBytes = 1 << 20;
@@ -69,24 +69,24 @@ public final class World {
     }
 
     /** Adds a machine with no running process. */
-    public Machine machine(Machine.Owner owner) {
+    public SimulatedMachine machine(SimulatedMachine.Owner owner) {
         int number = machines.size();
-        Machine machine = new Machine(this, number, "127.0.0." + (number + 1), owner);
+        SimulatedMachine machine = new SimulatedMachine(this, number, "127.0.0." + (number + 1), owner);
         machines.add(machine);
         return machine;
     }
 
-    public List<Machine> machines() {
+    public List<SimulatedMachine> machines() {
         return Collections.unmodifiableList(machines);
     }
 
     /** Returns the real directory that stands in for one on a machine's disk. Its files survive a crash. */
-    Path realDirectory(Machine machine, Path simulated) throws IOException {
+    Path realDirectory(SimulatedMachine machine, Path simulated) throws IOException {
         return files.resolve(machine.number() + "/" + simulated.subpath(0, simulated.getNameCount()));
     }
 
     /** Returns the machine to which a state machine's directory belongs. */
-    public Machine ownerOf(Path directory) {
+    public SimulatedMachine ownerOf(Path directory) {
         return machines.get(Integer.parseInt(files.nameOf(directory)));
     }
 
@@ -102,11 +102,11 @@ public final class World {
     }
 
     /** Adds a listener for processes that end abruptly, and so do not close their state machines. */
-    public void onProcessEnd(Consumer<Machine> listener) {
+    public void onProcessEnd(Consumer<SimulatedMachine> listener) {
         onProcessEnd = onProcessEnd.andThen(listener);
     }
 
-    void processEnded(Machine machine) {
+    void processEnded(SimulatedMachine machine) {
         onProcessEnd.accept(machine);
     }
 

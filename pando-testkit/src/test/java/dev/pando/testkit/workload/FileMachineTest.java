@@ -13,7 +13,7 @@ import dev.pando.testkit.SimulationOptions;
 import dev.pando.testkit.plan.PlanGenerator;
 import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.world.HostObserver;
-import dev.pando.testkit.world.Machine;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +36,7 @@ final class FileMachineTest {
     private static final byte[] QUERY = KeyValueMachine.query(0);
 
     private final World world = new World(1);
-    private final Machine host = world.machine(new Machine.Owner() {});
+    private final SimulatedMachine host = world.machine(new SimulatedMachine.Owner() {});
     private final List<String> violations = new ArrayList<>();
     private final FileMachines machines = new FileMachines(
             world,

@@ -18,33 +18,33 @@ final class AddressChangeTest {
     private static final int MEMBERS = 5;
 
     private final SimulatedCluster cluster = SimulatedCluster.of(MEMBERS, 1);
-    private final List<Machine> machines = List.copyOf(cluster.machines());
+    private final List<SimulatedMachine> machines = List.copyOf(cluster.machines());
 
-    private static void move(List<Machine> movers) {
-        movers.forEach(Machine::crash);
-        movers.forEach(Machine::move);
+    private static void move(List<SimulatedMachine> movers) {
+        movers.forEach(SimulatedMachine::crash);
+        movers.forEach(SimulatedMachine::move);
     }
 
-    private static void start(Machine machine, List<Machine> via) {
+    private static void start(SimulatedMachine machine, List<SimulatedMachine> via) {
         assertThat(machine.start(
                         MemberBootstrap.Intent.JOIN,
-                        via.stream().map(Machine::address).toList()))
+                        via.stream().map(SimulatedMachine::address).toList()))
                 .isNull();
     }
 
     /** Asserts that every roster has every member's current address, and that every member can append. */
     private void assertAllAreKnown() {
-        List<String> addresses = machines.stream().map(Machine::address).toList();
+        List<String> addresses = machines.stream().map(SimulatedMachine::address).toList();
         cluster.runUntil(
                 () -> machines.stream().allMatch(machine -> known(machine).containsAll(addresses)),
                 30_000,
                 "every roster has the current addresses");
-        for (Machine machine : machines) {
+        for (SimulatedMachine machine : machines) {
             cluster.await(SimulatedCluster.append(machine, "from everybody"));
         }
     }
 
-    private static List<String> known(Machine machine) {
+    private static List<String> known(SimulatedMachine machine) {
         return SimulatedCluster.member(machine).roster().voters().stream()
                 .map(Peer::address)
                 .toList();
@@ -52,7 +52,7 @@ final class AddressChangeTest {
 
     @Test
     void rostersFollowALeaderThatMoves() {
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         move(List.of(leader));
         start(leader, List.of());
         assertAllAreKnown();
@@ -60,7 +60,7 @@ final class AddressChangeTest {
 
     @Test
     void clusterRecoversWithoutHintsWhenAllButOneMemberMove() {
-        List<Machine> movers = machines.subList(0, MEMBERS - 1);
+        List<SimulatedMachine> movers = machines.subList(0, MEMBERS - 1);
         move(movers);
         movers.forEach(machine -> start(machine, List.of()));
         assertAllAreKnown();
@@ -69,8 +69,8 @@ final class AddressChangeTest {
     @Test
     void clusterRecoversWhenAllMoveWithHintsToEarlierStarters() {
         move(machines);
-        List<Machine> there = new ArrayList<>();
-        for (Machine machine : machines) {
+        List<SimulatedMachine> there = new ArrayList<>();
+        for (SimulatedMachine machine : machines) {
             start(machine, there);
             there.add(machine);
         }
@@ -83,11 +83,11 @@ final class AddressChangeTest {
     @Test
     void movedMemberIsFoundByAMemberThatJoinedWhileItWasDown() {
         SimulatedCluster some = SimulatedCluster.of(3, 1);
-        Machine leader = some.leader();
-        Machine mover = some.othersThan(leader).get(0);
-        Machine third = some.othersThan(leader).get(1);
+        SimulatedMachine leader = some.leader();
+        SimulatedMachine mover = some.othersThan(leader).get(0);
+        SimulatedMachine third = some.othersThan(leader).get(1);
         mover.kill();
-        Machine late = some.machine();
+        SimulatedMachine late = some.machine();
         some.up(late, MemberBootstrap.Intent.JOIN, leader);
         some.cutOff(third, List.of(leader, late));
         CompletableFuture<?> unused = SimulatedCluster.append(leader, "what the third one does not get");
@@ -107,12 +107,12 @@ final class AddressChangeTest {
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
     void clusterRecoversWhenAllMoveWithAHintToOneMember(int seed) {
         SimulatedCluster three = SimulatedCluster.of(3, seed);
-        List<Machine> all = List.copyOf(three.machines());
+        List<SimulatedMachine> all = List.copyOf(three.machines());
         move(all);
         start(all.get(0), List.of());
         start(all.get(1), List.of(all.get(0)));
         start(all.get(2), List.of(all.get(0)));
-        List<String> addresses = all.stream().map(Machine::address).toList();
+        List<String> addresses = all.stream().map(SimulatedMachine::address).toList();
         three.runUntil(
                 () -> all.stream().allMatch(machine -> known(machine).containsAll(addresses)),
                 30_000,
@@ -123,11 +123,11 @@ final class AddressChangeTest {
     @Test
     void movedMemberFindsAMemberWhoseRemovalIsUncommitted() {
         SimulatedCluster three = SimulatedCluster.of(3, 1);
-        Machine mover = three.leader();
-        List<Machine> others = new ArrayList<>(three.machines());
+        SimulatedMachine mover = three.leader();
+        List<SimulatedMachine> others = new ArrayList<>(three.machines());
         others.remove(mover);
-        Machine lost = others.get(0);
-        Machine left = others.get(1);
+        SimulatedMachine lost = others.get(0);
+        SimulatedMachine left = others.get(1);
         LocalMember oldLeader = SimulatedCluster.member(mover);
         long last = oldLeader.status().lastIndex();
         three.cutOff(mover, others);
@@ -144,10 +144,10 @@ final class AddressChangeTest {
 
     @Test
     void hintToAServerWithoutAClusterIsNotAClusterMismatch() {
-        Machine joiner = cluster.machine();
+        SimulatedMachine joiner = cluster.machine();
         assertThat(joiner.start(MemberBootstrap.Intent.JOIN, List.of("127.0.0.99:1")))
                 .isNull();
-        Machine mover = machines.get(1);
+        SimulatedMachine mover = machines.get(1);
         move(List.of(mover));
         start(mover, List.of(joiner));
         assertAllAreKnown();
@@ -155,10 +155,10 @@ final class AddressChangeTest {
 
     @Test
     void unreachableHintsDoNotDelayAMovedMember() {
-        Machine mover = machines.get(1);
-        List<Machine> unreachable = new ArrayList<>();
+        SimulatedMachine mover = machines.get(1);
+        List<SimulatedMachine> unreachable = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            Machine machine = cluster.machine();
+            SimulatedMachine machine = cluster.machine();
             cluster.cutOff(machine, List.of(mover));
             unreachable.add(machine);
         }
@@ -170,8 +170,8 @@ final class AddressChangeTest {
 
     @Test
     void rosterNeverListsTwoMembersAtOneAddress() {
-        Machine one = machines.get(1);
-        Machine two = machines.get(2);
+        SimulatedMachine one = machines.get(1);
+        SimulatedMachine two = machines.get(2);
         move(List.of(one, two));
         one.tune(options -> options.advertise(two.address()));
         start(one, List.of());
@@ -191,7 +191,7 @@ final class AddressChangeTest {
 
     @Test
     void unreachableAdvertisedAddressStaysOutOfTheRoster() {
-        Machine wrong = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine wrong = cluster.othersThan(cluster.leader()).get(0);
         wrong.crash();
         wrong.tune(options -> options.advertise("127.0.0.99:1"));
         start(wrong, List.of());
@@ -203,7 +203,7 @@ final class AddressChangeTest {
     /** The member has also left its old address, so no response from there contradicts the wrong one. */
     @Test
     void unreachableAddressOfAMovedMemberStaysOutOfTheRoster() {
-        Machine wrong = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine wrong = cluster.othersThan(cluster.leader()).get(0);
         String before = wrong.address();
         move(List.of(wrong));
         wrong.tune(options -> options.advertise("127.0.0.99:1"));
@@ -216,7 +216,7 @@ final class AddressChangeTest {
     @Test
     void rostersConvergeAfterRepeatedMoves() {
         for (int round = 0; round < 10; round++) {
-            for (Machine machine : machines) {
+            for (SimulatedMachine machine : machines) {
                 move(List.of(machine));
                 start(machine, machines);
                 cluster.runFor(cluster.random().nextInt(2_000));

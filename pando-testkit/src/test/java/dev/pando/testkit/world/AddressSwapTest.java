@@ -27,14 +27,14 @@ final class AddressSwapTest {
     })
     void membersRotateTheirAddressesWithoutHints(int members, int movers, boolean movesLeader, int level) {
         SimulatedCluster cluster = SimulatedCluster.atLevel(level, members, movers);
-        List<Machine> all = List.copyOf(cluster.machines());
-        List<Machine> moving = movesLeader ? all.subList(0, movers) : all.subList(1, movers + 1);
-        moving.forEach(Machine::crash);
+        List<SimulatedMachine> all = List.copyOf(cluster.machines());
+        List<SimulatedMachine> moving = movesLeader ? all.subList(0, movers) : all.subList(1, movers + 1);
+        moving.forEach(SimulatedMachine::crash);
         moving.subList(1, movers).forEach(moving.get(0)::swapAddresses);
         moving.forEach(AddressSwapTest::resume);
 
         awaitRoster(cluster, all, peers(all));
-        for (Machine leader : all) {
+        for (SimulatedMachine leader : all) {
             var member = SimulatedCluster.member(leader);
             cluster.await(member.transferLeadershipAsync(member.self().id()));
             all.forEach(machine -> cluster.await(SimulatedCluster.append(machine, "whichever member leads")));
@@ -44,12 +44,12 @@ final class AddressSwapTest {
     @Test
     void theOnlySurvivorsFindEachOtherWhenOneTakesTheAddressOfTheOther() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-        List<Machine> all = List.copyOf(cluster.machines());
+        List<SimulatedMachine> all = List.copyOf(cluster.machines());
         Set<Peer> roster = peers(all.subList(2, 3));
-        all.forEach(Machine::crash);
+        all.forEach(SimulatedMachine::crash);
         all.get(0).swapAddresses(all.get(1));
         all.get(0).move();
-        List<Machine> survivors = all.subList(0, 2);
+        List<SimulatedMachine> survivors = all.subList(0, 2);
         survivors.forEach(AddressSwapTest::resume);
 
         roster.addAll(peers(survivors));
@@ -59,23 +59,23 @@ final class AddressSwapTest {
     @Test
     void aJoinerTakesTheAddressOfAMemberThatReturnsElsewhereLater() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-        Machine leader = cluster.leader();
-        Machine away = cluster.othersThan(leader).get(0);
-        Machine stayer = cluster.othersThan(leader).get(1);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine away = cluster.othersThan(leader).get(0);
+        SimulatedMachine stayer = cluster.othersThan(leader).get(1);
         Peer before = SimulatedCluster.member(away).self();
         away.crash();
-        Machine joiner = cluster.machine();
+        SimulatedMachine joiner = cluster.machine();
         joiner.swapAddresses(away);
         cluster.up(joiner, MemberBootstrap.Intent.JOIN, leader);
 
-        List<Machine> running = List.of(leader, stayer, joiner);
+        List<SimulatedMachine> running = List.of(leader, stayer, joiner);
         Set<Peer> roster = peers(running);
         roster.add(new Peer(before.id(), "unknown-" + before.id().brief() + ".invalid:0"));
         awaitRoster(cluster, running, roster);
         assertThat(joiner.address()).isEqualTo(before.address());
 
         resume(away);
-        List<Machine> all = List.of(leader, stayer, joiner, away);
+        List<SimulatedMachine> all = List.of(leader, stayer, joiner, away);
         awaitRoster(cluster, all, peers(all));
     }
 
@@ -84,9 +84,9 @@ final class AddressSwapTest {
     void aMemberThatMerelyClaimsAnAddressDisplacesNoOtherMember(boolean isLeaders) {
         SimulatedCluster cluster = SimulatedCluster.of(5, 1);
         Set<Peer> before = peers(List.copyOf(cluster.machines()));
-        Machine leader = cluster.leader();
-        Machine claimant = cluster.othersThan(leader).get(0);
-        Machine holder = isLeaders ? leader : cluster.othersThan(leader).get(1);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine claimant = cluster.othersThan(leader).get(0);
+        SimulatedMachine holder = isLeaders ? leader : cluster.othersThan(leader).get(1);
         if (!isLeaders) {
             holder.crash();
         }
@@ -98,17 +98,17 @@ final class AddressSwapTest {
         assertThat(SimulatedCluster.member(leader).roster().voters()).containsExactlyInAnyOrderElementsOf(before);
     }
 
-    private static void resume(Machine machine) {
+    private static void resume(SimulatedMachine machine) {
         assertThat(machine.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
     }
 
-    private static Set<Peer> peers(List<Machine> machines) {
+    private static Set<Peer> peers(List<SimulatedMachine> machines) {
         return machines.stream()
                 .map(machine -> new Peer(SimulatedCluster.member(machine).self().id(), machine.address()))
                 .collect(Collectors.toCollection(HashSet::new));
     }
 
-    private static void awaitRoster(SimulatedCluster cluster, List<Machine> running, Set<Peer> voters) {
+    private static void awaitRoster(SimulatedCluster cluster, List<SimulatedMachine> running, Set<Peer> voters) {
         cluster.runUntil(
                 () -> running.stream()
                         .allMatch(machine -> voters.equals(Set.copyOf(

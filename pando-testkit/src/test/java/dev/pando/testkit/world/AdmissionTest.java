@@ -22,7 +22,7 @@ final class AdmissionTest {
         Packet request = asJoiner
                 ? new Packet.Join(7, thirdParty, false, null, 1, false)
                 : new Packet.Reconfigure(7, Reconfiguration.of(new Change.AddLearner(thirdParty)), false);
-        for (Machine member : List.copyOf(cluster.machines())) {
+        for (SimulatedMachine member : List.copyOf(cluster.machines())) {
             Requester requester = Requester.sendFrom(cluster.machine(), member, request);
             cluster.runUntil(requester::isClosed, 10_000, "the connection is closed");
             assertThat(requester.responses()).isEmpty();

@@ -17,9 +17,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class AppendDuringRemovalTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-    private final Machine leader = cluster.leader();
-    private final Machine removed = cluster.othersThan(leader).get(0);
-    private final Machine remaining = cluster.othersThan(leader).get(1);
+    private final SimulatedMachine leader = cluster.leader();
+    private final SimulatedMachine removed = cluster.othersThan(leader).get(0);
+    private final SimulatedMachine remaining = cluster.othersThan(leader).get(1);
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

@@ -2,6 +2,7 @@ package dev.pando.testkit.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.Machine;
 import dev.pando.ClosedException;
 import dev.pando.Codec;
 import dev.pando.CommandContext;
@@ -39,8 +40,8 @@ final class AwaitTest {
             .machine(TYPE, Total::new)
             .machine(SumMachine.TYPE, SumMachine::new);
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1, options);
-    private final Machine leader = cluster.leader();
-    private final Machine follower = cluster.othersThan(leader).get(0);
+    private final SimulatedMachine leader = cluster.leader();
+    private final SimulatedMachine follower = cluster.othersThan(leader).get(0);
 
     enum Route {
         LEADER,
@@ -81,7 +82,7 @@ final class AwaitTest {
         }
     }
 
-    private static dev.pando.Machine<Long, Long> on(Machine machine) {
+    private static Machine<Long, Long> on(SimulatedMachine machine) {
         return SimulatedCluster.member(machine).machine(TYPE);
     }
 
@@ -93,8 +94,8 @@ final class AwaitTest {
         };
     }
 
-    static ThreadlessClient clientOf(SimulatedCluster cluster, Machine... members) {
-        List<String> via = List.of(members).stream().map(Machine::address).toList();
+    static ThreadlessClient clientOf(SimulatedCluster cluster, SimulatedMachine... members) {
+        List<String> via = List.of(members).stream().map(SimulatedMachine::address).toList();
         List<ThreadlessClient> clients = new ArrayList<>();
         cluster.machine()
                 .startClient((loop, transport) ->
@@ -201,7 +202,7 @@ final class AwaitTest {
 
     @Test
     void aClientLeavesAMemberThatIsCutOffAndSeesTheChangeElsewhere() {
-        List<Machine> others = cluster.othersThan(follower);
+        List<SimulatedMachine> others = cluster.othersThan(follower);
         CompletableFuture<Optional<Long>> waiting = queries(Route.CLIENT).awaitAsync(1L, HOUR);
         cluster.runFor(100);
         cluster.cutOff(follower, others);
@@ -264,7 +265,7 @@ final class AwaitTest {
     @Test
     void aClientOfAnOldMemberIsToldToUpgrade() {
         SimulatedCluster old = new SimulatedCluster(2);
-        Machine member = old.grow(1, 1, unused -> options).get(0);
+        SimulatedMachine member = old.grow(1, 1, unused -> options).get(0);
         assertThat(old.failureOf(clientOf(old, member).queries(TYPE).awaitAsync(1L, HOUR)))
                 .isInstanceOf(NotDoneException.class)
                 .hasMessageContaining("protocol level 1, which has no waiting queries");

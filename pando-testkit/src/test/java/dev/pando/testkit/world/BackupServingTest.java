@@ -29,8 +29,8 @@ final class BackupServingTest {
 
     private final byte[] state = new byte[300_000];
     private SimulatedCluster cluster;
-    private Machine serving;
-    private Machine client;
+    private SimulatedMachine serving;
+    private SimulatedMachine client;
     private ExportConnection export;
 
     private void start(int members, RaftOptions options) {

@@ -47,7 +47,7 @@ final class BadCommandTest {
 
     private final SimulatedCluster cluster = new SimulatedCluster(1);
 
-    private List<String> commandsInLog(Machine of) {
+    private List<String> commandsInLog(SimulatedMachine of) {
         return cluster.readAll(of).stream()
                 .filter(entry -> entry.machine() == TYPE.id())
                 .map(entry -> new String(entry.payload(), StandardCharsets.UTF_8))
@@ -57,8 +57,8 @@ final class BadCommandTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void anUndecodableCommandOfAMemberFailsAlone(int level) {
-        List<Machine> all = cluster.grow(3, level, registering(List.of(TYPE)));
-        Machine follower = all.get(1);
+        List<SimulatedMachine> all = cluster.grow(3, level, registering(List.of(TYPE)));
+        SimulatedMachine follower = all.get(1);
 
         List<CompletableFuture<String>> results = List.of("1", "bad", "2", "deep", "3").stream()
                 .map(command -> submit(follower, TYPE, command))
@@ -77,7 +77,7 @@ final class BadCommandTest {
 
     @Test
     void aClientsCommandForAnUnknownNameOrAnotherKindUsesItsSequenceNumberAndNothingElse() {
-        List<Machine> all = cluster.grow(3, 2, registering(List.of(TYPE)));
+        List<SimulatedMachine> all = cluster.grow(3, 2, registering(List.of(TYPE)));
         long opened = ((Packet.SessionOpened) ask(all.get(1), new Packet.OpenSession(1, SESSION, null, 60_000, false))
                         .get(0))
                 .index();
@@ -104,7 +104,7 @@ final class BadCommandTest {
 
     @Test
     void atLevelOneThePayloadsBeforeABadOneAreAdmitted() {
-        Machine leader = cluster.grow(1, 1, registering(List.of(TYPE))).get(0);
+        SimulatedMachine leader = cluster.grow(1, 1, registering(List.of(TYPE))).get(0);
         long opened = ((Packet.SessionOpened) ask(leader, new Packet.OpenSession(1, SESSION, null, 60_000, false))
                         .get(0))
                 .index();
@@ -122,7 +122,7 @@ final class BadCommandTest {
 
     @Test
     void aCommandThatOnlyTheLeadersVersionCanDecodeHaltsTheOlderMemberInsteadOfDiverging() {
-        List<Machine> all = cluster.grow(3, 2, registering(List.of(A)));
+        List<SimulatedMachine> all = cluster.grow(3, 2, registering(List.of(A)));
         cluster.restart(all.get(2), registering(List.of(TYPE)));
 
         assertThat(cluster.await(submit(all.get(0), A, "deep"))).isEqualTo("deep");
@@ -137,7 +137,7 @@ final class BadCommandTest {
         return new Packet.Append(SESSION, opened, sequence, false, type.id(), List.of(LOPSIDED.encode(text)), target);
     }
 
-    private List<Packet> ask(Machine member, Packet... requests) {
+    private List<Packet> ask(SimulatedMachine member, Packet... requests) {
         Requester requester = Requester.sendFrom(cluster.machine(), member, requests);
         cluster.runFor(1_000);
         return requester.responses();

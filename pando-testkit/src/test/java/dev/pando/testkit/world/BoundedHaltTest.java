@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class BoundedHaltTest extends BuildsScenario {
 
-    private static long logBytes(Machine machine) {
+    private static long logBytes(SimulatedMachine machine) {
         return member(machine).status().vitals().storage().logBytes();
     }
 

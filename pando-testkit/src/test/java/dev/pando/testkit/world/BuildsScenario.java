@@ -17,10 +17,10 @@ import java.util.function.UnaryOperator;
 /** Three voters that run the usual {@link Build}, of which the first leads. */
 abstract class BuildsScenario {
     final SimulatedCluster cluster = new SimulatedCluster(1);
-    final List<Machine> all;
-    final Machine first;
-    final Machine second;
-    final Machine third;
+    final List<SimulatedMachine> all;
+    final SimulatedMachine first;
+    final SimulatedMachine second;
+    final SimulatedMachine third;
     final CompletableFuture<Throwable> joinFailure = new CompletableFuture<>();
 
     BuildsScenario() {
@@ -34,10 +34,10 @@ abstract class BuildsScenario {
         third = all.get(2);
     }
 
-    Machine startJoining(Build build, boolean isReplica) {
-        Machine joiner = cluster.machine(new Machine.Owner() {
+    SimulatedMachine startJoining(Build build, boolean isReplica) {
+        SimulatedMachine joiner = cluster.machine(new SimulatedMachine.Owner() {
             @Override
-            public void notReady(Machine machine, Throwable cause) {
+            public void notReady(SimulatedMachine machine, Throwable cause) {
                 joinFailure.complete(cause);
             }
         });
@@ -46,8 +46,8 @@ abstract class BuildsScenario {
         return joiner;
     }
 
-    Machine join(Build build, boolean isReplica) {
-        Machine joiner = startJoining(build, isReplica);
+    SimulatedMachine join(Build build, boolean isReplica) {
+        SimulatedMachine joiner = startJoining(build, isReplica);
         cluster.runUntil(joiner::isReady, 10_000, "the join");
         return joiner;
     }
@@ -71,7 +71,7 @@ abstract class BuildsScenario {
         return cluster.await(call.handle((value, failure) -> failure == null ? String.valueOf(value) : "failed"));
     }
 
-    static MemberId id(Machine machine) {
+    static MemberId id(SimulatedMachine machine) {
         return member(machine).self().id();
     }
 }

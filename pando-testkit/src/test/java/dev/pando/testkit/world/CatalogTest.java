@@ -51,7 +51,7 @@ final class CatalogTest {
                 .toList();
     }
 
-    private RaftException refusedResume(Machine machine, UnaryOperator<RaftOptions> options) {
+    private RaftException refusedResume(SimulatedMachine machine, UnaryOperator<RaftOptions> options) {
         cluster.runFor(500);
         machine.kill();
         machine.tune(options);
@@ -60,11 +60,11 @@ final class CatalogTest {
         return refusal;
     }
 
-    private Throwable refusedJoin(Machine via, int level, UnaryOperator<RaftOptions> options) {
+    private Throwable refusedJoin(SimulatedMachine via, int level, UnaryOperator<RaftOptions> options) {
         CompletableFuture<Throwable> refusal = new CompletableFuture<>();
-        Machine joiner = cluster.machine(new Machine.Owner() {
+        SimulatedMachine joiner = cluster.machine(new SimulatedMachine.Owner() {
             @Override
-            public void notReady(Machine machine, Throwable cause) {
+            public void notReady(SimulatedMachine machine, Throwable cause) {
                 refusal.complete(cause);
             }
         });
@@ -80,15 +80,15 @@ final class CatalogTest {
         return cause;
     }
 
-    private void submitMany(Machine through, MachineType<String, String> type, int count) {
+    private void submitMany(SimulatedMachine through, MachineType<String, String> type, int count) {
         for (int i = 0; i < count; i++) {
             cluster.await(submit(through, type, ""));
         }
         cluster.runFor(1_000);
     }
 
-    private void upgrade(List<Machine> all, UnaryOperator<RaftOptions> options) {
-        for (Machine machine : all) {
+    private void upgrade(List<SimulatedMachine> all, UnaryOperator<RaftOptions> options) {
+        for (SimulatedMachine machine : all) {
             machine.setHighestLevel(2);
             cluster.restart(machine, options);
             cluster.runFor(3_000);
@@ -98,7 +98,7 @@ final class CatalogTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void aRawLogIsNotResumedWithStateMachines(int level) {
-        Machine only = cluster.grow(1, level, RAW).get(0);
+        SimulatedMachine only = cluster.grow(1, level, RAW).get(0);
         cluster.await(SimulatedCluster.append(only, "entry"));
 
         assertThat(refusedResume(only, registering(List.of(type("settings", "pando/map")))))
@@ -112,7 +112,7 @@ final class CatalogTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void aMemberIsNotResumedWithoutAStateMachineThatIsInItsLogOrSnapshot(int level) {
-        Machine only = cluster.grow(1, level, BOTH).get(0);
+        SimulatedMachine only = cluster.grow(1, level, BOTH).get(0);
         submitMany(only, A, 25);
         submitMany(only, B, 1);
         assertThat(member(only).status().vitals().storage().snapshotIndex()).isPositive();
@@ -127,7 +127,7 @@ final class CatalogTest {
 
     @Test
     void aMemberIsNotResumedWithAnotherKind() {
-        Machine only = cluster.grow(1, 2, registering(List.of(type("settings", "pando/map"))))
+        SimulatedMachine only = cluster.grow(1, 2, registering(List.of(type("settings", "pando/map"))))
                 .get(0);
         cluster.appendUnchecked(type("settings", "").id(), new byte[0]);
 
@@ -138,7 +138,7 @@ final class CatalogTest {
 
     @Test
     void anUnusedLogMayBecomeRawOrBelongToStateMachines() {
-        Machine only = cluster.grow(1, 2, ONLY_A).get(0);
+        SimulatedMachine only = cluster.grow(1, 2, ONLY_A).get(0);
 
         cluster.restart(only, RAW);
         assertThat(catalog()).isEmpty();
@@ -150,7 +150,7 @@ final class CatalogTest {
 
     @Test
     void aJoinerThatDoesNotFitIsRefusedBeforeItIsAdmitted() {
-        List<Machine> all = cluster.grow(2, 2, BOTH);
+        List<SimulatedMachine> all = cluster.grow(2, 2, BOTH);
         long rosterIndex = member(all.get(0)).roster().index();
 
         assertThat(refusedJoin(all.get(1), 2, ONLY_A))
@@ -165,14 +165,14 @@ final class CatalogTest {
 
     @Test
     void aJoinerWithStateMachinesIsRefusedByARawCluster() {
-        Machine only = cluster.grow(1, 2, RAW).get(0);
+        SimulatedMachine only = cluster.grow(1, 2, RAW).get(0);
 
         assertThat(refusedJoin(only, 2, ONLY_A)).hasMessageContaining("The cluster's log is raw");
     }
 
     @Test
     void aJoinerThatAnOlderClusterAdmitsFailsByItselfAndLeavesNoVoterBehind() {
-        Machine only = cluster.grow(1, 1, ONLY_A).get(0);
+        SimulatedMachine only = cluster.grow(1, 1, ONLY_A).get(0);
         submitMany(only, A, 1);
 
         assertThat(refusedJoin(only, 2, RAW)).hasMessageContaining("This member cannot serve the cluster.");
@@ -183,7 +183,7 @@ final class CatalogTest {
 
     @Test
     void aJoinerThatAnOlderClusterAdmitsFindsTheMismatchInASnapshotToo() {
-        Machine only = cluster.grow(
+        SimulatedMachine only = cluster.grow(
                         1, 1, options -> ONLY_A.apply(options).compaction(situation -> situation.entries() > 0))
                 .get(0);
         submitMany(only, A, 1_000); // fills a segment, so that the log is compacted
@@ -199,8 +199,8 @@ final class CatalogTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 10, 20, 30, 40, 50, 60, 80, 100, 150, 300})
     void anAbandonedJoinLeavesNoVoterBehind(int afterMs) {
-        Machine only = cluster.grow(1, 2, RAW).get(0);
-        Machine joiner = cluster.machine();
+        SimulatedMachine only = cluster.grow(1, 2, RAW).get(0);
+        SimulatedMachine joiner = cluster.machine();
         joiner.start(MemberBootstrap.Intent.JOIN, List.of(only.address()));
         cluster.runFor(afterMs);
 
@@ -213,7 +213,7 @@ final class CatalogTest {
 
     @Test
     void aStateMachineBecomesUsableWhenEveryMemberHasIt() {
-        List<Machine> all = cluster.grow(3, 2, ONLY_A);
+        List<SimulatedMachine> all = cluster.grow(3, 2, ONLY_A);
         // Only a leader that has the state machine can name the member that lacks it.
         upgrade(all.subList(0, 2), options -> BOTH.apply(options).priority(1));
         cluster.runUntil(() -> !SimulatedCluster.leads(all.get(2)), 60_000, "an upgraded member leads");
@@ -235,7 +235,7 @@ final class CatalogTest {
 
     @Test
     void aListedStateMachineIsUsableWhileAMemberIsDown() {
-        List<Machine> all = cluster.grow(3, 2, BOTH);
+        List<SimulatedMachine> all = cluster.grow(3, 2, BOTH);
         all.get(0).kill();
         cluster.restart(all.get(1), BOTH);
         cluster.restart(all.get(2), BOTH);
@@ -245,7 +245,7 @@ final class CatalogTest {
 
     @Test
     void anUnusedStateMachineIsInNoSnapshotAndCanBeRolledBack() {
-        List<Machine> all = cluster.grow(3, 2, ONLY_A);
+        List<SimulatedMachine> all = cluster.grow(3, 2, ONLY_A);
         upgrade(all, BOTH);
         assertThat(catalog()).containsExactly("a", "b");
         submitMany(all.get(0), A, 45);
@@ -260,7 +260,7 @@ final class CatalogTest {
 
     @Test
     void aMemberRolledBackWhileItWasDownKeepsVotingAndHaltsOnlyWhatItLacks() {
-        List<Machine> all = cluster.grow(3, 2, BOTH);
+        List<SimulatedMachine> all = cluster.grow(3, 2, BOTH);
         all.get(2).kill();
         submitMany(all.get(0), B, 1);
 
@@ -281,11 +281,11 @@ final class CatalogTest {
 
     @Test
     void aRecoveredClusterKeepsItsCatalog() {
-        List<Machine> all = cluster.grow(2, 2, BOTH);
+        List<SimulatedMachine> all = cluster.grow(2, 2, BOTH);
         cluster.await(member(all.get(0)).retireAsync("b"));
         cluster.runFor(1_000);
-        all.forEach(Machine::kill);
-        Machine survivor = all.get(0);
+        all.forEach(SimulatedMachine::kill);
+        SimulatedMachine survivor = all.get(0);
 
         try (Recovery recovery =
                 LocalRecovery.open(survivor.disk(), new SeededRandom(1), Path.of("/" + survivor.host()), 2)) {
@@ -298,8 +298,8 @@ final class CatalogTest {
 
     @Test
     void aMemberWhoseKindTurnsOutToBeWrongHaltsThatStateMachine() {
-        List<Machine> all = cluster.grow(3, 1, BOTH);
-        Machine last = all.get(2);
+        List<SimulatedMachine> all = cluster.grow(3, 1, BOTH);
+        SimulatedMachine last = all.get(2);
         submitMany(all.get(0), A, 1);
         upgrade(all.subList(0, 2), BOTH);
         last.kill();
@@ -317,7 +317,7 @@ final class CatalogTest {
 
     @Test
     void aRetiredStateMachineIsRejectedAndNeedNotBeRegistered() {
-        List<Machine> all = cluster.grow(3, 2, BOTH);
+        List<SimulatedMachine> all = cluster.grow(3, 2, BOTH);
         submitMany(all.get(0), B, 25);
 
         cluster.await(member(all.get(1)).retireAsync("b"));
@@ -337,7 +337,7 @@ final class CatalogTest {
         assertThat(catalog()).containsExactly("a", "b retired");
         assertThat(states(all.get(0))).containsExactly("a running", "b retired");
         assertThat(member(all.get(0)).status().lastFailure()).isEmpty();
-        Machine joiner = cluster.machine();
+        SimulatedMachine joiner = cluster.machine();
         joiner.tune(ONLY_A);
         cluster.up(joiner, MemberBootstrap.Intent.JOIN, all.get(0));
         assertThat(cluster.await(submit(joiner, A, "1"))).isEqualTo("1");
@@ -346,7 +346,7 @@ final class CatalogTest {
     @Test
     void theFirstCatalogIsDerivedFromLogSnapshotAndMembers() {
         MachineType<String, String> unused = type("c", "");
-        List<Machine> all = cluster.grow(3, 1, BOTH);
+        List<SimulatedMachine> all = cluster.grow(3, 1, BOTH);
         submitMany(all.get(0), A, 25);
         assertThat(cluster.failureOf(member(all.get(0)).retireAsync("a"))).hasMessageContaining("protocol level 1");
 
@@ -359,7 +359,7 @@ final class CatalogTest {
 
     @Test
     void theLevelIsHeldWhileAStateMachineIsHalted() {
-        List<Machine> all = cluster.grow(1, 1, BOTH);
+        List<SimulatedMachine> all = cluster.grow(1, 1, BOTH);
         long index = ((MachineHaltedException) cluster.failureOf(submit(all.get(0), A, "!"))).index();
 
         upgrade(all, BOTH);
@@ -369,8 +369,8 @@ final class CatalogTest {
         assertThat(catalog()).containsExactly("a", "b");
     }
 
-    private List<Machine> mixedLog() {
-        List<Machine> all = cluster.grow(2, 1, RAW);
+    private List<SimulatedMachine> mixedLog() {
+        List<SimulatedMachine> all = cluster.grow(2, 1, RAW);
         cluster.await(SimulatedCluster.append(all.get(0), "raw"));
         cluster.appendUnchecked(A.id(), new byte[] {'1'});
         all.forEach(machine -> machine.setHighestLevel(2));
@@ -381,7 +381,7 @@ final class CatalogTest {
 
     @Test
     void aMixedLogIsBroughtBackAsARawLog() {
-        List<Machine> all = mixedLog();
+        List<SimulatedMachine> all = mixedLog();
 
         upgrade(all, RaftOptions::acceptMixedLog);
         cluster.await(SimulatedCluster.append(all.get(1), "again"));
@@ -398,7 +398,7 @@ final class CatalogTest {
 
     @Test
     void aRawLogAfterASnapshotOfStateMachinesIsBroughtBackToo() {
-        List<Machine> all = cluster.grow(1, 1, ONLY_A);
+        List<SimulatedMachine> all = cluster.grow(1, 1, ONLY_A);
         submitMany(all.get(0), A, 25);
         cluster.appendUnchecked(0, new byte[] {1});
         assertThat(refusedResume(all.get(0), RAW)).hasMessageContaining("--accept-mixed-log");
@@ -412,7 +412,7 @@ final class CatalogTest {
 
     @Test
     void aMixedLogIsBroughtBackForItsStateMachines() {
-        List<Machine> all = mixedLog();
+        List<SimulatedMachine> all = mixedLog();
 
         upgrade(all, options -> ONLY_A.apply(options).acceptMixedLog());
         assertThat(cluster.await(submit(all.get(1), A, "2"))).isEqualTo("12");

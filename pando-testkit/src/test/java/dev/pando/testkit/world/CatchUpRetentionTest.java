@@ -21,8 +21,8 @@ final class CatchUpRetentionTest {
 
     private final byte[] state = new byte[1 << 20];
     private SimulatedCluster cluster;
-    private Machine leader;
-    private Machine behind;
+    private SimulatedMachine leader;
+    private SimulatedMachine behind;
     private long maxLogBytes;
 
     private void startTransfer(RaftOptions options) {
@@ -51,7 +51,7 @@ final class CatchUpRetentionTest {
         return member(leader).status().vitals().storage().logBytes();
     }
 
-    private static long applied(Machine machine) {
+    private static long applied(SimulatedMachine machine) {
         return member(machine).status().appliedIndex();
     }
 

@@ -15,11 +15,11 @@ final class ChangeAcrossLeadersTest {
     @Test
     void s6_newLeaderReplicatesToALearnerOfAnUncommittedConfiguration() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-        Machine oldLeader = cluster.leader();
-        List<Machine> others = cluster.othersThan(oldLeader);
+        SimulatedMachine oldLeader = cluster.leader();
+        List<SimulatedMachine> others = cluster.othersThan(oldLeader);
         boolean[] isAppended = {false};
         cluster.whenConfigurationIsAppended(others.get(0), () -> isAppended[0] = true);
-        Machine joiner = cluster.machine();
+        SimulatedMachine joiner = cluster.machine();
         joiner.start(
                 MemberBootstrap.Intent.JOIN,
                 List.of(oldLeader.address(), others.get(0).address()));
@@ -32,9 +32,9 @@ final class ChangeAcrossLeadersTest {
     @Test
     void s8_learnerVotesBeforeItLearnsOfItsPromotion() {
         SimulatedCluster cluster = SimulatedCluster.of(2, 1);
-        Machine oldLeader = cluster.leader();
-        Machine follower = cluster.othersThan(oldLeader).get(0);
-        Machine joiner = cluster.machine();
+        SimulatedMachine oldLeader = cluster.leader();
+        SimulatedMachine follower = cluster.othersThan(oldLeader).get(0);
+        SimulatedMachine joiner = cluster.machine();
         joiner.start(MemberBootstrap.Intent.JOIN, List.of(oldLeader.address()));
         cluster.runUntil(
                 () -> joiner.member() != null
@@ -60,22 +60,22 @@ final class ChangeAcrossLeadersTest {
     @Test
     void replacementKeepsRetryingWhileItsChangeIsUncommitted() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-        Machine oldLeader = cluster.leader();
-        Machine lost = cluster.othersThan(oldLeader).get(0);
-        Machine other = cluster.othersThan(oldLeader).get(1);
+        SimulatedMachine oldLeader = cluster.leader();
+        SimulatedMachine lost = cluster.othersThan(oldLeader).get(0);
+        SimulatedMachine other = cluster.othersThan(oldLeader).get(1);
         MemberId lostId = SimulatedCluster.member(lost).self().id();
         lost.crash();
         cluster.runFor(3_000);
         boolean[] isAppended = {false};
         cluster.whenConfigurationIsAppended(other, () -> isAppended[0] = true);
-        Machine joiner = cluster.machine();
+        SimulatedMachine joiner = cluster.machine();
         joiner.start(
                 MemberBootstrap.Intent.JOIN,
                 new Admission(List.of(oldLeader.address(), other.address()), false, lostId));
         cluster.runUntil(() -> isAppended[0], 10_000, "the change is in a follower's log");
         oldLeader.crash();
         oldLeader.start(MemberBootstrap.Intent.RESUME, List.of());
-        List<Machine> voters = List.of(oldLeader, other);
+        List<SimulatedMachine> voters = List.of(oldLeader, other);
         cluster.runUntil(() -> voters.stream().anyMatch(SimulatedCluster::leads), 20_000, "a remaining voter leads");
         voters.forEach(machine -> machine.stallDiskFor(3_000_000_000L));
         cluster.runUntil(joiner::isReady, 60_000, "the joiner is a voter");

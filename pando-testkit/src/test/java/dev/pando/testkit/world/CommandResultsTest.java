@@ -67,7 +67,7 @@ final class CommandResultsTest {
     }
 
     /** Sends a request, and returns the responses that arrive within a second. */
-    private List<Packet> exchange(Machine member, Packet request) {
+    private List<Packet> exchange(SimulatedMachine member, Packet request) {
         Requester requester = Requester.sendFrom(cluster.machine(), member, request);
         cluster.runFor(1_000);
         return requester.responses();
@@ -78,7 +78,7 @@ final class CommandResultsTest {
         return ((Packet.SessionOpened) responses.get(0)).index();
     }
 
-    private Machine follower() {
+    private SimulatedMachine follower() {
         return cluster.othersThan(cluster.leader()).stream()
                 .filter(machine -> machine.member() != null)
                 .findFirst()
@@ -151,8 +151,8 @@ final class CommandResultsTest {
     @Test
     void aClientWithABacklogOfResultsGetsNoCommandAdmitted() {
         Packet.Append large = commands(open(), 1, 3_000_000L, 3_000_000L);
-        Machine own = cluster.machine();
-        Machine member = cluster.leader();
+        SimulatedMachine own = cluster.machine();
+        SimulatedMachine member = cluster.leader();
         cluster.network().delays(member.host(), own.host(), 200_000_000, 200_000_000);
         Requester requester = Requester.sendFrom(own, member, large);
         cluster.runFor(300);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class CommittedLevelTest {
     private final SimulatedCluster cluster = new SimulatedCluster(1);
 
-    private void restart(Machine machine, int level) {
+    private void restart(SimulatedMachine machine, int level) {
         machine.kill();
         machine.setHighestLevel(level);
         cluster.up(machine, MemberBootstrap.Intent.RESUME);
@@ -19,12 +19,12 @@ final class CommittedLevelTest {
 
     @Test
     void anUncommittedLevelChangeDoesNotCount() {
-        List<Machine> machines = cluster.grow(3, 1, options -> options);
+        List<SimulatedMachine> machines = cluster.grow(3, 1, options -> options);
         restart(machines.get(0), 2);
         restart(machines.get(1), 2);
         cluster.runFor(5_000);
-        Machine raiser = cluster.leader();
-        List<Machine> others = cluster.othersThan(raiser);
+        SimulatedMachine raiser = cluster.leader();
+        List<SimulatedMachine> others = cluster.othersThan(raiser);
         cluster.whenConfigurationIsAppended(raiser, () -> cluster.cutOff(raiser, others));
         restart(machines.get(2), 2);
         cluster.runUntil(() -> member(raiser).status().protocolLevel() == 2, 10_000, "an uncommitted level change");

@@ -18,7 +18,7 @@ final class CompactionByAgeTest {
                     .machine(SumMachine.TYPE, SumMachine::new)
                     .compaction(CompactionPolicy.bySize(1 << 30).orAfter(Duration.ofSeconds(100))));
 
-    private long snapshotIndex(Machine machine) {
+    private long snapshotIndex(SimulatedMachine machine) {
         try (Snapshot snapshot =
                 SimulatedCluster.member(machine).log().snapshot().orElse(null)) {
             return snapshot == null ? 0 : snapshot.index();
@@ -27,7 +27,7 @@ final class CompactionByAgeTest {
 
     @Test
     void idleLogIsCompactedWhenItsEntriesReachTheAgeLimit() {
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         cluster.await(SumMachine.on(leader).submitAsync(1L));
         cluster.runFor(90_000);
         long applied = SimulatedCluster.member(leader).status().appliedIndex();

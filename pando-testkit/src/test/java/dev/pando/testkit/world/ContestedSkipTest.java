@@ -74,7 +74,7 @@ final class ContestedSkipTest extends BuildsScenario {
 
     @Test
     void retryAfterALateSkipGetsTheSameResultOnEachMember() {
-        Machine replica = join(Build.CORRECTED, true);
+        SimulatedMachine replica = join(Build.CORRECTED, true);
         ClientSession session = cluster.await(member(first).openClientSession(Duration.ofMinutes(10)));
         long index = poison();
         cluster.failureOf(session.machine(A, 1).submitAsync("1"));

@@ -13,20 +13,20 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Of two processes with one member's data, the one at the registered address continues and the other stops. */
-final class CopiedDirectoryTest implements Machine.Owner {
+final class CopiedDirectoryTest implements SimulatedMachine.Owner {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-    private final Machine leader = cluster.leader();
-    private final Machine original = cluster.othersThan(leader).get(0);
-    private final Machine third = cluster.othersThan(leader, original).get(0);
+    private final SimulatedMachine leader = cluster.leader();
+    private final SimulatedMachine original = cluster.othersThan(leader).get(0);
+    private final SimulatedMachine third = cluster.othersThan(leader, original).get(0);
     private final MemberId id = SimulatedCluster.member(original).self().id();
 
     /** The failures with which members have stopped. */
-    private final Map<Machine, Throwable> failures = new HashMap<>();
+    private final Map<SimulatedMachine, Throwable> failures = new HashMap<>();
 
-    private final Machine copy = cluster.machine(this);
+    private final SimulatedMachine copy = cluster.machine(this);
 
     @Override
-    public void stopped(Machine machine, @Nullable Throwable cause) {
+    public void stopped(SimulatedMachine machine, @Nullable Throwable cause) {
         if (cause != null) {
             failures.put(machine, cause);
         }
@@ -43,7 +43,7 @@ final class CopiedDirectoryTest implements Machine.Owner {
         SavedDirectory.of(original).putOn(copy);
     }
 
-    private void assertStops(Machine machine, String... messageParts) {
+    private void assertStops(SimulatedMachine machine, String... messageParts) {
         cluster.runUntil(() -> failures.containsKey(machine), 20_000, machine + " stops");
         assertThat(failures.get(machine))
                 .isInstanceOf(InvalidDataException.class)
@@ -51,7 +51,7 @@ final class CopiedDirectoryTest implements Machine.Owner {
                 .hasMessageContaining("A data directory must not be used twice or copied");
     }
 
-    private void assertKeepsRunning(Machine machine) {
+    private void assertKeepsRunning(SimulatedMachine machine) {
         cluster.await(SimulatedCluster.append(machine, "still here"));
         cluster.runFor(10_000);
         assertThat(failures).doesNotContainKey(machine);

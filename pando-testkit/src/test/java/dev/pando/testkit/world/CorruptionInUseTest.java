@@ -60,7 +60,7 @@ final class CorruptionInUseTest {
     }
 
     /** Corrupts the oldest file whose name ends with {@code kind} and that contains {@code content}. */
-    private static void corrupt(Machine machine, String kind, String content, Corruption corruption) {
+    private static void corrupt(SimulatedMachine machine, String kind, String content, Corruption corruption) {
         for (Map.Entry<Path, byte[]> file : machine.disk().files().entrySet()) {
             if (file.getKey().toString().endsWith(kind) && new String(file.getValue(), ISO_8859_1).contains(content)) {
                 try {
@@ -75,37 +75,36 @@ final class CorruptionInUseTest {
     }
 
     /** Makes the block in which the line begins unreadable. */
-    private static void lose(Machine machine, String line) {
+    private static void lose(SimulatedMachine machine, String line) {
         corrupt(machine, ".log", line, (file, bytes) -> machine.disk()
                 .loseBlock(file, new String(bytes, ISO_8859_1).indexOf(line)));
     }
 
     /** Flips a bit in the last byte of the snapshot's content, before the end mark. */
-    private static void flipInSnapshot(Machine machine) {
+    private static void flipInSnapshot(SimulatedMachine machine) {
         corrupt(machine, ".snapshot", "", (file, bytes) -> machine.disk().flip(file, bytes.length - 33, 1));
     }
 
-    private static boolean has(Machine machine, String line) {
+    private static boolean has(SimulatedMachine machine, String line) {
         return machine.disk().files().entrySet().stream()
                 .anyMatch(file -> file.getKey().toString().endsWith(".log")
                         && new String(file.getValue(), ISO_8859_1).contains(line));
     }
 
-    private static long count(Machine machine, MemberEvent.Kind kind) {
+    private static long count(SimulatedMachine machine, MemberEvent.Kind kind) {
         return SimulatedCluster.member(machine).status().events().stream()
                 .filter(event -> event.kind() == kind)
                 .count();
     }
 
-    private static void awaitRepair(SimulatedCluster cluster, Machine machine) {
-        cluster.runUntil(
-                () -> count(machine, MemberEvent.Kind.MENDED) == 1, 30_000, machine + " has repaired the corruption");
+    private static void awaitRepair(SimulatedCluster cluster, SimulatedMachine machine) {
+        cluster.runUntil(() -> count(machine, MemberEvent.Kind.MENDED) == 1, 30_000, machine + " has repaired the corruption");
         assertThat(count(machine, MemberEvent.Kind.DAMAGED)).isEqualTo(1);
         assertThat(SimulatedCluster.member(machine).status().vitals().storage().repairs())
                 .isEqualTo(1);
     }
 
-    private static List<String> texts(SimulatedCluster cluster, Machine machine) {
+    private static List<String> texts(SimulatedCluster cluster, SimulatedMachine machine) {
         return cluster.readAll(machine).stream()
                 .filter(entry -> entry.kind() == Entry.Kind.DATA)
                 .map(entry -> new String(entry.payload(), UTF_8).replaceAll(" x+$", ""))
@@ -125,10 +124,10 @@ final class CorruptionInUseTest {
             lose(cluster.machines().get(i), "line " + (5 + 15 * i) + " ");
         }
         append(cluster, "later", 1);
-        for (Machine machine : cluster.machines()) {
+        for (SimulatedMachine machine : cluster.machines()) {
             awaitRepair(cluster, machine);
         }
-        for (Machine machine : cluster.machines()) {
+        for (SimulatedMachine machine : cluster.machines()) {
             assertThat(texts(cluster, machine)).startsWith("line 0").hasSize(COUNT + 1);
         }
         assertThat(cluster.machines()).map(SimulatedCluster::member).isEqualTo(before);
@@ -139,7 +138,7 @@ final class CorruptionInUseTest {
         SimulatedCluster cluster = cluster(3, SCRUBBED);
         cluster.await(SimulatedCluster.append(cluster.leader(), "large " + "x".repeat(200_000)));
         append(cluster, "later", COUNT);
-        Machine follower = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine follower = cluster.othersThan(cluster.leader()).get(0);
         cluster.limitBandwidth(follower, 50 << 10);
 
         lose(follower, "large ");
@@ -150,7 +149,7 @@ final class CorruptionInUseTest {
     @Test
     void readerOfACorruptEntryGetsItAfterTheRepair() {
         SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
-        Machine machine = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine machine = cluster.othersThan(cluster.leader()).get(0);
         lose(machine, "line 20 ");
         assertThat(texts(cluster, machine)).isEqualTo(lines(COUNT));
         awaitRepair(cluster, machine);
@@ -159,14 +158,14 @@ final class CorruptionInUseTest {
     @Test
     void followerCatchesUpOnceTheLeaderHasRepairedItsLog() {
         SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
-        Machine away = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine away = cluster.othersThan(cluster.leader()).get(0);
         away.kill();
         append(cluster, "missed", COUNT);
-        List<Machine> others = cluster.othersThan(away);
-        others.forEach(Machine::kill); // empties their entry caches
+        List<SimulatedMachine> others = cluster.othersThan(away);
+        others.forEach(SimulatedMachine::kill); // empties their entry caches
         others.forEach(machine -> cluster.up(machine, MemberBootstrap.Intent.RESUME));
         cluster.await(SimulatedCluster.append(others.get(0), "afterwards"));
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         lose(leader, "missed 7 ");
 
         cluster.up(away, MemberBootstrap.Intent.RESUME);
@@ -180,8 +179,8 @@ final class CorruptionInUseTest {
     @Test
     void repairWaitsForADownMemberThatMayHaveTheEntry() {
         SimulatedCluster cluster = cluster(2, SCRUBBED);
-        Machine leader = cluster.leader();
-        Machine other = cluster.othersThan(leader).get(0);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine other = cluster.othersThan(leader).get(0);
         other.kill();
         lose(leader, "line 20 ");
         cluster.runFor(60_000);
@@ -194,11 +193,11 @@ final class CorruptionInUseTest {
     @Test
     void memberStopsOnceAllPeersConfirmThatANeededEntryIsGone() {
         SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
-        Machine machine = cluster.othersThan(cluster.leader()).get(0);
-        List<Machine> others = cluster.othersThan(machine);
+        SimulatedMachine machine = cluster.othersThan(cluster.leader()).get(0);
+        List<SimulatedMachine> others = cluster.othersThan(machine);
         others.forEach(other -> compact(other, COUNT));
         cluster.runFor(1_000);
-        Machine away = others.stream()
+        SimulatedMachine away = others.stream()
                 .filter(other -> !other.equals(cluster.leader()))
                 .findFirst()
                 .orElseThrow();
@@ -219,8 +218,8 @@ final class CorruptionInUseTest {
     @Test
     void repairFailsWithoutWaitingForALostMemberIfEnoughOthersRespond() {
         SimulatedCluster cluster = cluster(5, NEVER_SCRUBBED);
-        Machine machine = cluster.othersThan(cluster.leader()).get(0);
-        List<Machine> others = cluster.othersThan(machine);
+        SimulatedMachine machine = cluster.othersThan(cluster.leader()).get(0);
+        List<SimulatedMachine> others = cluster.othersThan(machine);
         others.forEach(other -> compact(other, COUNT));
         cluster.runFor(1_000);
         cluster.othersThan(machine, cluster.leader()).get(0).kill();
@@ -237,7 +236,7 @@ final class CorruptionInUseTest {
     @Test
     void unrepairableEntryDoesNotStopTheMemberAfterItsReaderCloses() {
         SimulatedCluster cluster = cluster(1, NEVER_SCRUBBED);
-        Machine only = cluster.leader();
+        SimulatedMachine only = cluster.leader();
         lose(only, "line 20 ");
         try (Listener listener = SimulatedCluster.member(only).log().listen(1, 1 << 16)) {
             assertThat(listener).isNotNull();
@@ -248,7 +247,7 @@ final class CorruptionInUseTest {
         cluster.await(SimulatedCluster.append(only, "it goes on"));
     }
 
-    private static void flip(Machine machine, String line) {
+    private static void flip(SimulatedMachine machine, String line) {
         corrupt(machine, ".log", line, (file, bytes) -> machine.disk()
                 .flip(file, new String(bytes, ISO_8859_1).indexOf(line), 1));
     }
@@ -263,10 +262,10 @@ final class CorruptionInUseTest {
         for (String line : List.of("line 7 ", "line 11 ")) {
             flip(cluster.machines().get(1), line);
         }
-        for (Machine machine : cluster.machines()) {
+        for (SimulatedMachine machine : cluster.machines()) {
             awaitRepair(cluster, machine);
         }
-        for (Machine machine : cluster.machines()) {
+        for (SimulatedMachine machine : cluster.machines()) {
             assertThat(texts(cluster, machine)).isEqualTo(lines(COUNT));
         }
     }
@@ -277,7 +276,7 @@ final class CorruptionInUseTest {
     @Test
     void locallyRepairedFrameHeaderIsReported() {
         SimulatedCluster cluster = cluster(1, SCRUBBED);
-        Machine only = cluster.leader();
+        SimulatedMachine only = cluster.leader();
         corrupt(only, ".log", "line 0 ", (file, bytes) -> only.disk().flip(file, 4096, 1));
         awaitRepair(cluster, only);
     }
@@ -285,7 +284,7 @@ final class CorruptionInUseTest {
     @Test
     void unrepairableEntryStopsTheMemberOnlyWhenReadAndNamesTheFile() {
         SimulatedCluster cluster = cluster(1, SCRUBBED);
-        Machine only = cluster.leader();
+        SimulatedMachine only = cluster.leader();
         CompletableFuture<Void> closed = SimulatedCluster.member(only).closed();
         lose(only, "line 20 ");
         cluster.runFor(60_000);
@@ -304,7 +303,7 @@ final class CorruptionInUseTest {
     @Test
     void corruptHeaderOfAnOldSegmentDoesNotStopTheMember() {
         SimulatedCluster cluster = cluster(1, SCRUBBED);
-        Machine only = cluster.leader();
+        SimulatedMachine only = cluster.leader();
         corrupt(only, ".log", "line 0 ", (file, bytes) -> only.disk().flip(file, 50, 1));
         cluster.runFor(60_000);
         assertThat(count(only, MemberEvent.Kind.DAMAGED)).isEqualTo(1);
@@ -325,8 +324,8 @@ final class CorruptionInUseTest {
 
     private static void assertCoveredEntryIsDiscarded(boolean isPeerDown) {
         SimulatedCluster cluster = cluster(3, SCRUBBED.segmentBytes(16 << 10));
-        Machine machine = cluster.othersThan(cluster.leader()).get(0);
-        for (Machine other : cluster.othersThan(machine)) {
+        SimulatedMachine machine = cluster.othersThan(cluster.leader()).get(0);
+        for (SimulatedMachine other : cluster.othersThan(machine)) {
             long last = SimulatedCluster.member(other).status().appliedIndex();
             cluster.await(SimulatedCluster.member(other).log().compactAsync(last, List.of(new byte[] {1})));
         }
@@ -334,7 +333,7 @@ final class CorruptionInUseTest {
         if (isPeerDown) {
             cluster.othersThan(machine).stream()
                     .filter(other -> !other.equals(cluster.leader()))
-                    .forEach(Machine::kill);
+                    .forEach(SimulatedMachine::kill);
         }
         String first = lines(COUNT).stream()
                 .filter(line -> has(machine, line + " "))
@@ -374,13 +373,13 @@ final class CorruptionInUseTest {
         cluster.runFor(1_000);
     }
 
-    private static void assertSumSurvivesRestart(SimulatedCluster cluster, Machine machine) {
+    private static void assertSumSurvivesRestart(SimulatedCluster cluster, SimulatedMachine machine) {
         machine.kill();
         cluster.up(machine, MemberBootstrap.Intent.RESUME);
         assertSum(cluster, machine, 200);
     }
 
-    private static void assertSum(SimulatedCluster cluster, Machine machine, long sum) {
+    private static void assertSum(SimulatedCluster cluster, SimulatedMachine machine, long sum) {
         assertThat(cluster.await(SumMachine.on(machine).readAsync(0L, Consistency.LINEARIZABLE)))
                 .isEqualTo(sum);
     }
@@ -388,7 +387,7 @@ final class CorruptionInUseTest {
     @Test
     void stateMachinesReplaceACorruptSnapshotWithANewOne() {
         SimulatedCluster cluster = withMachines(1);
-        Machine only = cluster.leader();
+        SimulatedMachine only = cluster.leader();
         flipInSnapshot(only);
         awaitRepair(cluster, only);
         assertSumSurvivesRestart(cluster, only);
@@ -398,7 +397,7 @@ final class CorruptionInUseTest {
     @Test
     void newSnapshotCoversAnUnrepairableEntry() {
         SimulatedCluster cluster = withMachines(1);
-        Machine only = cluster.leader();
+        SimulatedMachine only = cluster.leader();
         corrupt(only, ".log", "", (file, bytes) -> only.disk().loseBlock(file, bytes.length - 1));
         awaitRepair(cluster, only);
     }
@@ -406,7 +405,7 @@ final class CorruptionInUseTest {
     @Test
     void memberThatStartsWithACorruptSnapshotCopiesAPeers() {
         SimulatedCluster cluster = withMachines(3);
-        Machine machine = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine machine = cluster.othersThan(cluster.leader()).get(0);
         machine.kill();
         flipInSnapshot(machine);
         cluster.up(machine, MemberBootstrap.Intent.RESUME);
@@ -418,7 +417,7 @@ final class CorruptionInUseTest {
     @Test
     void laggingMemberWithACorruptSnapshotCatchesUp() {
         SimulatedCluster cluster = withMachines(3);
-        Machine machine = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine machine = cluster.othersThan(cluster.leader()).get(0);
         machine.kill();
         add200(cluster);
         flipInSnapshot(machine);
@@ -433,10 +432,10 @@ final class CorruptionInUseTest {
     @Test
     void memberThatServesACorruptSnapshotRepairsIt() {
         SimulatedCluster cluster = withMachines(3, NEVER_SCRUBBED);
-        Machine away = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine away = cluster.othersThan(cluster.leader()).get(0);
         away.kill();
         add200(cluster);
-        List<Machine> others = cluster.othersThan(away);
+        List<SimulatedMachine> others = cluster.othersThan(away);
         others.forEach(CorruptionInUseTest::flipInSnapshot);
         cluster.up(away, MemberBootstrap.Intent.RESUME);
         assertSum(cluster, away, 400);
@@ -446,10 +445,10 @@ final class CorruptionInUseTest {
     @Test
     void corruptSnapshotOfARawLogIsCopiedFromAPeer() {
         SimulatedCluster cluster = cluster(3, SCRUBBED);
-        for (Machine machine : cluster.machines()) {
+        for (SimulatedMachine machine : cluster.machines()) {
             cluster.await(SimulatedCluster.member(machine).log().compactAsync(50, List.of("events".getBytes(UTF_8))));
         }
-        Machine machine = cluster.leader();
+        SimulatedMachine machine = cluster.leader();
         flipInSnapshot(machine);
         awaitRepair(cluster, machine);
         assertThat(SimulatedCluster.member(machine).log().snapshot().orElseThrow())
@@ -462,7 +461,7 @@ final class CorruptionInUseTest {
         SimulatedCluster cluster = cluster(1, SCRUBBED);
         compact(cluster.leader(), 50);
         cluster.runFor(1_000);
-        Machine joined = cluster.machine();
+        SimulatedMachine joined = cluster.machine();
         cluster.up(joined, MemberBootstrap.Intent.JOIN, cluster.leader());
         flipInSnapshot(joined);
         awaitRepair(cluster, joined);
@@ -473,17 +472,17 @@ final class CorruptionInUseTest {
     @Test
     void readingACorruptSnapshotFailsAndTriggersItsRepair() {
         SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
-        for (Machine machine : cluster.machines()) {
+        for (SimulatedMachine machine : cluster.machines()) {
             cluster.await(SimulatedCluster.member(machine).log().compactAsync(50, List.of("events".getBytes(UTF_8))));
         }
-        Machine machine = cluster.leader();
+        SimulatedMachine machine = cluster.leader();
         flipInSnapshot(machine);
         assertThatThrownBy(() -> events(machine)).isInstanceOf(StorageFailedException.class);
         awaitRepair(cluster, machine);
         assertThat(events(machine)).containsExactly("events");
     }
 
-    private static List<String> events(Machine machine) {
+    private static List<String> events(SimulatedMachine machine) {
         try (Snapshot snapshot =
                 SimulatedCluster.member(machine).log().snapshot().orElseThrow()) {
             List<String> events = new ArrayList<>();
@@ -509,9 +508,9 @@ final class CorruptionInUseTest {
 
     private static void assertRepairedAtNextStart(boolean isFoundByApplication) {
         SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
-        Machine machine = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine machine = cluster.othersThan(cluster.leader()).get(0);
         int upTo = 20;
-        for (Machine each : cluster.machines()) {
+        for (SimulatedMachine each : cluster.machines()) {
             int last = each.equals(machine) ? 50 : upTo++;
             cluster.await(SimulatedCluster.member(each).log().compactAsync(last, List.of("events".getBytes(UTF_8))));
         }
@@ -529,7 +528,7 @@ final class CorruptionInUseTest {
         machine.kill();
 
         List<String> others =
-                cluster.othersThan(machine).stream().map(Machine::address).toList();
+                cluster.othersThan(machine).stream().map(SimulatedMachine::address).toList();
         assertThat(machine.start(MemberBootstrap.Intent.RESUME, others))
                 .isNotNull()
                 .matches(MemberBootstrap::isRepairable);
@@ -548,7 +547,7 @@ final class CorruptionInUseTest {
     @Test
     void snapshotIsUsedAfterTransientCorruption() {
         SimulatedCluster cluster = cluster(1, NEVER_SCRUBBED);
-        Machine only = cluster.leader();
+        SimulatedMachine only = cluster.leader();
         cluster.await(SimulatedCluster.member(only).log().compactAsync(50, List.of("events".getBytes(UTF_8))));
         only.kill();
         flipInSnapshot(only);
@@ -563,18 +562,18 @@ final class CorruptionInUseTest {
     @Test
     void snapshotIsServedToAJoinerAfterTransientCorruption() {
         SimulatedCluster cluster = cluster(1, SCRUBBED);
-        Machine only = cluster.leader();
+        SimulatedMachine only = cluster.leader();
         compact(only, 50);
         cluster.runFor(1_000);
         flipInSnapshot(only);
         cluster.runUntil(() -> count(only, MemberEvent.Kind.DAMAGED) == 1, 30_000, "the corruption is detected");
         flipInSnapshot(only);
-        Machine joined = cluster.machine();
+        SimulatedMachine joined = cluster.machine();
         cluster.up(joined, MemberBootstrap.Intent.JOIN, only);
         assertThat(events(joined)).containsExactly("events");
     }
 
-    private static void compact(Machine machine, long upTo) {
+    private static void compact(SimulatedMachine machine, long upTo) {
         SimulatedCluster.member(machine).log().compactAsync(upTo, List.of("events".getBytes(UTF_8)));
     }
 
@@ -585,9 +584,9 @@ final class CorruptionInUseTest {
     @Test
     void leaderTransfersLeadershipIfAFollowerNeedsItsIrreplaceableSnapshot() {
         SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
-        Machine leader = cluster.leader();
-        Machine away = cluster.othersThan(leader).get(0);
-        Machine third = cluster.othersThan(leader).get(1);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine away = cluster.othersThan(leader).get(0);
+        SimulatedMachine third = cluster.othersThan(leader).get(1);
         away.kill();
         append(cluster, "missed", COUNT);
         cluster.runFor(2_000); // the leader retains no entries for a member that is unresponsive this long
@@ -609,8 +608,8 @@ final class CorruptionInUseTest {
     @Test
     void aMemberThatIsRemovedWhileItWaitsForASnapshotStops() {
         SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
-        Machine leader = cluster.leader();
-        Machine machine = cluster.othersThan(leader).get(0);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine machine = cluster.othersThan(leader).get(0);
         compact(machine, 50);
         cluster.runFor(1_000);
         machine.kill();
@@ -632,7 +631,7 @@ final class CorruptionInUseTest {
     @Test
     void memberWithCorruptUnappliedEntriesContinuesFromACopiedSnapshot() {
         SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
-        Machine machine = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine machine = cluster.othersThan(cluster.leader()).get(0);
         compact(machine, 10);
         cluster.othersThan(machine).forEach(other -> compact(other, COUNT));
         cluster.runFor(1_000);
@@ -651,8 +650,8 @@ final class CorruptionInUseTest {
     @Test
     void leaderThatContinuesFromACopiedSnapshotAcceptsAppends() {
         SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
-        Machine former = cluster.leader();
-        Machine machine = cluster.othersThan(former).get(0);
+        SimulatedMachine former = cluster.leader();
+        SimulatedMachine machine = cluster.othersThan(former).get(0);
         compact(machine, 10);
         cluster.othersThan(machine).forEach(other -> compact(other, COUNT));
         cluster.runFor(1_000);
@@ -675,14 +674,14 @@ final class CorruptionInUseTest {
     @Test
     void aSnapshotIsNotCopiedBeforeItIsKnownToBeCommitted() {
         SimulatedCluster cluster = cluster(5, NEVER_SCRUBBED);
-        Machine machine = cluster.othersThan(cluster.leader()).get(0);
-        Machine source = cluster.othersThan(cluster.leader()).get(1);
+        SimulatedMachine machine = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine source = cluster.othersThan(cluster.leader()).get(1);
         append(cluster, "later", 1);
         compact(machine, 10);
         compact(source, lastIndex(source));
         cluster.runFor(100);
-        List<Machine> away = cluster.othersThan(machine, source);
-        away.forEach(Machine::kill);
+        List<SimulatedMachine> away = cluster.othersThan(machine, source);
+        away.forEach(SimulatedMachine::kill);
         restartWithoutAnEntry(cluster, machine);
         assertThat(SimulatedCluster.member(machine).status().commitIndex()).isLessThan(lastIndex(source));
         corruptAndReadSnapshot(machine);
@@ -699,7 +698,7 @@ final class CorruptionInUseTest {
     @Test
     void logIsNotCompactedUpToACorruptSnapshot() {
         SimulatedCluster cluster = cluster(3, NEVER_SCRUBBED);
-        Machine machine = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine machine = cluster.othersThan(cluster.leader()).get(0);
         cluster.othersThan(machine).forEach(other -> compact(other, 10));
         machine.stallLogFor(2_000_000_000L);
         compact(machine, COUNT);
@@ -717,7 +716,7 @@ final class CorruptionInUseTest {
     @Test
     void corruptSnapshotAheadOfTheStateMachinesIsCopiedFromAPeer() {
         SimulatedCluster cluster = withMachines(3, NEVER_SCRUBBED);
-        Machine machine = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine machine = cluster.othersThan(cluster.leader()).get(0);
         long before = lastIndex(machine);
         machine.kill();
         cluster.runFor(2_000);
@@ -733,19 +732,19 @@ final class CorruptionInUseTest {
         assertSum(cluster, machine, 400);
     }
 
-    private static void restartWithoutAnEntry(SimulatedCluster cluster, Machine machine) {
+    private static void restartWithoutAnEntry(SimulatedCluster cluster, SimulatedMachine machine) {
         machine.kill();
         flip(machine, "line 20 ");
         cluster.up(machine, MemberBootstrap.Intent.RESUME);
         cluster.runUntil(() -> count(machine, MemberEvent.Kind.DAMAGED) == 1, 5_000, "the member waits for the entry");
     }
 
-    private static void corruptAndReadSnapshot(Machine machine) {
+    private static void corruptAndReadSnapshot(SimulatedMachine machine) {
         flipInSnapshot(machine);
         assertThatThrownBy(() -> events(machine)).isInstanceOf(StorageFailedException.class);
     }
 
-    private static long lastIndex(Machine machine) {
+    private static long lastIndex(SimulatedMachine machine) {
         return SimulatedCluster.member(machine).status().lastIndex();
     }
 }

@@ -17,7 +17,7 @@ final class DeadlineTest {
     private final SimulatedCluster cluster = new SimulatedCluster(1);
     private final List<String> calls = new ArrayList<>();
 
-    private final List<Machine> all = cluster.grow(3, 2, this::withJournal);
+    private final List<SimulatedMachine> all = cluster.grow(3, 2, this::withJournal);
 
     private RaftOptions withJournal(RaftOptions options) {
         return options.machine(A, () -> new JournalMachine(calls)).compaction(situation -> true);
@@ -79,7 +79,7 @@ final class DeadlineTest {
     void aDeadlineSurvivesInTheSnapshot() {
         cluster.await(submit(all.get(1), A, "@10000"));
         cluster.runFor(6_000);
-        all.forEach(Machine::kill);
+        all.forEach(SimulatedMachine::kill);
         calls.clear();
         all.forEach(machine -> cluster.up(machine, MemberBootstrap.Intent.RESUME));
 
@@ -100,7 +100,7 @@ final class DeadlineTest {
     @Test
     void protocolLevelOneHasNoTimerEntries() {
         SimulatedCluster old = new SimulatedCluster(2);
-        Machine only = old.grow(1, 1, this::withJournal).get(0);
+        SimulatedMachine only = old.grow(1, 1, this::withJournal).get(0);
         old.await(submit(only, A, "@100"));
 
         old.runFor(5_000);

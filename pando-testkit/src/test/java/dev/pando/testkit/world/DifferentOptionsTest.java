@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Test;
 /** A member with incompatible options is rejected with an error that names them, and the other members continue. */
 final class DifferentOptionsTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-    private final Machine other = cluster.othersThan(cluster.leader()).get(0);
+    private final SimulatedMachine other = cluster.othersThan(cluster.leader()).get(0);
 
     @Test
     void memberWithAnotherElectionTimeoutIsRejectedAndReportsTheDifference() {
         other.kill();
         other.tune(options -> options.electionTimeout(Duration.ofSeconds(2)));
         cluster.up(other, MemberBootstrap.Intent.RESUME);
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         cluster.await(SimulatedCluster.append(leader, "without it"));
         cluster.runFor(10_000);
         assertThat(SimulatedCluster.member(other).status().obstacle())

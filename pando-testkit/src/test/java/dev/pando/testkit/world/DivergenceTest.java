@@ -37,7 +37,7 @@ final class DivergenceTest {
             new MachineType<>("counter", Codec.strings(), Codec.strings());
 
     private final SimulatedCluster cluster = new SimulatedCluster(1);
-    private final List<Machine> all = new ArrayList<>();
+    private final List<SimulatedMachine> all = new ArrayList<>();
     private final List<Packet> sent = new ArrayList<>();
 
     private Codec<String> results = Codec.strings();
@@ -105,7 +105,7 @@ final class DivergenceTest {
 
     private void add(int level) {
         int number = all.size();
-        Machine machine = cluster.machine();
+        SimulatedMachine machine = cluster.machine();
         machine.setHighestLevel(level);
         machine.tune(options -> options.machine(type(), () -> new Counter(number))
                 .segmentBytes(8192)
@@ -155,7 +155,7 @@ final class DivergenceTest {
         cluster.up(all.get(number), MemberBootstrap.Intent.RESUME);
     }
 
-    private void recordPacketsTo(Machine machine) {
+    private void recordPacketsTo(SimulatedMachine machine) {
         cluster.network().tap(new NetworkTap() {
             @Override
             public long sent(String from, String to, Packet packet) {

@@ -70,7 +70,7 @@ final class DurabilityTest {
     }
 
     private static void disturb(SimulatedCluster cluster) {
-        List<Machine> machines = cluster.machines();
+        List<SimulatedMachine> machines = cluster.machines();
         String a = machines.get(cluster.random().nextInt(3)).host();
         String b = machines.get(cluster.random().nextInt(3)).host();
         if (a.equals(b)) {
@@ -94,7 +94,7 @@ final class DurabilityTest {
     }
 
     private static void restart(SimulatedCluster cluster) {
-        for (Machine machine : cluster.machines()) {
+        for (SimulatedMachine machine : cluster.machines()) {
             if (!machine.isUp()) {
                 cluster.up(machine, MemberBootstrap.Intent.RESUME);
             }
@@ -103,7 +103,7 @@ final class DurabilityTest {
 
     private static boolean isSettled(SimulatedCluster cluster) {
         long last = -1;
-        for (Machine machine : cluster.machines()) {
+        for (SimulatedMachine machine : cluster.machines()) {
             Status status = SimulatedCluster.member(machine).status();
             if (status.leader().isEmpty()
                     || status.appliedIndex() != status.lastIndex()
@@ -117,7 +117,7 @@ final class DurabilityTest {
 
     private static void check(SimulatedCluster cluster, Map<String, Appended> acknowledged) {
         List<Entry> log = cluster.readAll(cluster.machines().get(0));
-        for (Machine machine : cluster.machines()) {
+        for (SimulatedMachine machine : cluster.machines()) {
             assertThat(cluster.readAll(machine)).isEqualTo(log);
         }
         Map<String, Appended> found = new HashMap<>();
@@ -164,7 +164,7 @@ final class DurabilityTest {
         }
 
         private void append(int from) {
-            Machine machine = cluster.machines().get(from);
+            SimulatedMachine machine = cluster.machines().get(from);
             if (machine.isUp()) {
                 int number = next.get(from);
                 next.set(from, number + 1);

@@ -46,7 +46,7 @@ final class EveryRecordCorruptionTest {
     private static final class Trial {
         private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
         private final List<Entry> log;
-        private final List<Machine> corrupted = new ArrayList<>();
+        private final List<SimulatedMachine> corrupted = new ArrayList<>();
         private final List<String> descriptions = new ArrayList<>();
 
         Trial() {
@@ -62,7 +62,7 @@ final class EveryRecordCorruptionTest {
         }
 
         Trial corrupt(int member, int record) throws IOException {
-            Machine machine = cluster.machines().get(member);
+            SimulatedMachine machine = cluster.machines().get(member);
             machine.kill();
             corrupted.add(machine);
             descriptions.add(log.get(record) + " on " + machine);
@@ -83,7 +83,7 @@ final class EveryRecordCorruptionTest {
         /** Follows the steps of a real start: the first attempt fails, the log is repaired, and the member resumes. */
         void assertRecovers() {
             List<@Nullable Throwable> outcomes = new ArrayList<>();
-            for (Machine machine : corrupted) {
+            for (SimulatedMachine machine : corrupted) {
                 assertThat(machine.start(MemberBootstrap.Intent.RESUME, List.of()))
                         .as("%s", descriptions)
                         .isNotNull()
@@ -93,7 +93,7 @@ final class EveryRecordCorruptionTest {
             cluster.runUntil(() -> outcomes.size() == corrupted.size(), 60_000, descriptions + " are repaired");
             assertThat(outcomes).as("%s", descriptions).containsOnlyNulls();
             corrupted.forEach(machine -> cluster.up(machine, MemberBootstrap.Intent.RESUME));
-            for (Machine machine : cluster.machines()) {
+            for (SimulatedMachine machine : cluster.machines()) {
                 cluster.await(SimulatedCluster.append(machine, "afterwards"));
                 assertThat(cluster.readAll(machine).subList(0, log.size()))
                         .as("%s", descriptions)

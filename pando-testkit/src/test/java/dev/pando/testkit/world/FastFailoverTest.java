@@ -40,15 +40,15 @@ final class FastFailoverTest {
         return cluster;
     }
 
-    private static CompletableFuture<Long> submit(Machine on) {
+    private static CompletableFuture<Long> submit(SimulatedMachine on) {
         return SumMachine.on(on).submitAsync(1L);
     }
 
-    private static CompletableFuture<Long> read(Machine on, Consistency consistency) {
+    private static CompletableFuture<Long> read(SimulatedMachine on, Consistency consistency) {
         return SumMachine.on(on).readAsync(0L, consistency);
     }
 
-    private static long term(Machine machine) {
+    private static long term(SimulatedMachine machine) {
         return SimulatedCluster.member(machine).status().term();
     }
 
@@ -57,7 +57,7 @@ final class FastFailoverTest {
     }
 
     /** Keeps the leader busy, so that the logs of its followers differ when it fails. */
-    private static void load(SimulatedCluster cluster, Machine leader) {
+    private static void load(SimulatedCluster cluster, SimulatedMachine leader) {
         for (int i = 0; i < 10; i++) {
             CompletableFuture<Long> unusedWrite = submit(leader);
             CompletableFuture<Long> unusedRead = read(leader, Consistency.LINEARIZABLE);
@@ -70,8 +70,8 @@ final class FastFailoverTest {
     void aKilledLeaderIsReplacedInOneElectionWithoutATimeout(int members) {
         long[] millis = sortedOverSeeds(seed -> {
             SimulatedCluster cluster = cluster(members, seed);
-            Machine leader = cluster.leader();
-            Machine follower = cluster.othersThan(leader).get(0);
+            SimulatedMachine leader = cluster.leader();
+            SimulatedMachine follower = cluster.othersThan(leader).get(0);
             long term = term(leader);
             load(cluster, leader);
             leader.kill();
@@ -87,8 +87,8 @@ final class FastFailoverTest {
     @Test
     void aDeadFirstInTurnCostsOneHeartbeatInterval() {
         SimulatedCluster cluster = cluster(5, 1);
-        Machine leader = cluster.leader();
-        List<Machine> successors = cluster.successorsOf(leader);
+        SimulatedMachine leader = cluster.leader();
+        List<SimulatedMachine> successors = cluster.successorsOf(leader);
         long term = term(leader);
         successors.get(0).kill();
         leader.kill();
@@ -102,7 +102,7 @@ final class FastFailoverTest {
     void anUnresponsiveLeaderIsReplacedJustAfterOneTimeout() {
         long[] millis = sortedOverSeeds(seed -> {
             SimulatedCluster cluster = cluster(3, seed);
-            Machine leader = cluster.leader();
+            SimulatedMachine leader = cluster.leader();
             load(cluster, leader);
             leader.pauseFor(10_000 * MILLI);
             return cluster.millisUntil(submit(cluster.othersThan(leader).get(0)));
@@ -117,7 +117,7 @@ final class FastFailoverTest {
         for (long seed = 1; seed <= 3; seed++) {
             SimulatedCluster cluster = SimulatedCluster.of(
                     3, seed, OPTIONS, MemoryOptions.defaults().withDelays(MILLI / 10, MILLI));
-            Machine leader = cluster.leader();
+            SimulatedMachine leader = cluster.leader();
             ThreadlessClient client = client(
                     cluster, isAtLeader ? leader : cluster.othersThan(leader).get(0));
             cluster.runFor(1_500 + cluster.random().nextInt(500));
@@ -133,7 +133,7 @@ final class FastFailoverTest {
         }
     }
 
-    private static ThreadlessClient client(SimulatedCluster cluster, Machine contact) {
+    private static ThreadlessClient client(SimulatedCluster cluster, SimulatedMachine contact) {
         List<ThreadlessClient> clients = new ArrayList<>();
         cluster.machine()
                 .startClient((loop, transport) -> clients.add(
@@ -146,12 +146,12 @@ final class FastFailoverTest {
     @CsvSource({"2, 0, 200", "3, 0, 3000", "3, 1, 200", "4, 0, 3000", "4, 1, 200", "5, 0, 3000", "5, 1, 3000"})
     void oneFollowersRefusedConnectionsNeverDeposeTheLeader(int members, int down, long forMillis) {
         SimulatedCluster cluster = cluster(members, 1);
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         long term = term(leader);
-        List<Machine> successors = cluster.successorsOf(leader);
-        successors.subList(0, down).forEach(Machine::kill);
-        List<Machine> followers = successors.subList(down, successors.size());
-        for (Machine follower : followers) {
+        List<SimulatedMachine> successors = cluster.successorsOf(leader);
+        successors.subList(0, down).forEach(SimulatedMachine::kill);
+        List<SimulatedMachine> followers = successors.subList(down, successors.size());
+        for (SimulatedMachine follower : followers) {
             cluster.resetConnections(leader, List.of(follower));
             cluster.runFor(forMillis); // less than a timeout if the leader needs this follower for its quorum
             cluster.network().resetConnections(leader.host(), follower.host(), false);
@@ -165,7 +165,7 @@ final class FastFailoverTest {
     @ValueSource(longs = {1, 2})
     void falseResetsElectNoLeaderWhileALeaseLasts(long seed) {
         SimulatedCluster cluster = cluster(3, seed);
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         cluster.await(read(leader, Consistency.LEASE));
         cluster.runFor(300);
         cluster.resetConnections(leader, cluster.othersThan(leader));
@@ -182,7 +182,7 @@ final class FastFailoverTest {
     @Test
     void aLeaseGrantedByHeartbeatsThatOvertakeALargeEntryIsWaitedOut() {
         SimulatedCluster cluster = cluster(3, 1);
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         cluster.limitBandwidth(leader, 200 << 10);
         cluster.appendUnchecked(0, new byte[1 << 20]); // takes five seconds to cross the link
         assertThat(cluster.millisUntil(read(leader, Consistency.LEASE))).isLessThan(100);
@@ -197,7 +197,7 @@ final class FastFailoverTest {
     @Test
     void aLinearizableReadGrantsNoLease() {
         SimulatedCluster cluster = cluster(3, 1);
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         cluster.await(read(leader, Consistency.LINEARIZABLE));
         cluster.resetConnections(leader, cluster.othersThan(leader));
         CompletableFuture<Long> write = submit(cluster.othersThan(leader).get(0));
@@ -210,9 +210,9 @@ final class FastFailoverTest {
     @Test
     void aLeaseEndsWithItsConfiguration() {
         SimulatedCluster cluster = cluster(3, 1);
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         cluster.await(read(leader, Consistency.LEASE));
-        Machine follower = cluster.othersThan(leader).get(0);
+        SimulatedMachine follower = cluster.othersThan(leader).get(0);
         long took = cluster.millisUntil(SimulatedCluster.member(leader)
                 .removeAsync(SimulatedCluster.member(follower).self().id()));
         assertThat(took).as("the lease has not expired").isLessThan(400);
@@ -226,21 +226,21 @@ final class FastFailoverTest {
     @Test
     void followersOfAnOlderLeaderWaitOutTheTimeout() {
         SimulatedCluster cluster = SimulatedCluster.atLevel(1, 3, 1);
-        Machine leader = cluster.leader();
-        for (Machine follower : cluster.othersThan(leader)) {
+        SimulatedMachine leader = cluster.leader();
+        for (SimulatedMachine follower : cluster.othersThan(leader)) {
             follower.kill();
             follower.setHighestLevel(2);
             cluster.up(follower, MemberBootstrap.Intent.RESUME);
         }
         cluster.runFor(2_000);
-        Machine follower = cluster.othersThan(leader).get(0);
+        SimulatedMachine follower = cluster.othersThan(leader).get(0);
         cluster.await(SimulatedCluster.append(follower, "before"));
         leader.kill();
         assertThat(cluster.millisUntil(SimulatedCluster.append(follower, "after")))
                 .isBetween(950L, 1_150L);
     }
 
-    private static void readByLeaseFor(SimulatedCluster cluster, Machine leader, int millis) {
+    private static void readByLeaseFor(SimulatedCluster cluster, SimulatedMachine leader, int millis) {
         for (int i = 0; i < millis / 10; i++) {
             CompletableFuture<Long> unused = read(leader, Consistency.LEASE);
             cluster.runFor(10);

@@ -28,7 +28,7 @@ final class FullDiskTest {
 
     private static final int SEGMENT_BYTES = 16 << 10;
 
-    private static Status status(Machine machine) {
+    private static Status status(SimulatedMachine machine) {
         return SimulatedCluster.member(machine).status();
     }
 
@@ -36,15 +36,15 @@ final class FullDiskTest {
         return SimulatedCluster.of(members, 1, Raft.options().segmentBytes(SEGMENT_BYTES));
     }
 
-    private static void fill(Machine machine) {
+    private static void fill(SimulatedMachine machine) {
         machine.disk().setCapacity(machine.disk().used());
     }
 
-    private static void free(Machine machine) {
+    private static void free(SimulatedMachine machine) {
         machine.disk().setCapacity(Long.MAX_VALUE);
     }
 
-    private static List<CompletableFuture<Appended>> appendMany(Machine machine) {
+    private static List<CompletableFuture<Appended>> appendMany(SimulatedMachine machine) {
         List<CompletableFuture<Appended>> appends = new ArrayList<>();
         for (int i = 0; i < MANY; i++) {
             appends.add(SimulatedCluster.append(machine, "x".repeat(100) + i));
@@ -52,11 +52,11 @@ final class FullDiskTest {
         return appends;
     }
 
-    private static boolean isFull(Machine machine) {
+    private static boolean isFull(SimulatedMachine machine) {
         return status(machine).events().stream().anyMatch(event -> event.kind() == MemberEvent.Kind.FULL_DISK);
     }
 
-    private static boolean leads(Machine machine) {
+    private static boolean leads(SimulatedMachine machine) {
         return status(machine)
                 .leader()
                 .equals(Optional.of(SimulatedCluster.member(machine).self().id()));
@@ -65,15 +65,13 @@ final class FullDiskTest {
     private static void assertLogsConverge(SimulatedCluster cluster) {
         long last = status(cluster.leader()).lastIndex();
         cluster.runUntil(
-                () -> cluster.machines().stream().allMatch(machine -> has(machine, last)),
-                20_000,
-                "all members have the log");
-        for (Machine machine : cluster.machines()) {
+                () -> cluster.machines().stream().allMatch(machine -> has(machine, last)), 20_000, "all members have the log");
+        for (SimulatedMachine machine : cluster.machines()) {
             assertThat(cluster.readAll(machine)).isEqualTo(cluster.readAll(cluster.leader()));
         }
     }
 
-    private static boolean has(Machine machine, long index) {
+    private static boolean has(SimulatedMachine machine, long index) {
         return status(machine).vitals().storage().durableIndex() >= index
                 && status(machine).appliedIndex() >= index;
     }
@@ -81,7 +79,7 @@ final class FullDiskTest {
     @Test
     void followerCatchesUpOnceDiskSpaceIsFreed() {
         SimulatedCluster cluster = cluster(3);
-        Machine full = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine full = cluster.othersThan(cluster.leader()).get(0);
         fill(full);
         appendMany(cluster.leader()).forEach(cluster::await);
         cluster.runUntil(() -> isFull(full), 5_000, "the member reports its full disk");
@@ -92,7 +90,7 @@ final class FullDiskTest {
     @Test
     void leaderWithAFullDiskTransfersLeadership() {
         SimulatedCluster cluster = cluster(3);
-        Machine full = cluster.leader();
+        SimulatedMachine full = cluster.leader();
         long term = status(full).term();
         fill(full);
         appendMany(full).forEach(cluster::await);
@@ -110,8 +108,8 @@ final class FullDiskTest {
     void blockedLeaderTransfersLeadershipOnceAFollowerHasDiskSpace() {
         SimulatedCluster cluster =
                 SimulatedCluster.withUncommitted(3, 1, Raft.options().segmentBytes(SEGMENT_BYTES), 32 << 10);
-        Machine full = cluster.leader();
-        List<Machine> others = cluster.othersThan(full);
+        SimulatedMachine full = cluster.leader();
+        List<SimulatedMachine> others = cluster.othersThan(full);
         fill(full);
         others.forEach(other -> other.disk().setCapacity(other.disk().used() + (40 << 10)));
         List<CompletableFuture<Appended>> appends = new ArrayList<>();
@@ -134,11 +132,11 @@ final class FullDiskTest {
         int bytes = 16 << 10;
         SimulatedCluster cluster =
                 SimulatedCluster.withUncommitted(3, 1, Raft.options().segmentBytes(SEGMENT_BYTES), bytes);
-        Machine full = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine full = cluster.othersThan(cluster.leader()).get(0);
         fill(full);
         for (int i = 0; i < 12; i++) {
-            Machine leader = cluster.leader();
-            Machine next = cluster.othersThan(full, leader).get(0);
+            SimulatedMachine leader = cluster.leader();
+            SimulatedMachine next = cluster.othersThan(full, leader).get(0);
             appendMany(leader).forEach(cluster::await);
             cluster.await(SimulatedCluster.member(leader)
                     .transferLeadershipAsync(
@@ -176,7 +174,7 @@ final class FullDiskTest {
         }
     }
 
-    private static void submitMany(SimulatedCluster cluster, Machine machine) {
+    private static void submitMany(SimulatedCluster cluster, SimulatedMachine machine) {
         List<CompletableFuture<Long>> results = new ArrayList<>();
         for (int i = 0; i < 4 * MANY; i++) { // a command takes only about 14 bytes on disk
             results.add(SimulatedCluster.member(machine).machine(Padding.TYPE).submitAsync(1L));
@@ -193,7 +191,7 @@ final class FullDiskTest {
                         .segmentBytes(SEGMENT_BYTES)
                         .machine(Padding.TYPE, Padding::new)
                         .compaction(CompactionPolicy.bySize(SEGMENT_BYTES)));
-        Machine full = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine full = cluster.othersThan(cluster.leader()).get(0);
         fill(full);
         submitMany(cluster, cluster.leader());
         cluster.runUntil(() -> isFull(full), 5_000, "the member reports its full disk");
@@ -209,9 +207,9 @@ final class FullDiskTest {
     @Test
     void memberWithAFullDiskVotes() {
         SimulatedCluster cluster = cluster(3);
-        Machine leader = cluster.leader();
-        Machine other = cluster.successorsOf(leader).get(0);
-        Machine full = cluster.successorsOf(leader).get(1);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine other = cluster.successorsOf(leader).get(0);
+        SimulatedMachine full = cluster.successorsOf(leader).get(1);
         fill(full);
         appendMany(leader).forEach(cluster::await);
         cluster.runUntil(() -> isFull(full), 5_000, "the member reports its full disk");
@@ -230,7 +228,7 @@ final class FullDiskTest {
     @Test
     void memberResumesWithAFullDisk() {
         SimulatedCluster cluster = cluster(3);
-        Machine full = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine full = cluster.othersThan(cluster.leader()).get(0);
         fill(full);
         appendMany(cluster.leader()).forEach(cluster::await);
         cluster.runUntil(() -> isFull(full), 5_000, "the member reports its full disk");
@@ -244,7 +242,7 @@ final class FullDiskTest {
     @Test
     void clusterWithAllDisksFullReportsTheCauseAndRecovers() {
         SimulatedCluster cluster = cluster(3);
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         cluster.machines().forEach(FullDiskTest::fill);
         List<CompletableFuture<Appended>> appends = appendMany(leader);
         cluster.runFor(10_000);

@@ -23,11 +23,11 @@ final class GrowAndShrinkTest {
     @MethodSource("seeds")
     void everyMemberMayLeaveInAnyOrder(long seed) {
         SimulatedCluster cluster = SimulatedCluster.of(membersFor(seed), seed);
-        List<Machine> members = new ArrayList<>(cluster.machines());
+        List<SimulatedMachine> members = new ArrayList<>(cluster.machines());
         List<String> expected = new ArrayList<>();
         while (members.size() > 1) {
             append(cluster, members, expected);
-            Machine leaver = members.remove(cluster.random().nextInt(members.size()));
+            SimulatedMachine leaver = members.remove(cluster.random().nextInt(members.size()));
             cluster.await(SimulatedCluster.member(leaver).leaveAsync());
         }
         append(cluster, members, expected);
@@ -39,16 +39,16 @@ final class GrowAndShrinkTest {
         return (int) (2 + seed % 4);
     }
 
-    private static void append(SimulatedCluster cluster, List<Machine> members, List<String> expected) {
+    private static void append(SimulatedCluster cluster, List<SimulatedMachine> members, List<String> expected) {
         for (int i = 0; i < 20; i++) {
-            Machine member = members.get(cluster.random().nextInt(members.size()));
+            SimulatedMachine member = members.get(cluster.random().nextInt(members.size()));
             String payload = "entry " + expected.size();
             expected.add(payload);
             cluster.await(SimulatedCluster.append(member, payload));
         }
     }
 
-    private static List<String> payloads(SimulatedCluster cluster, Machine machine) {
+    private static List<String> payloads(SimulatedCluster cluster, SimulatedMachine machine) {
         return cluster.readAll(machine).stream()
                 .filter(entry -> entry.kind() == Entry.Kind.DATA)
                 .map(entry -> new String(entry.payload(), UTF_8))

@@ -44,10 +44,10 @@ final class HaltTest {
 
     private boolean isSnapshotDue;
 
-    private final List<Machine> all = cluster.grow(3, 2, this::withBoth);
-    private final Machine first = all.get(0);
-    private final Machine second = all.get(1);
-    private final Machine third = all.get(2);
+    private final List<SimulatedMachine> all = cluster.grow(3, 2, this::withBoth);
+    private final SimulatedMachine first = all.get(0);
+    private final SimulatedMachine second = all.get(1);
+    private final SimulatedMachine third = all.get(2);
 
     private RaftOptions withBoth(RaftOptions options) {
         return registering(List.of(A))
@@ -78,7 +78,7 @@ final class HaltTest {
         long index = poison();
         cluster.runFor(1_000);
 
-        for (Machine machine : all) {
+        for (SimulatedMachine machine : all) {
             Member member = SimulatedCluster.member(machine);
             String trouble = member.status().machines().orElseThrow().trouble();
             assertThat(member.readiness()).isEqualTo(new Readiness(Readiness.State.HALTED, trouble));

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A member rejects any handshake that is meant for another cluster or another member. */
 final class HandshakeIdentityTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(1, 1);
-    private final Machine member = cluster.leader();
+    private final SimulatedMachine member = cluster.leader();
     private final ClusterId clusterId = SimulatedCluster.member(member).status().cluster();
     private final MemberId memberId = SimulatedCluster.member(member).self().id();
 

@@ -33,21 +33,21 @@ final class HealthTest {
         return cluster;
     }
 
-    private static MemberId id(Machine machine) {
+    private static MemberId id(SimulatedMachine machine) {
         return member(machine).self().id();
     }
 
-    private static State state(Machine machine) {
+    private static State state(SimulatedMachine machine) {
         return member(machine).readiness().state();
     }
 
-    private static List<Integer> spareVoters(List<Machine> machines) {
+    private static List<Integer> spareVoters(List<SimulatedMachine> machines) {
         return machines.stream()
                 .map(machine -> member(machine).status().spareVoters())
                 .toList();
     }
 
-    private static String stateSeenBy(Machine leader, Machine other) {
+    private static String stateSeenBy(SimulatedMachine leader, SimulatedMachine other) {
         return member(leader).status().members().stream()
                 .filter(member -> member.id().equals(id(other)))
                 .map(Status.MemberStatus::state)
@@ -55,14 +55,14 @@ final class HealthTest {
                 .orElseThrow();
     }
 
-    private static List<MemberEvent.Kind> outages(Machine machine) {
+    private static List<MemberEvent.Kind> outages(SimulatedMachine machine) {
         return member(machine).status().events().stream()
                 .map(MemberEvent::kind)
                 .filter(kind -> kind == MemberEvent.Kind.UNAVAILABLE || kind == MemberEvent.Kind.AVAILABLE)
                 .toList();
     }
 
-    private static List<CompletableFuture<?>> appendMany(Machine machine) {
+    private static List<CompletableFuture<?>> appendMany(SimulatedMachine machine) {
         List<CompletableFuture<?>> appends = new ArrayList<>();
         for (int i = 0; i < 400; i++) {
             appends.add(SimulatedCluster.append(machine, "line " + i + " " + "x".repeat(100)));
@@ -70,7 +70,7 @@ final class HealthTest {
         return appends;
     }
 
-    private static void fill(Machine machine) {
+    private static void fill(SimulatedMachine machine) {
         machine.disk().setCapacity(machine.disk().used());
     }
 
@@ -87,7 +87,7 @@ final class HealthTest {
     void nothingFlapsUnderLoad() {
         SimulatedCluster cluster = cluster(3, SMALL.machine(SumMachine.TYPE, SumMachine::new));
         for (int i = 0; i < 1_500; i++) {
-            for (Machine machine : cluster.machines()) {
+            for (SimulatedMachine machine : cluster.machines()) {
                 CompletableFuture<?> unused = SumMachine.on(machine).submitAsync(1L);
             }
             cluster.runFor(5);
@@ -99,7 +99,7 @@ final class HealthTest {
     @Test
     void aFollowerCountsTheVoterThatOnlyTheLeaderMisses() {
         SimulatedCluster cluster = cluster(5, SMALL);
-        Machine gone = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine gone = cluster.othersThan(cluster.leader()).get(0);
         assertThat(spareVoters(cluster.machines())).containsOnly(2);
 
         gone.crash();
@@ -111,10 +111,10 @@ final class HealthTest {
     @Test
     void theLossAndReturnOfTheQuorumAreEachLoggedOnceAsAWarning() throws ReflectiveOperationException {
         SimulatedCluster cluster = cluster(3, SMALL);
-        Machine leader = cluster.leader();
-        Machine survivor = cluster.othersThan(leader).get(0);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine survivor = cluster.othersThan(leader).get(0);
         try (MemberLogCapture lines = new MemberLogCapture()) {
-            cluster.othersThan(survivor).forEach(Machine::crash);
+            cluster.othersThan(survivor).forEach(SimulatedMachine::crash);
             cluster.runFor(120_000);
 
             assertThat(state(survivor)).isEqualTo(State.NO_QUORUM);
@@ -145,12 +145,12 @@ final class HealthTest {
     @Test
     void aCrashOfTheLeaderIsReportedEvenIfTheElectionIsQuick() {
         SimulatedCluster cluster = cluster(3, SMALL);
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
 
         leader.crash();
         cluster.runFor(10_000);
 
-        for (Machine machine : cluster.othersThan(leader)) {
+        for (SimulatedMachine machine : cluster.othersThan(leader)) {
             assertThat(outages(machine)).containsExactly(MemberEvent.Kind.UNAVAILABLE, MemberEvent.Kind.AVAILABLE);
         }
     }
@@ -158,7 +158,7 @@ final class HealthTest {
     @Test
     void startsTransfersAndLeavingReportNoOutage() {
         SimulatedCluster cluster = cluster(3, SMALL);
-        cluster.machines().forEach(Machine::kill);
+        cluster.machines().forEach(SimulatedMachine::kill);
         cluster.machines().forEach(machine -> machine.start(MemberBootstrap.Intent.RESUME, List.of()));
         cluster.runFor(15_000);
         cluster.machines().forEach(machine -> machine.slowDiskBy(50)); // so that elections span ticks
@@ -166,7 +166,7 @@ final class HealthTest {
             cluster.await(member(cluster.leader()).transferLeadershipAsync());
             cluster.runFor(1_013);
         }
-        Machine leaver = cluster.leader();
+        SimulatedMachine leaver = cluster.leader();
         CompletableFuture<Void> left = member(leaver).leaveAsync();
         cluster.runUntil(() -> state(leaver) == State.STOPPED, 1_000, "it is no longer ready");
         assertThat(outages(leaver)).isEmpty();
@@ -179,8 +179,8 @@ final class HealthTest {
     @Test
     void aMemberThatStartsWithoutAQuorumEventuallyReportsIt() {
         SimulatedCluster cluster = cluster(3, SMALL);
-        Machine alone = cluster.leader();
-        cluster.machines().forEach(Machine::kill);
+        SimulatedMachine alone = cluster.leader();
+        cluster.machines().forEach(SimulatedMachine::kill);
 
         alone.start(MemberBootstrap.Intent.RESUME, List.of());
         cluster.runFor(60_000);
@@ -191,8 +191,8 @@ final class HealthTest {
     @Test
     void aVoterWithAFullDiskIsNeitherReadyNorSpare() {
         SimulatedCluster cluster = cluster(3, SMALL);
-        Machine leader = cluster.leader();
-        Machine full = cluster.othersThan(leader).get(0);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine full = cluster.othersThan(leader).get(0);
 
         fill(full);
         appendMany(leader).forEach(cluster::await);
@@ -209,8 +209,8 @@ final class HealthTest {
     @Test
     void fullDisksOnAMajorityLeaveNoMemberReady() {
         SimulatedCluster cluster = cluster(5, SMALL);
-        Machine leader = cluster.leader();
-        List<Machine> followers = cluster.othersThan(leader);
+        SimulatedMachine leader = cluster.leader();
+        List<SimulatedMachine> followers = cluster.othersThan(leader);
 
         followers.subList(0, 3).forEach(HealthTest::fill);
         appendMany(leader);
@@ -224,8 +224,8 @@ final class HealthTest {
     @Test
     void aVoterWithAStalledDiskIsNeitherReadyNorSpare() {
         SimulatedCluster cluster = cluster(3, SMALL);
-        Machine leader = cluster.leader();
-        Machine stalled = cluster.othersThan(leader).get(0);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine stalled = cluster.othersThan(leader).get(0);
 
         stalled.stallLogFor(10 * SECOND_NANOS);
         cluster.await(SimulatedCluster.append(leader, "one"));
@@ -240,8 +240,8 @@ final class HealthTest {
     void aVoterThatFetchesASnapshotIsNeitherReadyNorSpare() {
         SimulatedCluster cluster = cluster(
                 3, SMALL.machine(SumMachine.TYPE, SumMachine::new).compaction(CompactionPolicy.bySize(4 << 10)));
-        Machine leader = cluster.leader();
-        Machine behind = cluster.othersThan(leader).get(0);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine behind = cluster.othersThan(leader).get(0);
         behind.kill();
         cluster.runFor(3_000);
         for (int i = 0; i < 800; i++) {
@@ -261,8 +261,8 @@ final class HealthTest {
     @Test
     void aRestartedMemberIsNotReadyBeforeItHasAppliedWhatItMissed() {
         SimulatedCluster cluster = SimulatedCluster.withUncommitted(3, 1, SMALL, 16 << 10);
-        Machine leader = cluster.leader();
-        Machine behind = cluster.othersThan(leader).get(0);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine behind = cluster.othersThan(leader).get(0);
         behind.kill();
         appendMany(leader).forEach(cluster::await);
         long committed = member(leader).status().commitIndex();
@@ -277,8 +277,8 @@ final class HealthTest {
     @Test
     void aFollowerWhoseMessagesDoNotReachTheLeaderIsNotReady() {
         SimulatedCluster cluster = cluster(3, SMALL);
-        Machine leader = cluster.leader();
-        Machine mute = cluster.othersThan(leader).get(0);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine mute = cluster.othersThan(leader).get(0);
 
         cluster.network().cut(mute.host(), leader.host());
         cluster.runFor(6_000);
@@ -290,8 +290,8 @@ final class HealthTest {
     @Test
     void aVoterUnderRepairIsNoSpare() throws IOException {
         SimulatedCluster cluster = cluster(5, SMALL.scrubBytesPerSecond(64 << 20));
-        Machine leader = cluster.leader();
-        Machine corrupt = cluster.othersThan(leader).get(0);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine corrupt = cluster.othersThan(leader).get(0);
         appendMany(leader).forEach(cluster::await);
         cluster.runFor(1_000);
         for (Map.Entry<Path, byte[]> file : corrupt.disk().files().entrySet()) {
@@ -310,15 +310,15 @@ final class HealthTest {
                 () -> spareVoters(cluster.machines()).equals(List.of(2, 2, 2, 2, 2)), 30_000, "it is repaired");
     }
 
-    private static boolean hasFoundCorruption(Machine machine) {
+    private static boolean hasFoundCorruption(SimulatedMachine machine) {
         return member(machine).status().events().stream().anyMatch(event -> event.kind() == MemberEvent.Kind.DAMAGED);
     }
 
     @Test
     void aJointConfigurationSparesOnlyWhatBothOfItsHalvesDo() {
         SimulatedCluster cluster = cluster(5, SMALL);
-        Machine leader = cluster.leader();
-        List<Machine> others = cluster.othersThan(leader);
+        SimulatedMachine leader = cluster.leader();
+        List<SimulatedMachine> others = cluster.othersThan(leader);
 
         others.forEach(other -> other.stallLogFor(SECOND_NANOS)); // keeps the joint configuration from committing
         cluster.reconfigure(leader, new Change.Remove(id(others.get(0))), new Change.Remove(id(others.get(1))));

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 /** A member's identity depends only on its data directory. */
 final class IdentityTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-    private final Machine first = cluster.machines().get(0);
-    private final Machine last = cluster.machines().get(2);
+    private final SimulatedMachine first = cluster.machines().get(0);
+    private final SimulatedMachine last = cluster.machines().get(2);
 
     @Test
     void s9_memberThatLeftCannotRejoinWithItsOldData() {

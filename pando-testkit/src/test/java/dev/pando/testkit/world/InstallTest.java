@@ -22,11 +22,11 @@ final class InstallTest {
     private SimulatedCluster cluster = SimulatedCluster.of(3, 1);
 
     /** Appends several segments of entries, and compacts the log up to the last entry. */
-    private void appendAndCompact(Machine machine) {
+    private void appendAndCompact(SimulatedMachine machine) {
         appendAndCompact(machine, new byte[] {1, 2, 3});
     }
 
-    private void appendAndCompact(Machine machine, byte[] snapshot) {
+    private void appendAndCompact(SimulatedMachine machine, byte[] snapshot) {
         List<CompletableFuture<?>> appends = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             appends.add(SimulatedCluster.append(machine, PAYLOAD));
@@ -36,30 +36,30 @@ final class InstallTest {
         cluster.await(SimulatedCluster.member(machine).log().compactAsync(last, List.of(snapshot)));
     }
 
-    private static long applied(Machine machine) {
+    private static long applied(SimulatedMachine machine) {
         return SimulatedCluster.member(machine).status().appliedIndex();
     }
 
-    private Machine awayWhileTheOthersCompact() {
+    private SimulatedMachine awayWhileTheOthersCompact() {
         return awayWhileTheOthersCompact(new byte[] {1, 2, 3});
     }
 
-    private Machine awayWhileTheOthersCompact(byte[] snapshot) {
-        Machine away = cluster.othersThan(cluster.leader()).get(0);
+    private SimulatedMachine awayWhileTheOthersCompact(byte[] snapshot) {
+        SimulatedMachine away = cluster.othersThan(cluster.leader()).get(0);
         away.crash();
         cluster.runFor(2_000); // the leader retains no entries for a member that is unresponsive this long
         appendAndCompact(cluster.leader(), snapshot);
         return away;
     }
 
-    private void assertCatchesUp(Machine away) {
+    private void assertCatchesUp(SimulatedMachine away) {
         cluster.runUntil(() -> applied(away) == applied(cluster.leader()), 60_000, "the follower has caught up");
         assertThat(SimulatedCluster.member(away).log().snapshot()).isPresent();
     }
 
     @Test
     void memberThatMissedCompactedEntriesGetsASnapshot() {
-        Machine away = awayWhileTheOthersCompact();
+        SimulatedMachine away = awayWhileTheOthersCompact();
         cluster.up(away, MemberBootstrap.Intent.RESUME);
         assertCatchesUp(away);
     }
@@ -67,8 +67,8 @@ final class InstallTest {
     /** The leader retains the entries that a responsive follower lacks until its next compaction (L10). */
     @Test
     void slightlyLaggingFollowerGetsEntriesInsteadOfASnapshot() {
-        Machine leader = cluster.leader();
-        Machine behind = cluster.othersThan(leader).get(0);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine behind = cluster.othersThan(leader).get(0);
         cluster.cutOff(behind, cluster.othersThan(behind));
         appendAndCompact(leader);
         assertThat(applied(behind)).isLessThan(100);
@@ -86,8 +86,8 @@ final class InstallTest {
                 SimulatedCluster.of(5, 1, Raft.options().segmentBytes(16 << 10).snapshotBytesPerSecond(bytesPerSecond));
         byte[] snapshot = new byte[700_000];
         new Random(1).nextBytes(snapshot);
-        List<Machine> away = cluster.othersThan(cluster.leader()).subList(0, 2);
-        away.forEach(Machine::crash);
+        List<SimulatedMachine> away = cluster.othersThan(cluster.leader()).subList(0, 2);
+        away.forEach(SimulatedMachine::crash);
         cluster.runFor(2_000);
         appendAndCompact(cluster.leader(), snapshot);
         away.forEach(machine -> machine.start(MemberBootstrap.Intent.RESUME, List.of()));
@@ -107,7 +107,7 @@ final class InstallTest {
     void transferWaitsForDiskSpace() {
         byte[] snapshot = new byte[700_000]; // three chunks
         new Random(1).nextBytes(snapshot);
-        Machine away = awayWhileTheOthersCompact(snapshot);
+        SimulatedMachine away = awayWhileTheOthersCompact(snapshot);
         MemoryDisk disk = away.disk();
         cluster.up(away, MemberBootstrap.Intent.RESUME);
         cluster.runUntil(() -> isReceivingSnapshot(disk), 60_000, "the transfer starts");
@@ -132,7 +132,7 @@ final class InstallTest {
 
     @Test
     void followerCatchesUpAlthoughTheLeaderCompactsDuringTheInstall() {
-        Machine away = awayWhileTheOthersCompact();
+        SimulatedMachine away = awayWhileTheOthersCompact();
         cluster.whenSnapshotIsInstalled(away, () -> away.stallLogFor(8_000_000_000L));
         long before = applied(cluster.leader());
         cluster.up(away, MemberBootstrap.Intent.RESUME);
@@ -149,7 +149,7 @@ final class InstallTest {
 
     @Test
     void learnerIsNotRemovedDuringASlowSnapshotTransfer() {
-        for (Machine machine : cluster.machines()) {
+        for (SimulatedMachine machine : cluster.machines()) {
             machine.tune(options -> options.joinTimeout(Duration.ofMillis(500)));
             machine.crash();
             cluster.up(machine, MemberBootstrap.Intent.RESUME);
@@ -162,7 +162,7 @@ final class InstallTest {
                 20_000,
                 "a leader");
         appendAndCompact(cluster.leader());
-        Machine joiner = cluster.machine();
+        SimulatedMachine joiner = cluster.machine();
         joiner.start(MemberBootstrap.Intent.JOIN, List.of(cluster.leader().address()));
         cluster.runUntil(
                 () -> !SimulatedCluster.member(cluster.leader())
@@ -185,7 +185,7 @@ final class InstallTest {
     /** The member probes its former address before it participates, even if the application appends meanwhile. */
     @Test
     void movedMemberResumesFromItsSnapshotDespiteAnEarlyAppend() {
-        Machine mover = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine mover = cluster.othersThan(cluster.leader()).get(0);
         for (int i = 0; i < 20; i++) {
             cluster.await(SimulatedCluster.append(mover, "entry " + i));
         }
@@ -194,7 +194,7 @@ final class InstallTest {
         cluster.runFor(1_000); // until the commit index is on disk
         mover.crash();
         mover.move();
-        Machine away = cluster.machine(); // an unreachable address hint
+        SimulatedMachine away = cluster.machine(); // an unreachable address hint
         cluster.network().cutBoth(mover.host(), away.host());
         assertThat(mover.start(MemberBootstrap.Intent.RESUME, List.of(away.address())))
                 .isNull();

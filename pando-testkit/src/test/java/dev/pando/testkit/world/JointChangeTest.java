@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Test;
  */
 final class JointChangeTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(5, 1);
-    private final Machine leader = cluster.leader();
-    private final List<Machine> others = cluster.othersThan(leader);
+    private final SimulatedMachine leader = cluster.leader();
+    private final List<SimulatedMachine> others = cluster.othersThan(leader);
     private final MemberId firstRemoved = id(others.get(0));
     private final MemberId secondRemoved = id(others.get(1));
 
-    private static MemberId id(Machine machine) {
+    private static MemberId id(SimulatedMachine machine) {
         return SimulatedCluster.member(machine).self().id();
     }
 

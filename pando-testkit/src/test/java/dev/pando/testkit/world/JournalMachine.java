@@ -51,20 +51,20 @@ final class JournalMachine implements StateMachine<String, String> {
         };
     }
 
-    static CompletableFuture<String> submit(Machine through, MachineType<String, String> type, String command) {
+    static CompletableFuture<String> submit(SimulatedMachine through, MachineType<String, String> type, String command) {
         return member(through).machine(type).submitAsync(command);
     }
 
-    static CompletableFuture<String> read(Machine through, MachineType<String, String> type) {
+    static CompletableFuture<String> read(SimulatedMachine through, MachineType<String, String> type) {
         return member(through).machine(type).readAsync("", Consistency.LINEARIZABLE);
     }
 
-    static MachinesStatus status(Machine of) {
+    static MachinesStatus status(SimulatedMachine of) {
         return member(of).status().machines().orElseThrow();
     }
 
     /** Returns each state machine's name and state, such as {@code "a running"}. */
-    static List<String> states(Machine of) {
+    static List<String> states(SimulatedMachine of) {
         return status(of).details().stream()
                 .map(each -> each.name() + " " + each.state())
                 .toList();

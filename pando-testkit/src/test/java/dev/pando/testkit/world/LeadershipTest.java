@@ -20,19 +20,19 @@ final class LeadershipTest {
     /** Shorter than the detection of dead connections, so that only the Raft core can react. */
     private static final int BEFORE_CONNECTIONS_END_MS = 8_000;
 
-    private static Status status(Machine machine) {
+    private static Status status(SimulatedMachine machine) {
         return SimulatedCluster.member(machine).status();
     }
 
-    private static long term(Machine machine) {
+    private static long term(SimulatedMachine machine) {
         return status(machine).term();
     }
 
     @Test
     void l3_followerPartitionedOnlyFromTheLeaderDoesNotDeposeIt() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-        Machine leader = cluster.leader();
-        List<Machine> others = cluster.othersThan(leader);
+        SimulatedMachine leader = cluster.leader();
+        List<SimulatedMachine> others = cluster.othersThan(leader);
         cluster.cutOff(leader, others.subList(0, 1)); // the second follower still reaches both
         long term = term(leader);
         cluster.runFor(LONG_MS);
@@ -43,8 +43,8 @@ final class LeadershipTest {
     @Test
     void l3_leaderThatSendsButCannotReceiveIsReplaced() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-        Machine leader = cluster.leader();
-        List<Machine> others = cluster.othersThan(leader);
+        SimulatedMachine leader = cluster.leader();
+        List<SimulatedMachine> others = cluster.othersThan(leader);
         others.forEach(other -> cluster.network().cut(other.host(), leader.host()));
         cluster.runUntil(
                 () -> others.stream().anyMatch(other -> status(other)
@@ -62,8 +62,8 @@ final class LeadershipTest {
     void replicatedTimeDoesNotJumpWhenALeaderWithTruncatedEntriesReturns() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
         cluster.runFor(LONG_MS); // without appends
-        Machine first = cluster.leader();
-        List<Machine> others = cluster.othersThan(first);
+        SimulatedMachine first = cluster.leader();
+        List<SimulatedMachine> others = cluster.othersThan(first);
         cluster.cutOff(first, others);
         SimulatedCluster.append(first, "cut later");
         cluster.await(SimulatedCluster.append(others.get(0), "by another leader"));
@@ -80,10 +80,10 @@ final class LeadershipTest {
     @Test
     void l4_returningMinorityDoesNotDisruptTheLeader() {
         SimulatedCluster cluster = SimulatedCluster.of(5, 1);
-        Machine leader = cluster.leader();
-        List<Machine> others = cluster.othersThan(leader);
-        List<Machine> away = others.subList(0, 2);
-        List<Machine> majority = cluster.othersThan(away.toArray(Machine[]::new));
+        SimulatedMachine leader = cluster.leader();
+        List<SimulatedMachine> others = cluster.othersThan(leader);
+        List<SimulatedMachine> away = others.subList(0, 2);
+        List<SimulatedMachine> majority = cluster.othersThan(away.toArray(SimulatedMachine[]::new));
         away.forEach(machine -> cluster.cutOff(machine, majority));
         long term = term(leader);
         cluster.runFor(LONG_MS);
@@ -98,8 +98,8 @@ final class LeadershipTest {
     @Test
     void l4_memberWithAnInflatedTermRejoinsAfterAPartition() {
         SimulatedCluster cluster = SimulatedCluster.withoutPreVote(3, 1);
-        Machine leader = cluster.leader();
-        Machine away = cluster.othersThan(leader).get(0);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine away = cluster.othersThan(leader).get(0);
         cluster.cutOff(away, cluster.othersThan(away));
         cluster.runFor(LONG_MS);
         assertThat(term(away)).isGreaterThan(term(leader) + 10);
@@ -117,14 +117,14 @@ final class LeadershipTest {
     @Test
     void l4_memberWithALongerLogAndALowerTermIsElected() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-        Machine longer = cluster.leader();
-        List<Machine> others = cluster.othersThan(longer);
+        SimulatedMachine longer = cluster.leader();
+        List<SimulatedMachine> others = cluster.othersThan(longer);
         cluster.cutOff(longer, others);
         CompletableFuture<Appended> append = SimulatedCluster.append(longer, "only on the leader");
         long term = term(longer);
         cluster.runUntil(() -> others.stream().anyMatch(other -> term(other) > term), 20_000, "a follower campaigns");
-        Machine candidate = term(others.get(0)) > term ? others.get(0) : others.get(1);
-        Machine voter = cluster.othersThan(longer, candidate).get(0);
+        SimulatedMachine candidate = term(others.get(0)) > term ? others.get(0) : others.get(1);
+        SimulatedMachine voter = cluster.othersThan(longer, candidate).get(0);
         cluster.runUntil(() -> term(voter) > term, 1_000, "the other follower votes");
         cluster.cutOff(candidate, cluster.othersThan(candidate)); // before the vote arrives
         cluster.runFor(LONG_MS); // connections time out and lose their queued packets
@@ -140,7 +140,7 @@ final class LeadershipTest {
     @Test
     void l5_soleVoterWithAStalledDiskCampaignsOnlyOnce() {
         SimulatedCluster cluster = SimulatedCluster.of(1, 1);
-        Machine machine = cluster.leader();
+        SimulatedMachine machine = cluster.leader();
         long term = term(machine);
         machine.crash();
         machine.start(MemberBootstrap.Intent.RESUME, List.of());
@@ -153,8 +153,8 @@ final class LeadershipTest {
     @Test
     void l5_followersCommitWhileTheLeadersDiskIsStalled() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-        Machine leader = cluster.leader();
-        Machine other = cluster.othersThan(leader).get(0);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine other = cluster.othersThan(leader).get(0);
         leader.stallDiskFor(5_000_000_000L);
         CompletableFuture<Appended> append = SimulatedCluster.append(other, "without the leader's disk");
         cluster.runUntil(append::isDone, 1_000, "the others commit");
@@ -164,8 +164,8 @@ final class LeadershipTest {
     @Test
     void l5_leadershipGoesToAMemberWhoseDiskWorks() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-        Machine leader = cluster.leader();
-        Machine other = cluster.othersThan(leader).get(0);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine other = cluster.othersThan(leader).get(0);
         leader.stallDiskFor(60_000_000_000L);
         for (int i = 0; i < 40; i++) { // for two election timeouts
             SimulatedCluster.append(other, "line " + i);
@@ -184,7 +184,7 @@ final class LeadershipTest {
                 Raft.options().segmentBytes(256 << 10),
                 MemoryOptions.defaults().withDelays(50_000_000, 150_000_000));
         cluster.network().packetFaults(new PacketFaults(100, 0, 0, 1));
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         long term = term(leader);
         for (int i = 0; i < 100; i++) {
             cluster.await(SimulatedCluster.append(leader, "line " + i));

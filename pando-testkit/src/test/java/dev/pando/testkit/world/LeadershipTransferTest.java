@@ -35,18 +35,18 @@ final class LeadershipTransferTest {
     private static final int SOON_MS = 100;
 
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-    private final Machine leader = cluster.leader();
-    private final List<Machine> others = cluster.othersThan(leader);
+    private final SimulatedMachine leader = cluster.leader();
+    private final List<SimulatedMachine> others = cluster.othersThan(leader);
 
-    private static MemberId id(Machine machine) {
+    private static MemberId id(SimulatedMachine machine) {
         return SimulatedCluster.member(machine).self().id();
     }
 
-    private static long term(Machine machine) {
+    private static long term(SimulatedMachine machine) {
         return SimulatedCluster.member(machine).term().number();
     }
 
-    private static Optional<MemberId> leaderAsSeenBy(Machine machine) {
+    private static Optional<MemberId> leaderAsSeenBy(SimulatedMachine machine) {
         return SimulatedCluster.member(machine).term().leader().map(peer -> peer.id());
     }
 
@@ -65,7 +65,7 @@ final class LeadershipTransferTest {
 
     @Test
     void transferCompletesOnceTheCallerSeesTheTargetLead() {
-        Machine target = others.get(0);
+        SimulatedMachine target = others.get(0);
         long term = term(leader);
         done(SimulatedCluster.member(leader).transferLeadershipAsync(id(target)), QUICKLY_MS);
         assertThat(leaderAsSeenBy(leader)).contains(id(target));
@@ -75,8 +75,8 @@ final class LeadershipTransferTest {
 
     @Test
     void followerCanRequestATransferToAnotherFollower() {
-        Machine target = others.get(0);
-        Machine caller = others.get(1);
+        SimulatedMachine target = others.get(0);
+        SimulatedMachine caller = others.get(1);
         done(SimulatedCluster.member(caller).transferLeadershipAsync(id(target)), QUICKLY_MS);
         assertThat(leaderAsSeenBy(caller)).contains(id(target));
         assertThat(cluster.leader()).isSameAs(target);
@@ -84,15 +84,15 @@ final class LeadershipTransferTest {
 
     @Test
     void followerCanRequestATransferToItself() {
-        Machine target = others.get(1);
+        SimulatedMachine target = others.get(1);
         done(SimulatedCluster.member(target).transferLeadershipAsync(id(target)), QUICKLY_MS);
         assertThat(cluster.leader()).isSameAs(target);
     }
 
     @Test
     void transferWithoutATargetElectsAnotherVoter() {
-        for (Machine caller : cluster.machines()) {
-            Machine before = cluster.leader();
+        for (SimulatedMachine caller : cluster.machines()) {
+            SimulatedMachine before = cluster.leader();
             done(SimulatedCluster.member(caller).transferLeadershipAsync(), QUICKLY_MS);
             assertThat(cluster.leader()).isNotSameAs(before);
             assertThat(leaderAsSeenBy(caller)).contains(id(cluster.leader()));
@@ -102,7 +102,7 @@ final class LeadershipTransferTest {
     @Test
     void transferToTheCurrentLeaderSucceedsWithoutAnElection() {
         long term = term(leader);
-        for (Machine caller : cluster.machines()) {
+        for (SimulatedMachine caller : cluster.machines()) {
             done(SimulatedCluster.member(caller).transferLeadershipAsync(id(leader)), QUICKLY_MS);
         }
         assertThat(term(leader)).isEqualTo(term);
@@ -119,7 +119,7 @@ final class LeadershipTransferTest {
         transfers.forEach(transfer -> done(transfer, QUICKLY_MS));
         assertThat(cluster.leader()).isSameAs(others.get(0));
 
-        Machine now = others.get(0);
+        SimulatedMachine now = others.get(0);
         transfers = List.of(
                 SimulatedCluster.member(now).transferLeadershipAsync(id(leader)),
                 SimulatedCluster.member(others.get(1)).transferLeadershipAsync(id(others.get(1))));
@@ -129,13 +129,13 @@ final class LeadershipTransferTest {
 
     @Test
     void transfersUnderLoadNeitherLoseNorDuplicateAppends() {
-        List<Machine> members = List.copyOf(cluster.machines());
+        List<SimulatedMachine> members = List.copyOf(cluster.machines());
         Load load = new Load(cluster);
         load.begin();
         for (int round = 0; round < 12; round++) {
             cluster.runFor(cluster.random().nextInt(20, 200));
-            Machine target = members.get(round % 3);
-            Machine caller = members.get(cluster.random().nextInt(3));
+            SimulatedMachine target = members.get(round % 3);
+            SimulatedMachine caller = members.get(cluster.random().nextInt(3));
             done(SimulatedCluster.member(caller).transferLeadershipAsync(id(target)), QUICKLY_MS);
             assertThat(cluster.leader()).isSameAs(target);
         }
@@ -148,7 +148,7 @@ final class LeadershipTransferTest {
     }
 
     /** Returns the position of each payload, and asserts that none is duplicated. */
-    private Map<String, Appended> appended(Machine machine) {
+    private Map<String, Appended> appended(SimulatedMachine machine) {
         Map<String, Appended> found = new TreeMap<>();
         for (Entry entry : cluster.readAll(machine)) {
             if (entry.kind() == Entry.Kind.DATA) {
@@ -163,8 +163,8 @@ final class LeadershipTransferTest {
 
     @Test
     void transferToATargetWithAStalledDiskFailsAndTheLeaderContinues() {
-        Machine target = others.get(0);
-        for (Machine machine : cluster.machines()) {
+        SimulatedMachine target = others.get(0);
+        for (SimulatedMachine machine : cluster.machines()) {
             cluster.await(SimulatedCluster.append(machine, "before")); // opens the member's session
         }
         cluster.runFor(100);
@@ -189,7 +189,7 @@ final class LeadershipTransferTest {
 
     @Test
     void laggingTargetWithAStalledDiskDoesNotCampaign() {
-        Machine target = others.get(0);
+        SimulatedMachine target = others.get(0);
         target.stallDiskFor(60_000_000_000L);
         cluster.await(SimulatedCluster.append(leader, "the target does not have this"));
         long term = term(target);
@@ -203,7 +203,7 @@ final class LeadershipTransferTest {
 
     @Test
     void transferToALearnerOrNonMemberIsRejected() {
-        Machine learner = cluster.machine();
+        SimulatedMachine learner = cluster.machine();
         cluster.whenConfigurationIsAppended(leader, () -> cluster.cutOff(learner, cluster.othersThan(learner)));
         learner.start(MemberBootstrap.Intent.JOIN, List.of(leader.address()));
         LocalMember member = SimulatedCluster.member(others.get(0));
@@ -219,7 +219,7 @@ final class LeadershipTransferTest {
 
     @Test
     void transferToAnUnresponsiveTargetIsRejectedImmediately() {
-        Machine target = others.get(0);
+        SimulatedMachine target = others.get(0);
         MemberId id = id(target);
         target.crash();
         cluster.runFor(2 * ELECTION_TIMEOUT_MS);
@@ -239,7 +239,7 @@ final class LeadershipTransferTest {
 
     @Test
     void outcomeIsUnknownIfTheCallerIsPartitionedBeforeTheResponse() {
-        Machine caller = others.get(1);
+        SimulatedMachine caller = others.get(1);
         CompletableFuture<Void> transfer = SimulatedCluster.member(caller).transferLeadershipAsync();
         cluster.runFor(0);
         cluster.cutOff(caller, cluster.othersThan(caller));
@@ -250,7 +250,7 @@ final class LeadershipTransferTest {
 
     @Test
     void outcomeIsUnknownIfTheLeaderCrashesDuringTheTransfer() {
-        Machine target = others.get(0);
+        SimulatedMachine target = others.get(0);
         target.stallDiskFor(60_000_000_000L); // the caller cannot form a quorum without the target
         CompletableFuture<Void> transfer =
                 SimulatedCluster.member(others.get(1)).transferLeadershipAsync(id(target));
@@ -277,10 +277,10 @@ final class LeadershipTransferTest {
         }
 
         void begin() {
-            for (Machine machine : cluster.machines()) {
+            for (SimulatedMachine machine : cluster.machines()) {
                 keepInFlight(payload -> SimulatedCluster.append(machine, payload));
             }
-            List<String> via = cluster.machines().stream().map(Machine::address).toList();
+            List<String> via = cluster.machines().stream().map(SimulatedMachine::address).toList();
             cluster.machine().startClient((loop, transport) -> {
                 ThreadlessClient client = new ThreadlessClient(loop, transport, new SeededRandom(1), via);
                 keepInFlight(payload -> client.append(payload.getBytes(UTF_8)));

@@ -29,12 +29,12 @@ final class LeaseTest {
                 MemoryOptions.defaults().withDelays(2 * MILLI, 4 * MILLI));
     }
 
-    private static CompletableFuture<Long> read(Machine on, Consistency consistency) {
+    private static CompletableFuture<Long> read(SimulatedMachine on, Consistency consistency) {
         return SumMachine.on(on).readAsync(0L, consistency);
     }
 
     /** Ignores the results, because the cluster fixture records each read that is served by lease. */
-    private static void readsEvery10Ms(SimulatedCluster cluster, Machine leader, int times) {
+    private static void readsEvery10Ms(SimulatedCluster cluster, SimulatedMachine leader, int times) {
         for (int i = 0; i < times; i++) {
             CompletableFuture<Long> unused = read(leader, Consistency.LEASE);
             cluster.runFor(10);
@@ -44,7 +44,7 @@ final class LeaseTest {
     @Test
     void partitionedLeaderServesLeaseReadsOnlyUntilTheLeaseExpires() {
         SimulatedCluster cluster = cluster(1);
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         cluster.await(SumMachine.on(leader).submitAsync(5L));
         assertThat(cluster.await(read(leader, Consistency.LEASE))).isEqualTo(5);
         assertThat(cluster.readsByLease()).isZero(); // there was no lease yet
@@ -70,7 +70,7 @@ final class LeaseTest {
     @Test
     void followerReadsUseTheLeadersLeaseWithoutWaitingForRenewals() {
         SimulatedCluster cluster = cluster(2);
-        Machine follower = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine follower = cluster.othersThan(cluster.leader()).get(0);
         cluster.await(read(follower, Consistency.LEASE));
         for (int i = 1; i <= 100; i++) {
             cluster.runFor(100);
@@ -84,7 +84,7 @@ final class LeaseTest {
     void leaseStartsWhenItsRequestIsSent() {
         for (long seed = 1; seed <= 6; seed++) {
             SimulatedCluster cluster = cluster(seed);
-            Machine leader = cluster.leader();
+            SimulatedMachine leader = cluster.leader();
             CompletableFuture<Long> first = read(leader, Consistency.LEASE);
             cluster.runFor(1); // the round is in flight, and its responses will be late
             cluster.network().packetFaults(new PacketFaults(0, 0, 0, 200));
@@ -105,8 +105,8 @@ final class LeaseTest {
     void leaseToleratesTenPercentClockDrift() {
         for (long seed = 1; seed <= 12; seed++) {
             SimulatedCluster cluster = cluster(seed);
-            Machine leader = cluster.leader();
-            List<Machine> others = cluster.othersThan(leader);
+            SimulatedMachine leader = cluster.leader();
+            List<SimulatedMachine> others = cluster.othersThan(leader);
             leader.runClockAt(0.95);
             others.forEach(other -> other.runClockAt(1.05));
             cluster.await(read(leader, Consistency.LEASE));
@@ -122,8 +122,8 @@ final class LeaseTest {
     @Test
     void leadershipTransferEndsTheLease() {
         SimulatedCluster cluster = cluster(1);
-        Machine leader = cluster.leader();
-        Machine next = cluster.othersThan(leader).get(0);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine next = cluster.othersThan(leader).get(0);
         cluster.await(read(leader, Consistency.LEASE));
         CompletableFuture<Void> transfer = SimulatedCluster.member(leader)
                 .transferLeadershipAsync(SimulatedCluster.member(next).self().id());
@@ -144,9 +144,9 @@ final class LeaseTest {
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void restartedMemberElectsNoLeaderWhileTheLeaseLasts(long seed) {
         SimulatedCluster cluster = cluster(seed);
-        Machine leader = cluster.leader();
-        Machine partitioned = cluster.othersThan(leader).get(0);
-        Machine restarted = cluster.othersThan(leader, partitioned).get(0);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine partitioned = cluster.othersThan(leader).get(0);
+        SimulatedMachine restarted = cluster.othersThan(leader, partitioned).get(0);
         cluster.cutOff(partitioned, List.of(leader));
         cluster.runFor(5_000);
         cluster.await(read(leader, Consistency.LEASE));

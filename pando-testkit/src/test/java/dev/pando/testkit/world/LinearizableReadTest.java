@@ -15,7 +15,7 @@ final class LinearizableReadTest {
     @Test
     void s17_leaderDeposedDuringAPauseServesNoStaleRead() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-        Machine stale = cluster.leader();
+        SimulatedMachine stale = cluster.leader();
         cluster.cutOff(stale, cluster.othersThan(stale));
         stale.pauseFor(5_000_000_000L);
         Appended appended =

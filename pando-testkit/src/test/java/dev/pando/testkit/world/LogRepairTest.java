@@ -24,11 +24,11 @@ import org.junit.jupiter.api.Test;
 /** A member restarts with corrupt entries that the other members have compacted or never had. */
 final class LogRepairTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-    private final Machine leader = cluster.leader();
-    private final Machine away = cluster.othersThan(leader).get(0);
+    private final SimulatedMachine leader = cluster.leader();
+    private final SimulatedMachine away = cluster.othersThan(leader).get(0);
     private final MemberId awayId = SimulatedCluster.member(away).self().id();
 
-    private void append(Machine machine, String prefix, int count) {
+    private void append(SimulatedMachine machine, String prefix, int count) {
         List<CompletableFuture<?>> appends = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             appends.add(SimulatedCluster.append(machine, prefix + " " + i + " " + "x".repeat(2_000)));
@@ -65,16 +65,16 @@ final class LogRepairTest {
     }
 
     /** Repairs the member's log, resumes the member and appends through it. */
-    private void repairAndResume(Machine machine) {
+    private void repairAndResume(SimulatedMachine machine) {
         assertThat(tryRepair(machine)).isNull();
         cluster.up(machine, MemberBootstrap.Intent.RESUME);
         append(machine, "afterwards", 1);
     }
 
     /** Asserts that the start fails, and runs a repair. Returns the repair's failure, or null. */
-    private @Nullable Throwable tryRepair(Machine machine) {
+    private @Nullable Throwable tryRepair(SimulatedMachine machine) {
         List<String> others =
-                cluster.othersThan(machine).stream().map(Machine::address).toList();
+                cluster.othersThan(machine).stream().map(SimulatedMachine::address).toList();
         RaftException rejection = machine.start(MemberBootstrap.Intent.RESUME, others);
         assertThat(rejection).isNotNull().matches(MemberBootstrap::isRepairable);
         List<@Nullable Throwable> outcomes = new ArrayList<>();
@@ -85,7 +85,7 @@ final class LogRepairTest {
 
     private void compactOnOtherMembers() {
         append(leader, "later", 100);
-        for (Machine machine : cluster.othersThan(away)) {
+        for (SimulatedMachine machine : cluster.othersThan(away)) {
             long last = SimulatedCluster.member(machine).status().appliedIndex();
             cluster.await(SimulatedCluster.member(machine).log().compactAsync(last, List.of(new byte[] {1})));
         }
@@ -121,7 +121,7 @@ final class LogRepairTest {
     @Test
     void logThatDivergesLongBeforeItsCorruptionIsReplacedByThePeersLog() throws IOException {
         append(leader, "first", 20);
-        Machine former = leader;
+        SimulatedMachine former = leader;
         cluster.cutOff(former, cluster.othersThan(former));
         for (int i = 0; i < 200; i++) {
             CompletableFuture<?> unused = SimulatedCluster.append(former, "never " + i + " " + "x".repeat(2_000));
@@ -147,7 +147,7 @@ final class LogRepairTest {
         assertThat(SimulatedCluster.member(away).log().snapshot()).isPresent();
     }
 
-    private List<String> texts(Machine machine) {
+    private List<String> texts(SimulatedMachine machine) {
         return cluster.readAll(machine).stream()
                 .filter(entry -> entry.kind() == Entry.Kind.DATA)
                 .map(entry -> new String(entry.payload(), UTF_8))

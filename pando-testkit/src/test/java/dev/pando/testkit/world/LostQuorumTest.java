@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 /** While one of three members is down, that member may be removed but no other may leave (L1). */
 final class LostQuorumTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-    private final Machine leader = cluster.leader();
-    private final Machine other = cluster.othersThan(leader).get(0);
-    private final Machine down = cluster.othersThan(leader, other).get(0);
+    private final SimulatedMachine leader = cluster.leader();
+    private final SimulatedMachine other = cluster.othersThan(leader).get(0);
+    private final SimulatedMachine down = cluster.othersThan(leader, other).get(0);
     private final MemberId downId = SimulatedCluster.member(down).self().id();
 
     LostQuorumTest() {

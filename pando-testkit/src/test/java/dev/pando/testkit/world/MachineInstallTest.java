@@ -23,10 +23,10 @@ final class MachineInstallTest {
     /** The follower's commands reach the leader, but no response arrives before their entries are compacted. */
     @Test
     void pendingCommandsGetTheirResultsFromAnInstalledSnapshot() {
-        Machine leader = cluster.leader();
-        Machine follower = cluster.othersThan(leader).get(0);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine follower = cluster.othersThan(leader).get(0);
         cluster.await(SumMachine.on(follower).submitAsync(1L));
-        for (Machine other : cluster.othersThan(follower)) {
+        for (SimulatedMachine other : cluster.othersThan(follower)) {
             cluster.network().cut(other.host(), follower.host());
         }
         List<CompletableFuture<Long>> results = new ArrayList<>();
@@ -38,7 +38,7 @@ final class MachineInstallTest {
             cluster.await(SumMachine.on(leader).submitAsync(0L));
         }
         assertThat(results).noneMatch(CompletableFuture::isDone);
-        for (Machine other : cluster.othersThan(follower)) {
+        for (SimulatedMachine other : cluster.othersThan(follower)) {
             cluster.network().breakConnections(other.host(), follower.host());
         }
         cluster.network().healAll();

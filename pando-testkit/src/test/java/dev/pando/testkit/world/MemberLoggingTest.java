@@ -50,7 +50,7 @@ final class MemberLoggingTest {
     @Test
     @Tag("slow")
     void unreachableMemberIsLoggedAtDoublingIntervals() {
-        Machine gone = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine gone = cluster.othersThan(cluster.leader()).get(0);
         lines.take();
         gone.crash();
         cluster.runFor(120 * MINUTE_MS);
@@ -66,7 +66,7 @@ final class MemberLoggingTest {
 
     @Test
     void storageMessageAtStartNamesTheMember() throws IOException {
-        Machine machine = cluster.leader();
+        SimulatedMachine machine = cluster.leader();
         String id = SimulatedCluster.member(machine).self().id().brief();
         machine.crash();
         Path vote = machine.disk().files().keySet().stream()

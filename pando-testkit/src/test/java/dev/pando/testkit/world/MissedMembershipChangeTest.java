@@ -21,7 +21,7 @@ final class MissedMembershipChangeTest {
     @Test
     void memberRemovedDuringAPartitionStopsOnceItHeals() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-        Machine leaver = cluster.machines().get(2);
+        SimulatedMachine leaver = cluster.machines().get(2);
         LocalMember member = SimulatedCluster.member(leaver);
         member.leaveAsync(); // the request arrives, and the member is then partitioned
         while (SimulatedCluster.member(cluster.machines().get(0))
@@ -43,13 +43,13 @@ final class MissedMembershipChangeTest {
     @Test
     void removedMemberWithAHigherTermLearnsOfItsRemovalFromFollowers() {
         SimulatedCluster cluster = SimulatedCluster.withoutPreVote(3, 1);
-        Machine first = cluster.machines().get(0);
-        Machine second = cluster.machines().get(1);
-        Machine removed = cluster.machines().get(2);
+        SimulatedMachine first = cluster.machines().get(0);
+        SimulatedMachine second = cluster.machines().get(1);
+        SimulatedMachine removed = cluster.machines().get(2);
         LocalMember member = SimulatedCluster.member(removed);
         cluster.network().cutBoth(removed.host(), first.host());
         cluster.network().cutBoth(removed.host(), second.host());
-        Machine late = cluster.machine(); // unknown to the partitioned member
+        SimulatedMachine late = cluster.machine(); // unknown to the partitioned member
         cluster.await(SimulatedCluster.member(first).removeAsync(member.self().id()));
         cluster.up(late, MemberBootstrap.Intent.JOIN, first);
         MemberId leader = SimulatedCluster.member(late).self().id();
@@ -68,8 +68,8 @@ final class MissedMembershipChangeTest {
     @Test
     void readReplicaRemovedDuringAPartitionStopsOnceItHeals() {
         SimulatedCluster cluster = SimulatedCluster.of(2, 1);
-        Machine first = cluster.machines().get(0);
-        Machine away = cluster.machine();
+        SimulatedMachine first = cluster.machines().get(0);
+        SimulatedMachine away = cluster.machine();
         away.start(MemberBootstrap.Intent.JOIN, new Admission(List.of(first.address()), true, null));
         cluster.runUntil(away::isReady, 20_000, "the replica has joined");
         LocalMember replica = SimulatedCluster.member(away);
@@ -86,13 +86,13 @@ final class MissedMembershipChangeTest {
     @Test
     void clientContinuesAfterAllItsInitialMembersHaveLeft() {
         SimulatedCluster cluster = SimulatedCluster.of(1, 1);
-        Machine first = cluster.machines().get(0);
+        SimulatedMachine first = cluster.machines().get(0);
         List<ThreadlessClient> clients = new ArrayList<>();
         cluster.machine()
                 .startClient((loop, transport) -> clients.add(
                         new ThreadlessClient(loop, transport, new SeededRandom(1), List.of(first.address()))));
         cluster.await(append(clients.get(0), "to the first"));
-        Machine second = cluster.machine();
+        SimulatedMachine second = cluster.machine();
         cluster.up(second, MemberBootstrap.Intent.JOIN, first);
         cluster.await(SimulatedCluster.member(first).leaveAsync());
 

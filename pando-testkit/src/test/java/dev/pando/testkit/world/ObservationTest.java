@@ -16,18 +16,18 @@ import org.junit.jupiter.api.Test;
 /** Tests the status, metrics and events that a member reports. */
 final class ObservationTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-    private final Machine leader = cluster.leader();
-    private final List<Machine> others = cluster.othersThan(leader);
+    private final SimulatedMachine leader = cluster.leader();
+    private final List<SimulatedMachine> others = cluster.othersThan(leader);
 
-    private static MemberId id(Machine machine) {
+    private static MemberId id(SimulatedMachine machine) {
         return SimulatedCluster.member(machine).self().id();
     }
 
-    private static Status status(Machine machine) {
+    private static Status status(SimulatedMachine machine) {
         return SimulatedCluster.member(machine).status();
     }
 
-    private static List<Kind> kinds(Machine machine) {
+    private static List<Kind> kinds(SimulatedMachine machine) {
         return status(machine).events().stream().map(MemberEvent::kind).toList();
     }
 
@@ -37,7 +37,7 @@ final class ObservationTest {
             cluster.await(SimulatedCluster.append(others.get(0), "payload"));
         }
         cluster.runFor(1_000);
-        for (Machine machine : cluster.machines()) {
+        for (SimulatedMachine machine : cluster.machines()) {
             Vitals vitals = status(machine).vitals();
             assertThat(vitals.appends().count()).isEqualTo(50);
             assertThat(vitals.appends().bytes()).isGreaterThan(50 * 7);
@@ -60,7 +60,7 @@ final class ObservationTest {
 
     @Test
     void leaderReportsAnUnresponsiveMemberAndItsReturn() {
-        Machine unresponsive = others.get(0);
+        SimulatedMachine unresponsive = others.get(0);
         MemberId id = id(unresponsive);
         unresponsive.crash();
         cluster.runFor(5_000);
@@ -82,20 +82,20 @@ final class ObservationTest {
                 .allMatch(member -> member.roundTripMicros() > 0 && member.percent() == 100);
     }
 
-    private static MemberEvent last(Machine machine) {
+    private static MemberEvent last(SimulatedMachine machine) {
         List<MemberEvent> events = status(machine).events();
         return events.get(events.size() - 1);
     }
 
     @Test
     void memberThatCannotCommitReportsTheCause() {
-        others.forEach(Machine::crash);
+        others.forEach(SimulatedMachine::crash);
         cluster.runFor(900);
         assertThat(status(leader).obstacle()).isEmpty();
         cluster.runUntil(() -> !status(leader).canCommit(), 10_000, "the leader has noticed");
         assertThat(status(leader).obstacle())
                 .startsWith("This member knows of no leader. It has no connection to these voters: ")
-                .contains(others.stream().map(Machine::address).toList());
+                .contains(others.stream().map(SimulatedMachine::address).toList());
         assertThat(last(leader).kind()).isEqualTo(Kind.NO_LEADER);
     }
 
@@ -103,7 +103,7 @@ final class ObservationTest {
     void electionIsReportedInEventsAndMetrics() {
         leader.crash();
         cluster.runFor(10_000);
-        Machine next = cluster.leader();
+        SimulatedMachine next = cluster.leader();
         assertThat(kinds(next)).containsSubsequence(Kind.NO_LEADER, Kind.ELECTION, Kind.LEADER, Kind.SILENT);
         assertThat(status(next).vitals().elections().begun()).isPositive();
         assertThat(status(next).vitals().elections().leaders()).isGreaterThanOrEqualTo(2);

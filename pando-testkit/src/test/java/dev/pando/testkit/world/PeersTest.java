@@ -20,9 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class PeersTest {
     private final SupervisedPeers peers = new SupervisedPeers(3, 1);
     private final SimulatedCluster cluster = peers.cluster;
-    private final Machine first = peers.machines.get(0);
-    private final Machine second = peers.machines.get(1);
-    private final Machine third = peers.machines.get(2);
+    private final SimulatedMachine first = peers.machines.get(0);
+    private final SimulatedMachine second = peers.machines.get(1);
+    private final SimulatedMachine third = peers.machines.get(2);
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 5})
@@ -69,7 +69,7 @@ final class PeersTest {
     void aPeerThatLostItsDiskReplacesItsPredecessor(int number) {
         peers.runAllUntilFormed();
         cluster.await(append(first, "kept"));
-        Machine lost = peers.machines.get(number);
+        SimulatedMachine lost = peers.machines.get(number);
         Peer predecessor = member(lost).self();
 
         peers.wipe(lost);
@@ -85,7 +85,7 @@ final class PeersTest {
         peers.runAllUntilFormed();
         List<Peer> before = member(first).roster().voters();
 
-        peers.machines.forEach(Machine::crash);
+        peers.machines.forEach(SimulatedMachine::crash);
         peers.runAllUntilFormed();
 
         assertThat(member(first).roster().voters()).isEqualTo(before);
@@ -110,7 +110,7 @@ final class PeersTest {
     @Test
     void anUnlistedMemberJoinsAndKeepsEmptyPeersFromBootstrapping() {
         peers.runAllUntilFormed();
-        Machine unlisted = cluster.machine(peers);
+        SimulatedMachine unlisted = cluster.machine(peers);
         peers.configure(unlisted, options -> options);
         peers.run(unlisted);
         cluster.runUntil(unlisted::isReady, 30_000, "the unlisted member is a voter");
@@ -193,7 +193,7 @@ final class PeersTest {
 
     @Test
     void aPeerReplacesItsPredecessorInAClusterOfTheFirstProtocolLevel() {
-        for (Machine machine : peers.machines) {
+        for (SimulatedMachine machine : peers.machines) {
             machine.tune(options -> options);
             machine.setHighestLevel(ProtocolLevel.LOWEST);
             cluster.up(machine, machine == first ? Intent.START : Intent.JOIN, first);

@@ -64,7 +64,7 @@ final class PeersUnderFaultsTest {
     }
 
     private static List<String> payloads(SupervisedPeers peers) {
-        Machine reader = peers.machines.get(0);
+        SimulatedMachine reader = peers.machines.get(0);
         peers.cluster.await(SimulatedCluster.append(reader, "last"));
         return peers.cluster.readAll(reader).stream()
                 .map(Entry::payload)
@@ -77,7 +77,7 @@ final class PeersUnderFaultsTest {
         SupervisedPeers peers = new SupervisedPeers(seed % 3 == 0 ? 5 : 3, seed);
         SeededRandom random = peers.cluster.random();
         for (int i = 0; i < FAULTS; i++) {
-            for (Machine machine : peers.machines) {
+            for (SimulatedMachine machine : peers.machines) {
                 if (random.happens(700)) {
                     peers.run(machine);
                 }
@@ -88,11 +88,11 @@ final class PeersUnderFaultsTest {
             peers.check();
         }
         peers.cluster.network().healAll();
-        peers.machines.forEach(Machine::recover);
+        peers.machines.forEach(SimulatedMachine::recover);
         return peers;
     }
 
-    private void write(Machine machine, String payload) {
+    private void write(SimulatedMachine machine, String payload) {
         LocalMember member = machine.member();
         if (member != null && machine.isReady()) {
             CompletableFuture<?> unused =
@@ -101,8 +101,8 @@ final class PeersUnderFaultsTest {
     }
 
     private void inject(SupervisedPeers peers, SeededRandom random, Wipes allowed) {
-        Machine victim = random.oneOf(peers.machines);
-        Machine other = random.oneOf(peers.cluster.othersThan(victim));
+        SimulatedMachine victim = random.oneOf(peers.machines);
+        SimulatedMachine other = random.oneOf(peers.cluster.othersThan(victim));
         switch (random.nextInt(12)) {
             case 0 -> victim.crash();
             case 1 -> victim.kill();

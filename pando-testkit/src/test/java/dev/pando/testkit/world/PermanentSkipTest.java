@@ -24,7 +24,7 @@ final class PermanentSkipTest extends BuildsScenario {
         super(options -> Build.USUAL.apply(options).segmentBytes(4 << 20));
     }
 
-    private void assertSameAsTheOthers(Machine machine) {
+    private void assertSameAsTheOthers(SimulatedMachine machine) {
         cluster.runFor(6_000);
         assertThat(cluster.await(submit(machine, A, "2"))).isEqualTo("2");
         assertThat(member(machine).readiness()).isEqualTo(Readiness.READY);
@@ -47,7 +47,7 @@ final class PermanentSkipTest extends BuildsScenario {
     void newMemberSkipsTheCommand(int snapshotsDue) {
         skipAfter(snapshotsDue);
 
-        Machine joiner = join(Build.CORRECTED, false);
+        SimulatedMachine joiner = join(Build.CORRECTED, false);
 
         assertSameAsTheOthers(joiner);
         assertThat(member(joiner).status().vitals().storage().snapshotsReceived())
@@ -70,7 +70,7 @@ final class PermanentSkipTest extends BuildsScenario {
         requestSkipAfter(8);
         long before = member(first).status().commitIndex();
         cluster.runUntil(() -> member(first).status().commitIndex() > before, 1_000, "the commit of the skip");
-        all.forEach(Machine::kill);
+        all.forEach(SimulatedMachine::kill);
 
         all.forEach(machine -> cluster.restart(machine, Build.CORRECTED));
 
@@ -79,7 +79,7 @@ final class PermanentSkipTest extends BuildsScenario {
 
     @Test
     void memberWhoseSnapshotHasTheCommandHaltsUntilItHasCopiedTheLeaders() {
-        Machine replica = join(Build.CORRECTED, true);
+        SimulatedMachine replica = join(Build.CORRECTED, true);
         skipAfter(2);
         cluster.runUntil(() -> status(replica).haltedIndex() != 0, 1_000, "the halt");
         assertThat(cluster.failureOf(member(replica).machine(A).readAsync("", Consistency.LOCAL)))

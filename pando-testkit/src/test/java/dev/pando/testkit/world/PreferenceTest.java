@@ -12,16 +12,16 @@ import org.junit.jupiter.api.Test;
 /** Leadership moves to the member with the highest priority, provided that it is running and caught up. */
 final class PreferenceTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-    private final Machine first = cluster.leader();
-    private final Machine preferred = cluster.othersThan(first).get(0);
+    private final SimulatedMachine first = cluster.leader();
+    private final SimulatedMachine preferred = cluster.othersThan(first).get(0);
 
-    private void prefer(Machine machine, int priority) {
+    private void prefer(SimulatedMachine machine, int priority) {
         machine.crash();
         machine.tune(options -> options.priority(priority));
         cluster.up(machine, MemberBootstrap.Intent.RESUME);
     }
 
-    private void awaitLeadership(Machine machine) {
+    private void awaitLeadership(SimulatedMachine machine) {
         cluster.runUntil(
                 () -> machine.member() != null
                         && SimulatedCluster.member(machine)
@@ -49,7 +49,7 @@ final class PreferenceTest {
 
     @Test
     void theHigherPriorityWins() {
-        Machine highest = cluster.othersThan(first, preferred).get(0);
+        SimulatedMachine highest = cluster.othersThan(first, preferred).get(0);
         prefer(preferred, 1);
         prefer(highest, 2);
         awaitLeadership(highest);
@@ -72,7 +72,7 @@ final class PreferenceTest {
         awaitLeadership(preferredAgain());
     }
 
-    private Machine preferredAgain() {
+    private SimulatedMachine preferredAgain() {
         cluster.runFor(60_000); // until its disk works again
         return preferred;
     }

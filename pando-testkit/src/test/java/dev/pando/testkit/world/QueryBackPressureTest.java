@@ -33,8 +33,8 @@ final class QueryBackPressureTest {
             Raft.options().segmentBytes(256 << 10).machine(TYPE, Filler::new),
             MemoryOptions.defaults().withSendQueueBytes(4 << 20));
 
-    private final Machine member = cluster.leader();
-    private final Machine remote = cluster.machine();
+    private final SimulatedMachine member = cluster.leader();
+    private final SimulatedMachine remote = cluster.machine();
     private int queriesRun;
 
     /** Fills each result with the first byte of its query. */
@@ -104,7 +104,7 @@ final class QueryBackPressureTest {
     void aClientThatSendsTooManyQueryBytesIsToldToRetry() {
         SimulatedCluster roomy =
                 SimulatedCluster.of(1, 1, Raft.options().segmentBytes(256 << 10).machine(TYPE, Filler::new));
-        Machine client = roomy.machine();
+        SimulatedMachine client = roomy.machine();
         roomy.network().delays(roomy.leader().host(), client.host(), 500_000_000, 500_000_000);
         Packet[] queries = IntStream.range(0, 8)
                 .mapToObj(i -> new Packet.Query(i, TYPE.id(), Packet.Query.Freshness.LOCAL, new byte[4 << 20]))

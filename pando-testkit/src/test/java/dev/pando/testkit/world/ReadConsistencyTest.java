@@ -25,8 +25,8 @@ final class ReadConsistencyTest {
                     .segmentBytes(64 << 10)
                     .electionTimeout(Duration.ofSeconds(1))
                     .machine(SumMachine.TYPE, SumMachine::new));
-    private final Machine leader = cluster.leader();
-    private final Machine follower = cluster.othersThan(leader).get(0);
+    private final SimulatedMachine leader = cluster.leader();
+    private final SimulatedMachine follower = cluster.othersThan(leader).get(0);
 
     enum Route {
         ON_LEADER,
@@ -44,7 +44,7 @@ final class ReadConsistencyTest {
         };
     }
 
-    private Function<Consistency, CompletableFuture<Long>> clientOf(Machine member) {
+    private Function<Consistency, CompletableFuture<Long>> clientOf(SimulatedMachine member) {
         List<ThreadlessClient> clients = new ArrayList<>();
         cluster.machine()
                 .startClient((loop, transport) -> clients.add(
@@ -54,7 +54,7 @@ final class ReadConsistencyTest {
 
     private void partitionWithAFreshLease() {
         cluster.await(SumMachine.on(leader).readAsync(0L, Consistency.LEASE));
-        List<Machine> majority = cluster.othersThan(leader, follower).subList(0, 3);
+        List<SimulatedMachine> majority = cluster.othersThan(leader, follower).subList(0, 3);
         cluster.cutOff(leader, majority);
         cluster.cutOff(follower, majority);
     }

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 /** A voter becomes a read replica, and a voter again. */
 final class ReadReplicaTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-    private final Machine leader = cluster.leader();
-    private final Machine replica = cluster.othersThan(leader).get(0);
+    private final SimulatedMachine leader = cluster.leader();
+    private final SimulatedMachine replica = cluster.othersThan(leader).get(0);
     private final Peer self = SimulatedCluster.member(replica).self();
 
     ReadReplicaTest() {
@@ -21,7 +21,7 @@ final class ReadReplicaTest {
         cluster.runUntil(() -> roster(replica).replicas().size() == 1, 5_000, "the member learns of its demotion");
     }
 
-    private static Roster roster(Machine machine) {
+    private static Roster roster(SimulatedMachine machine) {
         return SimulatedCluster.member(machine).roster();
     }
 

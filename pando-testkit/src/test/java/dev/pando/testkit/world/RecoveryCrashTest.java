@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class RecoveryCrashTest {
     /** Returns whether the recovery finished without a crash. */
-    private static boolean recover(Machine machine, int seed) {
+    private static boolean recover(SimulatedMachine machine, int seed) {
         Path data = Path.of("/" + machine.host());
         try (Recovery recovery =
                 LocalRecovery.open(machine.disk(), new SeededRandom(seed), data, ProtocolLevel.HIGHEST)) {
@@ -32,7 +32,7 @@ final class RecoveryCrashTest {
         return !machine.disk().isDead();
     }
 
-    private static List<String> lines(SimulatedCluster cluster, Machine of) {
+    private static List<String> lines(SimulatedCluster cluster, SimulatedMachine of) {
         return cluster.readAll(of).stream()
                 .filter(entry -> entry.kind() == Entry.Kind.DATA)
                 .map(entry -> new String(entry.payload(), UTF_8))
@@ -42,11 +42,11 @@ final class RecoveryCrashTest {
     @Test
     void recoveryIsRepeatableAfterAnyCrashAndStaysApartFromTheOldCluster() {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-        Machine machine = cluster.leader();
+        SimulatedMachine machine = cluster.leader();
         ClusterId before = SimulatedCluster.member(machine).status().cluster();
         cluster.await(SimulatedCluster.append(machine, "kept"));
         cluster.runFor(1_000);
-        cluster.machines().forEach(Machine::crash);
+        cluster.machines().forEach(SimulatedMachine::crash);
         int crashes = 0;
         boolean isDone = false;
         while (!isDone) {
@@ -62,7 +62,7 @@ final class RecoveryCrashTest {
         assertThat(lines(cluster, machine)).containsExactly("kept", "after that");
         assertThat(SimulatedCluster.member(machine).status().cluster()).isNotEqualTo(before);
 
-        List<Machine> others = cluster.othersThan(machine);
+        List<SimulatedMachine> others = cluster.othersThan(machine);
         others.forEach(other -> cluster.up(other, MemberBootstrap.Intent.RESUME));
         cluster.await(SimulatedCluster.append(others.get(0), "they go on without it"));
         cluster.runFor(10_000);
@@ -90,9 +90,9 @@ final class RecoveryCrashTest {
 
     private static String outcomeOfCrashAt(int step) {
         SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-        Machine machine = cluster.leader();
+        SimulatedMachine machine = cluster.leader();
         ClusterId before = SimulatedCluster.member(machine).status().cluster();
-        cluster.machines().forEach(Machine::crash);
+        cluster.machines().forEach(SimulatedMachine::crash);
         machine.disk().dieAtOperation(step);
         if (recover(machine, step)) {
             return "done";

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Locking and recovery on a simulated disk that follows the rules of Windows. */
 final class RecoveryOnWindowsTest {
-    private static Recovery open(Machine machine) {
+    private static Recovery open(SimulatedMachine machine) {
         return LocalRecovery.open(
                 machine.disk(), new SeededRandom(1), Path.of("/" + machine.host()), ProtocolLevel.HIGHEST);
     }
@@ -25,12 +25,12 @@ final class RecoveryOnWindowsTest {
     @Test
     void theRecoveredDataAndItsCopySurviveAPowerFailure() throws IOException {
         SimulatedCluster cluster = SimulatedCluster.onWindows(3, 1);
-        Machine machine = cluster.leader();
+        SimulatedMachine machine = cluster.leader();
         cluster.await(SimulatedCluster.append(machine, "kept"));
         assertThatThrownBy(() -> open(machine))
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageContaining("in use");
-        cluster.machines().forEach(Machine::crash);
+        cluster.machines().forEach(SimulatedMachine::crash);
 
         Recovery.Recovered done;
         long lastIndex;

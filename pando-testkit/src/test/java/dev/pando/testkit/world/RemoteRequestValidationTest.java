@@ -25,7 +25,7 @@ final class RemoteRequestValidationTest {
             Raft.options().segmentBytes(64 << 10).maxEntryBytes(MAX_ENTRY_BYTES);
     private static final MemberId OUTSIDER = new MemberId(5, 6);
 
-    private static Machine leaderOrFollower(SimulatedCluster cluster, boolean isLeader) {
+    private static SimulatedMachine leaderOrFollower(SimulatedCluster cluster, boolean isLeader) {
         return isLeader
                 ? cluster.leader()
                 : cluster.othersThan(cluster.leader()).get(0);
@@ -37,7 +37,7 @@ final class RemoteRequestValidationTest {
     }
 
     /** Sends one payload in a client session, which is opened if necessary. */
-    private static Packet append(SimulatedCluster cluster, Machine via, long sequence, int machine, byte[] payload) {
+    private static Packet append(SimulatedCluster cluster, SimulatedMachine via, long sequence, int machine, byte[] payload) {
         Packet open = new Packet.OpenSession(1, SESSION, null, 60_000, false);
         long opened = ((Packet.SessionOpened) firstResponse(cluster, Requester.sendFrom(cluster.machine(), via, open)))
                 .index();
@@ -47,7 +47,7 @@ final class RemoteRequestValidationTest {
 
     /** Sends a request to the leader over a member's connection, as a server that is not in the configuration. */
     private static Requester sendAsOutsider(SimulatedCluster cluster, Packet request) {
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         ClusterId id = SimulatedCluster.member(leader).status().cluster();
         Hello hello = new Hello(1, Hello.LEVEL, id, OUTSIDER, null, MAX_ENTRY_BYTES, OPTIONS.electionTimeoutMs(), 99);
         return Requester.sendFrom(cluster.machine(), hello, leader, request);
@@ -66,7 +66,7 @@ final class RemoteRequestValidationTest {
     @ValueSource(booleans = {true, false})
     void aClientsPayloadMayReachTheSizeLimitButNotExceedIt(boolean viaLeader) {
         SimulatedCluster cluster = SimulatedCluster.of(2, 1, OPTIONS);
-        Machine via = leaderOrFollower(cluster, viaLeader);
+        SimulatedMachine via = leaderOrFollower(cluster, viaLeader);
 
         assertThat(append(cluster, via, 1, 0, new byte[MAX_ENTRY_BYTES])).isInstanceOf(Packet.Appended.class);
         assertInvalid(append(cluster, via, 2, 0, new byte[MAX_ENTRY_BYTES + 1]), "4097");
@@ -113,7 +113,7 @@ final class RemoteRequestValidationTest {
     @Test
     void aRaftMessageIsIgnoredIfItsSenderIsNotTheConnectionsMember() {
         SimulatedCluster cluster = SimulatedCluster.of(2, 1, OPTIONS);
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         MemberId follower =
                 SimulatedCluster.member(leaderOrFollower(cluster, false)).self().id();
         long term = cluster.await(SimulatedCluster.append(leader, "before")).term();

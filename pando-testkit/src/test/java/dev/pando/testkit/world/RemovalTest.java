@@ -25,10 +25,10 @@ final class RemovalTest {
     private static final int LONG_MS = 20_000;
 
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-    private final Machine leader = cluster.leader();
-    private final List<Machine> others = cluster.othersThan(leader);
+    private final SimulatedMachine leader = cluster.leader();
+    private final List<SimulatedMachine> others = cluster.othersThan(leader);
 
-    private static MemberId id(Machine machine) {
+    private static MemberId id(SimulatedMachine machine) {
         return SimulatedCluster.member(machine).self().id();
     }
 
@@ -41,7 +41,7 @@ final class RemovalTest {
 
     @Test
     void followerRemovesADeadMemberAndAppendsContinue() {
-        Machine dead = others.get(0);
+        SimulatedMachine dead = others.get(0);
         MemberId id = id(dead);
         LocalMember caller = SimulatedCluster.member(others.get(1));
         dead.crash();
@@ -124,7 +124,7 @@ final class RemovalTest {
     @Test
     void removalHasAnUnknownOutcomeWithoutAQuorumAndFailsWithoutALeader() {
         MemberId id = id(others.get(0));
-        others.forEach(Machine::crash);
+        others.forEach(SimulatedMachine::crash);
         assertThat(failure(SimulatedCluster.member(leader).removeAsync(id)))
                 .isInstanceOf(OutcomeUnknownException.class)
                 .matches(RaftException::mayHaveTakenEffect);
@@ -154,7 +154,7 @@ final class RemovalTest {
     /** The leader does not change, so only the broken connection shows that no response will arrive. */
     @Test
     void removalLostWithItsConnectionIsRetriedImmediately() {
-        Machine caller = others.get(1);
+        SimulatedMachine caller = others.get(1);
         cluster.network().cut(caller.host(), leader.host());
         CompletableFuture<Void> removal = SimulatedCluster.member(caller).removeAsync(id(others.get(0)));
         cluster.runFor(10);
@@ -169,7 +169,7 @@ final class RemovalTest {
 
     @Test
     void appendOnALeavingMemberIsRejected() {
-        Machine leaving = others.get(0);
+        SimulatedMachine leaving = others.get(0);
         cluster.cutOff(leaving, cluster.othersThan(leaving));
         CompletableFuture<Void> left = SimulatedCluster.member(leaving).leaveAsync();
         cluster.runFor(10);

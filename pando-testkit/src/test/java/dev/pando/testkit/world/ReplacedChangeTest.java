@@ -17,8 +17,8 @@ final class ReplacedChangeTest {
     private static final int PAUSE_MS = 4_000;
 
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-    private final Machine oldLeader = cluster.leader();
-    private final List<Machine> others = new ArrayList<>(cluster.machines());
+    private final SimulatedMachine oldLeader = cluster.leader();
+    private final List<SimulatedMachine> others = new ArrayList<>(cluster.machines());
 
     ReplacedChangeTest() {
         others.remove(oldLeader);
@@ -34,7 +34,7 @@ final class ReplacedChangeTest {
 
     /** The other members elect a leader, and commit more entries than the old leader has appended. */
     private void commitUnderNewLeader() {
-        Machine other = others.get(0);
+        SimulatedMachine other = others.get(0);
         for (int i = 0; i < 5; i++) {
             cluster.await(SimulatedCluster.append(other, "entry " + i));
         }
@@ -72,7 +72,7 @@ final class ReplacedChangeTest {
 
     @Test
     void s28_joinerRetriesAfterItsAdmissionIsOverwritten() {
-        Machine joiner = cluster.machine();
+        SimulatedMachine joiner = cluster.machine();
         cluster.whenConfigurationIsAppended(oldLeader, this::cutOff);
         joiner.start(
                 MemberBootstrap.Intent.JOIN,

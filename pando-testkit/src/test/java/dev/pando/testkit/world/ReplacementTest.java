@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 /** A new member replaces only a lost member, and a blocked membership change delays no other change. */
 final class ReplacementTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-    private final Machine leader = cluster.leader();
-    private final Machine lost = cluster.othersThan(leader).get(0);
+    private final SimulatedMachine leader = cluster.leader();
+    private final SimulatedMachine lost = cluster.othersThan(leader).get(0);
     private final MemberId id = SimulatedCluster.member(lost).self().id();
 
     private Roster roster() {
@@ -30,7 +30,7 @@ final class ReplacementTest {
 
     @Test
     void memberIsReplacedOnlyOnceItIsUnresponsive() {
-        Machine machine = cluster.machine();
+        SimulatedMachine machine = cluster.machine();
         machine.start(MemberBootstrap.Intent.JOIN, asReplacement());
         cluster.runFor(20_000);
         assertThat(roster().voters()).extracting(Peer::id).hasSize(3).contains(id);
@@ -65,8 +65,8 @@ final class ReplacementTest {
 
     @Test
     void replicaAdmittedByALostEntryRejoinsOnResume() {
-        Machine replica = cluster.machine();
-        List<Machine> others = cluster.othersThan(leader, replica);
+        SimulatedMachine replica = cluster.machine();
+        List<SimulatedMachine> others = cluster.othersThan(leader, replica);
         boolean[] isAppended = {false};
         cluster.whenConfigurationIsAppended(leader, () -> {
             isAppended[0] = true;
@@ -101,11 +101,11 @@ final class ReplacementTest {
 
     @Test
     void promotionOfAStalledReplicaDoesNotBlockOtherChanges() {
-        Machine slow = cluster.machine();
+        SimulatedMachine slow = cluster.machine();
         slow.start(MemberBootstrap.Intent.JOIN, new Admission(List.of(leader.address()), true, null));
         cluster.runUntil(slow::isReady, 20_000, "the replica has joined");
         slow.stallDiskFor(60_000_000_000L);
-        Machine other = cluster.machine();
+        SimulatedMachine other = cluster.machine();
         other.start(MemberBootstrap.Intent.JOIN, new Admission(List.of(leader.address()), true, null));
         cluster.runUntil(other::isReady, 20_000, "a second replica has joined");
 

@@ -20,13 +20,12 @@ final class Requester implements ConnectionHandler {
     }
 
     /** Connects as a client from the host {@code own}. */
-    static Requester sendFrom(Machine own, Machine member, Packet... requests) {
-        return sendFrom(
-                own, Hello.client(SimulatedCluster.member(member).status().cluster()), member, requests);
+    static Requester sendFrom(SimulatedMachine own, SimulatedMachine member, Packet... requests) {
+        return sendFrom(own, Hello.client(SimulatedCluster.member(member).status().cluster()), member, requests);
     }
 
     /** Connects with the identity in {@code hello}. */
-    static Requester sendFrom(Machine own, Hello hello, Machine member, Packet... requests) {
+    static Requester sendFrom(SimulatedMachine own, Hello hello, SimulatedMachine member, Packet... requests) {
         Requester requester = new Requester(List.of(requests));
         own.startClient((loop, transport) -> transport.connect(member.address(), hello, requester));
         return requester;

@@ -44,14 +44,14 @@ final class RequiredLevelTest {
     private static final MachineType<Long, Long> UNGATED = new MachineType<>("sum", Codec.longs(), Codec.longs());
 
     private final SimulatedCluster cluster = new SimulatedCluster(1);
-    private List<Machine> voters = List.of();
+    private List<SimulatedMachine> voters = List.of();
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void levelTwoCommandIsRejectedUntilAllMembersAreUpgraded(boolean isThroughClient) {
-        List<Machine> members =
+        List<SimulatedMachine> members =
                 cluster.grow(3, 1, options -> options.segmentBytes(64 << 10).machine(TYPE, SumMachine::new));
-        Machine follower = members.get(2);
+        SimulatedMachine follower = members.get(2);
         upgrade(follower);
         ThreadlessClient client = AwaitTest.clientOf(cluster, members.get(0));
         Function<Long, CompletableFuture<Long>> submit = command -> isThroughClient
@@ -85,13 +85,13 @@ final class RequiredLevelTest {
     @EnumSource(Caller.class)
     void aCommandIsNotSentAtALevelThatIsLaterTruncated(Caller caller) {
         Function<Long, CompletableFuture<Long>> submit = isolateLeaderAsItRaisesTheLevel(caller);
-        List<Machine> others = voters.subList(1, 3);
+        List<SimulatedMachine> others = voters.subList(1, 3);
 
         CompletableFuture<Long> early = submit.apply(NEW_COMMAND);
         CompletableFuture<Long> after = submit.apply(2L);
         cluster.runFor(100);
-        others.forEach(Machine::kill);
-        for (Machine other : others) {
+        others.forEach(SimulatedMachine::kill);
+        for (SimulatedMachine other : others) {
             other.setHighestLevel(1);
             cluster.restart(other, options -> options.machine(UNGATED, SumMachine::new));
         }
@@ -120,7 +120,7 @@ final class RequiredLevelTest {
     /** Returns a function that submits through the isolated leader, and has already submitted the command 1. */
     private Function<Long, CompletableFuture<Long>> isolateLeaderAsItRaisesTheLevel(Caller caller) {
         voters = cluster.grow(3, 1, options -> options.segmentBytes(64 << 10).machine(TYPE, SumMachine::new));
-        Machine raiser = voters.get(0);
+        SimulatedMachine raiser = voters.get(0);
         upgrade(raiser);
         upgrade(voters.get(1));
         cluster.runFor(5_000);
@@ -142,7 +142,7 @@ final class RequiredLevelTest {
         return submit;
     }
 
-    private void upgrade(Machine member) {
+    private void upgrade(SimulatedMachine member) {
         member.kill();
         member.setHighestLevel(2);
         cluster.up(member, MemberBootstrap.Intent.RESUME);

@@ -46,11 +46,11 @@ final class RestorationCrashTest {
     private static final byte[] SNAPSHOT_CONTENT = HexFormat.of().parseHex("020000000000000000046b657074ffffffff");
 
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
-    private final Machine machine = cluster.machine();
+    private final SimulatedMachine machine = cluster.machine();
 
     /** Returns a backup with the entry "kept", either in its log or as the one event of its snapshot. */
     private BackupReader.Source backup(boolean withSnapshot) throws IOException {
-        Machine first = cluster.leader();
+        SimulatedMachine first = cluster.leader();
         cluster.await(SimulatedCluster.append(first, "kept"));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ClusterId id = SimulatedCluster.member(first).status().cluster();

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** A member whose directory was rolled back to an earlier copy lacks acknowledged entries, and must stop. */
-final class RestoredDirectoryTest implements Machine.Owner {
+final class RestoredDirectoryTest implements SimulatedMachine.Owner {
     private final SimulatedCluster cluster = SimulatedCluster.of(2, 1);
-    private final Machine leader = cluster.leader();
-    private final Machine restored = cluster.machine(this);
+    private final SimulatedMachine leader = cluster.leader();
+    private final SimulatedMachine restored = cluster.machine(this);
     private @Nullable Throwable stopCause;
 
     @Override
-    public void stopped(Machine machine, @Nullable Throwable cause) {
+    public void stopped(SimulatedMachine machine, @Nullable Throwable cause) {
         stopCause = cause;
     }
 
@@ -68,7 +68,7 @@ final class RestoredDirectoryTest implements Machine.Owner {
     @Test
     void rolledBackMemberDoesNotCountTowardsTheQuorum() throws IOException {
         restore();
-        Machine other = cluster.othersThan(leader, restored).get(0);
+        SimulatedMachine other = cluster.othersThan(leader, restored).get(0);
         restored.start(MemberBootstrap.Intent.RESUME, List.of());
         cluster.runUntil(() -> restored.member() == null, 20_000, "the member stops");
         other.crash();

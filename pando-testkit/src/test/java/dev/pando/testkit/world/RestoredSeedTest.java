@@ -30,8 +30,8 @@ final class RestoredSeedTest {
     private static final int SEGMENT_BYTES = 64 << 10;
 
     private final SimulatedCluster cluster = new SimulatedCluster(1);
-    private final Machine seed = cluster.machine();
-    private final Machine second = cluster.machine();
+    private final SimulatedMachine seed = cluster.machine();
+    private final SimulatedMachine second = cluster.machine();
     private ClientSession restoredSession;
 
     private static RaftOptions withSum(RaftOptions options) {
@@ -40,7 +40,7 @@ final class RestoredSeedTest {
 
     @BeforeEach
     void restore(@TempDir Path folder) throws IOException {
-        Machine original = cluster.grow(1, ProtocolLevel.HIGHEST, RestoredSeedTest::withSum)
+        SimulatedMachine original = cluster.grow(1, ProtocolLevel.HIGHEST, RestoredSeedTest::withSum)
                 .get(0);
         cluster.await(SumMachine.on(original).submitAsync(1L));
         String session = cluster.await(member(original).openClientSession(Duration.ofMinutes(10)))
@@ -102,7 +102,7 @@ final class RestoredSeedTest {
 
     @Test
     void aReadReplicaIsNoSecondVoter() {
-        Machine replica = cluster.machine();
+        SimulatedMachine replica = cluster.machine();
         replica.tune(options -> withSum(options).readReplica());
         cluster.up(replica, Intent.JOIN, seed);
 

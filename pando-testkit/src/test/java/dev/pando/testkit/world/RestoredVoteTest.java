@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 /** A member that lost its vote file must not vote again in any term in which it may already have voted. */
 final class RestoredVoteTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-    private final Machine leader = cluster.leader();
-    private final Machine victim = cluster.othersThan(leader).get(0);
-    private final Machine successor = cluster.othersThan(leader).get(1);
+    private final SimulatedMachine leader = cluster.leader();
+    private final SimulatedMachine victim = cluster.othersThan(leader).get(0);
+    private final SimulatedMachine successor = cluster.othersThan(leader).get(1);
 
     @Test
     void theRestoredTermIsTheClustersEvenIfTheLogEndsInAnEarlierOne() throws IOException {

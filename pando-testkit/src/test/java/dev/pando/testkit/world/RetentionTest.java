@@ -50,7 +50,7 @@ final class RetentionTest {
     /** The acknowledged payloads by index. */
     private final NavigableMap<Long, String> acknowledged = new TreeMap<>();
 
-    private long write(Machine via, int count) {
+    private long write(SimulatedMachine via, int count) {
         for (int i = 0; i < count; i++) {
             String payload = acknowledged.size() + "x".repeat(2_000);
             acknowledged.put(cluster.await(append(via, payload)).index(), payload);
@@ -59,15 +59,15 @@ final class RetentionTest {
         return acknowledged.lastKey();
     }
 
-    private static long first(Machine machine) {
+    private static long first(SimulatedMachine machine) {
         return member(machine).log().firstIndex();
     }
 
-    private static long logBytes(Machine machine) {
+    private static long logBytes(SimulatedMachine machine) {
         return member(machine).status().vitals().storage().logBytes();
     }
 
-    private void assertHoldsAllFromItsFirstIndex(Machine machine) {
+    private void assertHoldsAllFromItsFirstIndex(SimulatedMachine machine) {
         Map<Long, String> read = new TreeMap<>();
         long first = first(machine);
         try (Listener listener = member(machine).log().listen(first)) {
@@ -87,14 +87,14 @@ final class RetentionTest {
     @ValueSource(longs = {1, 2, 3, 4})
     void crashesALaggingFollowerAndAJoinerLoseNoRetainedEntry(long seed) {
         cluster = SimulatedCluster.of(3, seed, BY_SIZE.retainAge(Duration.ofSeconds(60)));
-        Machine lagging = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine lagging = cluster.othersThan(cluster.leader()).get(0);
         lagging.crash();
         write(cluster.leader(), 80);
         cluster.up(lagging, MemberBootstrap.Intent.RESUME);
         cluster.runUntil(() -> !cluster.sources(lagging).isEmpty(), 10_000, "it has fetched a snapshot");
         for (int round = 0; round < 12; round++) {
-            Machine victim = cluster.machines().get(cluster.random().nextInt(3));
-            Machine via = cluster.othersThan(victim).get(0);
+            SimulatedMachine victim = cluster.machines().get(cluster.random().nextInt(3));
+            SimulatedMachine via = cluster.othersThan(victim).get(0);
             write(via, 1 + cluster.random().nextInt(20));
             cluster.runFor(cluster.random().nextInt(round % 3 == 0 ? 20_000 : 60));
             victim.crash();
@@ -105,7 +105,7 @@ final class RetentionTest {
         write(lagging, 40);
         cluster.runFor(2_000);
 
-        for (Machine machine : cluster.machines()) {
+        for (SimulatedMachine machine : cluster.machines()) {
             assertThat(logBytes(machine)).isBetween((long) RETAINED_BYTES, RETAINED_BYTES * 5L / 4);
             assertHoldsAllFromItsFirstIndex(machine);
         }
@@ -114,10 +114,10 @@ final class RetentionTest {
     @Test
     void uncommittedEntriesAreKeptBeyondBothLimits() {
         cluster = SimulatedCluster.of(3, 1, BY_SIZE.retainAge(Duration.ofSeconds(1)));
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         long committed = write(leader, 1);
-        List<Machine> followers = cluster.othersThan(leader);
-        followers.forEach(Machine::crash);
+        List<SimulatedMachine> followers = cluster.othersThan(leader);
+        followers.forEach(SimulatedMachine::crash);
         for (int i = 0; i < 100; i++) {
             CompletableFuture<?> unused = append(leader, "x".repeat(2_000));
         }
@@ -133,9 +133,9 @@ final class RetentionTest {
     @Test
     void uncommittedEntriesDoNotCountTowardsTheRetainedSize() {
         cluster = SimulatedCluster.of(3, 1, BY_SIZE);
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         write(leader, 20);
-        cluster.othersThan(leader).forEach(Machine::crash);
+        cluster.othersThan(leader).forEach(SimulatedMachine::crash);
         for (int i = 0; i < 100; i++) {
             CompletableFuture<?> unused = append(leader, "x".repeat(2_000));
         }
@@ -167,7 +167,7 @@ final class RetentionTest {
     @Test
     void ageSurvivesRestartsThatAreMoreFrequentThanIt() {
         cluster = SimulatedCluster.of(1, 1, BY_AGE);
-        Machine only = cluster.leader();
+        SimulatedMachine only = cluster.leader();
         long last = write(only, 3);
         for (int minutes = 3; minutes <= 15; minutes += 3) {
             cluster.runFor(3 * MINUTE_MS);
@@ -183,8 +183,8 @@ final class RetentionTest {
     @Test
     void aFollowerExpiresAnIdleLogThatItsLeaderKeeps() {
         cluster = SimulatedCluster.of(3, 1, Raft.options().segmentBytes(64 << 10));
-        Machine leader = cluster.leader();
-        Machine follower = cluster.othersThan(leader).get(0);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine follower = cluster.othersThan(leader).get(0);
         cluster.restart(follower, options -> options.retainAge(Duration.ofSeconds(20)));
         long last = write(leader, 3);
         cluster.runFor(30_000);
@@ -195,7 +195,7 @@ final class RetentionTest {
     @Test
     void aClockJumpAffectsOnlyRetention() {
         cluster = SimulatedCluster.of(3, 1, BY_AGE);
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         write(leader, 3);
         cluster.runFor(1_000);
         cluster.othersThan(leader).get(0).jumpClock(Duration.ofDays(1).toNanos());
@@ -203,7 +203,7 @@ final class RetentionTest {
         long last = write(cluster.leader(), 3);
         cluster.runFor(MINUTE_MS);
 
-        for (Machine machine : cluster.machines()) {
+        for (SimulatedMachine machine : cluster.machines()) {
             assertThat(first(machine)).isLessThan(last - 1);
             assertHoldsAllFromItsFirstIndex(machine);
         }
@@ -212,7 +212,7 @@ final class RetentionTest {
     @Test
     void aRetriedAppendIsRecognizedAfterItsEntryIsDeletedAndARestart() {
         cluster = SimulatedCluster.of(1, 1, BY_SIZE);
-        Machine only = cluster.leader();
+        SimulatedMachine only = cluster.leader();
         ClientSession session = cluster.await(member(only).openClientSession(Duration.ofHours(1)));
         List<byte[]> payload = List.of(new byte[1]);
         List<Appended> where = cluster.await(session.append(1, payload));
@@ -225,7 +225,7 @@ final class RetentionTest {
                 .isEqualTo(where);
     }
 
-    private ExportConnection exportFrom(Machine only) {
+    private ExportConnection exportFrom(SimulatedMachine only) {
         ExportConnection[] export = new ExportConnection[1];
         cluster.machine()
                 .startClient((loop, transport) -> export[0] = new ExportConnection(
@@ -241,7 +241,7 @@ final class RetentionTest {
     @Test
     void aStalledBackupDoesNotMakeAQuietLogAddSegments() {
         cluster = SimulatedCluster.of(1, 1, BY_AGE.retainAge(Duration.ofSeconds(8)));
-        Machine only = cluster.leader();
+        SimulatedMachine only = cluster.leader();
         write(only, 1);
         ExportConnection export = exportFrom(only);
         cluster.await(export.call(id -> new Packet.ExportOpen(id, true), 0));
@@ -263,7 +263,7 @@ final class RetentionTest {
     @Test
     void anIdleLogStopsGrowingWhileTheApplicationsSnapshotPausesRetention() {
         cluster = SimulatedCluster.of(1, 1, BY_AGE.retainAge(Duration.ofSeconds(8)));
-        Machine only = cluster.leader();
+        SimulatedMachine only = cluster.leader();
         cluster.await(member(only).log().compactAsync(write(only, 1), List.of(new byte[] {7})));
         write(only, 1);
         cluster.runFor(30_000);
@@ -276,7 +276,7 @@ final class RetentionTest {
     @Test
     void aBackupInProgressKeepsItsEntriesUntilItEnds() {
         cluster = SimulatedCluster.of(1, 1, BY_SIZE);
-        Machine only = cluster.leader();
+        SimulatedMachine only = cluster.leader();
         write(only, 80);
         cluster.runFor(1_000);
         ExportConnection export = exportFrom(only);
@@ -294,7 +294,7 @@ final class RetentionTest {
     @Test
     void aListenerThatFallsBehindLearnsTheFirstIndex() {
         cluster = SimulatedCluster.of(1, 1, BY_SIZE);
-        Machine only = cluster.leader();
+        SimulatedMachine only = cluster.leader();
         try (Listener slow = member(only).log().listen(1, 1)) {
             write(only, 80);
             cluster.runFor(1_000);
@@ -314,7 +314,7 @@ final class RetentionTest {
     @Test
     void theApplicationsSnapshotIsNeverDiscarded() throws Exception {
         cluster = SimulatedCluster.of(1, 1, BY_SIZE);
-        Machine only = cluster.leader();
+        SimulatedMachine only = cluster.leader();
         long index = write(only, 1);
         cluster.await(member(only).log().compactAsync(index, List.of(new byte[] {7})));
         try (MemberLogCapture lines = new MemberLogCapture()) {
@@ -333,11 +333,11 @@ final class RetentionTest {
     }
 
     /** Corrupts the oldest entry that a follower retains, and returns that follower. */
-    private Machine corruptOldestEntry(RaftOptions options) throws IOException {
+    private SimulatedMachine corruptOldestEntry(RaftOptions options) throws IOException {
         cluster = SimulatedCluster.of(3, 1, options);
         write(cluster.leader(), 80);
         cluster.runFor(2_000);
-        Machine follower = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine follower = cluster.othersThan(cluster.leader()).get(0);
         String payload = acknowledged.ceilingEntry(first(follower)).getValue();
         for (Map.Entry<Path, byte[]> file : follower.disk().files().entrySet()) {
             int at = new String(file.getValue(), ISO_8859_1).indexOf(payload);
@@ -350,7 +350,7 @@ final class RetentionTest {
 
     @Test
     void aCorruptRetainedEntryIsRepaired() throws IOException {
-        Machine follower = corruptOldestEntry(BY_SIZE.scrubBytesPerSecond(64 << 20));
+        SimulatedMachine follower = corruptOldestEntry(BY_SIZE.scrubBytesPerSecond(64 << 20));
         cluster.runUntil(() -> member(follower).status().vitals().storage().repairs() == 1, 30_000, "it is repaired");
 
         assertHoldsAllFromItsFirstIndex(follower);
@@ -358,7 +358,7 @@ final class RetentionTest {
 
     @Test
     void aCorruptEntryThatPeersHaveDeletedIsReplacedByASnapshotAtTheNextStart() throws IOException {
-        Machine follower = corruptOldestEntry(BY_SIZE.scrubBytesPerSecond(0));
+        SimulatedMachine follower = corruptOldestEntry(BY_SIZE.scrubBytesPerSecond(0));
         CompletableFuture<Void> closed = member(follower).closed();
         follower.stallSnapshotsFor(Duration.ofSeconds(5).toNanos());
         write(cluster.leader(), 80);
@@ -379,7 +379,7 @@ final class RetentionTest {
     @Test
     void aFullDiskOnlyDelaysRetention() {
         cluster = SimulatedCluster.of(1, 1, BY_AGE.retainAge(Duration.ofSeconds(5)));
-        Machine only = cluster.leader();
+        SimulatedMachine only = cluster.leader();
         long last = write(only, 3);
         only.disk().setCapacity(only.disk().used());
         cluster.runFor(20_000);

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 record SavedDirectory(Map<Path, byte[]> files) {
 
     /** Copies the host's current files. */
-    static SavedDirectory of(Machine machine) {
+    static SavedDirectory of(SimulatedMachine machine) {
         Path directory = directory(machine);
         Map<Path, byte[]> files = new TreeMap<>();
         machine.disk().files().forEach((path, bytes) -> {
@@ -24,7 +24,7 @@ record SavedDirectory(Map<Path, byte[]> files) {
     }
 
     /** Durably replaces all files of a stopped host with this copy. */
-    void putOn(Machine machine) throws IOException {
+    void putOn(SimulatedMachine machine) throws IOException {
         Disk disk = machine.disk();
         machine.disk().wipe();
         for (Map.Entry<Path, byte[]> file : files.entrySet()) {
@@ -39,7 +39,7 @@ record SavedDirectory(Map<Path, byte[]> files) {
         }
     }
 
-    private static Path directory(Machine machine) {
+    private static Path directory(SimulatedMachine machine) {
         return Path.of("/" + machine.host());
     }
 }

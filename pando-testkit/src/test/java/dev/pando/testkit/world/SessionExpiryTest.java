@@ -22,7 +22,7 @@ final class SessionExpiryTest {
 
     /** Sends a request to a follower over a new client connection, and returns the response. */
     private Packet exchange(Packet request) {
-        Machine follower = cluster.machines().stream()
+        SimulatedMachine follower = cluster.machines().stream()
                 .filter(machine -> machine.member() != null && machine != cluster.leader())
                 .findFirst()
                 .orElseThrow();
@@ -92,14 +92,14 @@ final class SessionExpiryTest {
     @Test
     void anIdleClientKeepsItsSessionUnderAnyLeader() {
         List<ThreadlessClient> clients = new ArrayList<>();
-        List<String> via = cluster.machines().stream().map(Machine::address).toList();
+        List<String> via = cluster.machines().stream().map(SimulatedMachine::address).toList();
         cluster.machine()
                 .startClient((loop, transport) ->
                         clients.add(new ThreadlessClient(loop, transport, new SeededRandom(1), via, 3 * TTL_MS)));
         ThreadlessClient client = clients.get(0);
         cluster.await(client.append("first".getBytes(UTF_8)));
         othersAppendFor(10 * TTL_MS);
-        Machine former = cluster.leader();
+        SimulatedMachine former = cluster.leader();
         cluster.await(SimulatedCluster.member(former).transferLeadershipAsync());
         cluster.runUntil(() -> cluster.leader() != former, 10_000, "another member leads");
         othersAppendFor(10 * TTL_MS);

@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Test;
 /** Any reader of the log can see the sessions, but only a session's owner can append in it. */
 final class SessionOwnershipTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-    private final Machine leader = cluster.leader();
-    private final Machine owner = cluster.othersThan(leader).get(0);
-    private final Machine other = cluster.othersThan(leader).get(1);
+    private final SimulatedMachine leader = cluster.leader();
+    private final SimulatedMachine owner = cluster.othersThan(leader).get(0);
+    private final SimulatedMachine other = cluster.othersThan(leader).get(1);
 
     /** Returns the entry that opened the latest session, which any client can read. */
     private Entry latestOpening() {
@@ -34,14 +34,14 @@ final class SessionOwnershipTest {
                 opening.session(), opening.index(), sequence, false, 0, List.of("forged".getBytes(UTF_8)));
     }
 
-    private Packet exchange(Machine member, Packet request) {
+    private Packet exchange(SimulatedMachine member, Packet request) {
         Requester requester = Requester.sendFrom(cluster.machine(), member, request);
         cluster.runUntil(() -> !requester.responses().isEmpty(), 10_000, "a response to " + request);
         return requester.responses().get(0);
     }
 
     private void assertNoSessionOnAnyMember(Packet request) {
-        for (Machine member : List.of(owner, leader, other)) {
+        for (SimulatedMachine member : List.of(owner, leader, other)) {
             Packet response = exchange(member, request);
             assertThat(response).isInstanceOfSatisfying(Packet.AppendRefused.class, refused -> assertThat(
                             refused.refusal().code())
@@ -56,7 +56,7 @@ final class SessionOwnershipTest {
                 .toList();
     }
 
-    private void assertAppends(Machine machine, String text) {
+    private void assertAppends(SimulatedMachine machine, String text) {
         Appended where = cluster.await(SimulatedCluster.append(machine, text));
         assertThat(cluster.readAll(leader).get((int) where.index() - 1).payload())
                 .asString(UTF_8)
@@ -115,7 +115,7 @@ final class SessionOwnershipTest {
         assertThat(opened).isEqualTo(new Packet.SessionOpened(1, number, opening.index()));
         assertThat(opening.session()).isNotEqualTo(number);
         assertNoSessionOnAnyMember(forged(opening, 1));
-        for (Machine member : List.of(other, leader)) {
+        for (SimulatedMachine member : List.of(other, leader)) {
             Packet.Append append =
                     new Packet.Append(number, opening.index(), 1, false, 0, List.of("its own".getBytes(UTF_8)));
             assertThat(exchange(member, append)).isInstanceOf(Packet.Appended.class);

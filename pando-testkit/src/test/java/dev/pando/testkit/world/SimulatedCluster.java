@@ -43,18 +43,18 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** A simulated cluster without a generated workload or faults, for tests that script their own. */
-final class SimulatedCluster implements Machine.Owner {
+final class SimulatedCluster implements SimulatedMachine.Owner {
     private final World world;
     private final SeededRandom random;
 
     /** The hook that sees each {@code Ready} of a host's member before it is processed. */
-    private final Map<Machine, Consumer<Ready>> hooks = new HashMap<>();
+    private final Map<SimulatedMachine, Consumer<Ready>> hooks = new HashMap<>();
 
     /** The Raft core of each host's latest member. */
-    private final Map<Machine, RaftCore> cores = new HashMap<>();
+    private final Map<SimulatedMachine, RaftCore> cores = new HashMap<>();
 
     /** The hosts from which each host has fetched snapshots, in order. */
-    private final Map<Machine, List<Machine>> sources = new HashMap<>();
+    private final Map<SimulatedMachine, List<SimulatedMachine>> sources = new HashMap<>();
 
     /** The number of reads that leaders have served by lease. */
     private int readsByLease;
@@ -79,27 +79,27 @@ final class SimulatedCluster implements Machine.Owner {
         return world.network();
     }
 
-    List<Machine> machines() {
+    List<SimulatedMachine> machines() {
         return world.machines();
     }
 
     @Override
-    public CoreObserver witness(Machine machine) {
+    public CoreObserver coreObserver(SimulatedMachine machine) {
         return new CoreObserver() {
             private long applied;
 
             @Override
-            public void begins(RaftCore core, LogStore store) {
+            public void onStart(RaftCore core, LogStore store) {
                 cores.put(machine, core);
             }
 
             @Override
-            public void applies(RaftCore core, List<LogEntry> entries) {
+            public void beforeApply(RaftCore core, List<LogEntry> entries) {
                 applied = entries.get(entries.size() - 1).index();
             }
 
             @Override
-            public void fetched(RaftCore core, MemberId from) {
+            public void onSnapshotFetched(RaftCore core, MemberId from) {
                 cores.forEach((source, theirs) -> {
                     if (theirs.self().equals(from)) {
                         sources.computeIfAbsent(machine, none -> new ArrayList<>())
@@ -109,7 +109,7 @@ final class SimulatedCluster implements Machine.Owner {
             }
 
             @Override
-            public void installs(RaftCore core, SnapshotPoint point) {
+            public void beforeSnapshotInstall(RaftCore core, SnapshotPoint point) {
                 if (point.index() <= applied) {
                     throw new AssertionError(machine + " goes back from " + applied + " to " + point.index());
                 }
@@ -117,7 +117,7 @@ final class SimulatedCluster implements Machine.Owner {
             }
 
             @Override
-            public void servesByLease(RaftCore core) {
+            public void beforeLeaseRead(RaftCore core) {
                 readsByLease++;
                 cores.forEach((other, theirs) -> {
                     if (theirs.role() == Role.LEADER && theirs.term() > core.term()) {
@@ -127,19 +127,19 @@ final class SimulatedCluster implements Machine.Owner {
             }
 
             @Override
-            public void ready(RaftCore core, Ready ready) {
+            public void onReady(RaftCore core, Ready ready) {
                 hooks.getOrDefault(machine, none -> {}).accept(ready);
             }
         };
     }
 
     /** Returns the hosts from which this host has fetched snapshots, in order. */
-    List<Machine> sources(Machine machine) {
+    List<SimulatedMachine> sources(SimulatedMachine machine) {
         return sources.getOrDefault(machine, List.of());
     }
 
     /** Runs an action once, when the member appends a configuration and before it sends that entry. */
-    void whenConfigurationIsAppended(Machine machine, Runnable then) {
+    void whenConfigurationIsAppended(SimulatedMachine machine, Runnable then) {
         whenPersisting(
                 machine,
                 persist -> persist.entries().stream().anyMatch(entry -> entry.kind() == EntryKind.CONFIG),
@@ -147,11 +147,11 @@ final class SimulatedCluster implements Machine.Owner {
     }
 
     /** Runs an action once, just before a snapshot replaces the member's log. */
-    void whenSnapshotIsInstalled(Machine machine, Runnable then) {
+    void whenSnapshotIsInstalled(SimulatedMachine machine, Runnable then) {
         whenPersisting(machine, persist -> persist.restart() != null, then);
     }
 
-    private void whenPersisting(Machine machine, Predicate<Ready.Persist> what, Runnable then) {
+    private void whenPersisting(SimulatedMachine machine, Predicate<Ready.Persist> what, Runnable then) {
         hooks.put(machine, ready -> {
             Ready.Persist persist = ready.persist();
             if (persist != null && what.test(persist)) {
@@ -162,12 +162,12 @@ final class SimulatedCluster implements Machine.Owner {
     }
 
     /** Returns the member's latest configuration, committed or not. */
-    Configuration configuration(Machine machine) {
+    Configuration configuration(SimulatedMachine machine) {
         return core(machine).configuration().configuration();
     }
 
     /** Passes changes directly to the member's Raft core, bypassing request handling. */
-    void reconfigure(Machine machine, Change... changes) {
+    void reconfigure(SimulatedMachine machine, Change... changes) {
         core(machine).step(new Event.Reconfigure(0, Reconfiguration.of(changes)));
     }
 
@@ -178,17 +178,17 @@ final class SimulatedCluster implements Machine.Owner {
     }
 
     /** Kills the member and resumes it with changed options. */
-    void restart(Machine machine, UnaryOperator<RaftOptions> options) {
+    void restart(SimulatedMachine machine, UnaryOperator<RaftOptions> options) {
         machine.kill();
         machine.tune(options);
         up(machine, MemberBootstrap.Intent.RESUME);
     }
 
     /** Starts members with changed options: the first bootstraps the cluster, and the others join it. */
-    List<Machine> grow(int members, int level, UnaryOperator<RaftOptions> options) {
-        List<Machine> started = new ArrayList<>();
+    List<SimulatedMachine> grow(int members, int level, UnaryOperator<RaftOptions> options) {
+        List<SimulatedMachine> started = new ArrayList<>();
         for (int i = 0; i < members; i++) {
-            Machine machine = machine();
+            SimulatedMachine machine = machine();
             machine.setHighestLevel(level);
             machine.tune(options);
             started.add(machine);
@@ -211,7 +211,7 @@ final class SimulatedCluster implements Machine.Owner {
     }
 
     /** Returns the replicated time of the member's Raft core. */
-    long replicatedTimeMs(Machine machine) {
+    long replicatedTimeMs(SimulatedMachine machine) {
         return core(machine).replicatedTimeMs();
     }
 
@@ -223,12 +223,12 @@ final class SimulatedCluster implements Machine.Owner {
         return readsByLeaseTooLate;
     }
 
-    private RaftCore core(Machine machine) {
+    private RaftCore core(SimulatedMachine machine) {
         return Objects.requireNonNull(cores.get(machine), machine + " never ran.");
     }
 
     /** Returns the first host whose member considers itself the leader. */
-    Machine leader() {
+    SimulatedMachine leader() {
         return machines().stream()
                 .filter(SimulatedCluster::leads)
                 .findFirst()
@@ -236,33 +236,33 @@ final class SimulatedCluster implements Machine.Owner {
     }
 
     /** Whether the host's member considers itself the leader. */
-    static boolean leads(Machine machine) {
+    static boolean leads(SimulatedMachine machine) {
         LocalMember member = machine.member();
         return member != null
                 && member.status().leader().equals(Optional.of(member.self().id()));
     }
 
-    List<Machine> othersThan(Machine... some) {
-        List<Machine> others = new ArrayList<>(machines());
+    List<SimulatedMachine> othersThan(SimulatedMachine... some) {
+        List<SimulatedMachine> others = new ArrayList<>(machines());
         others.removeAll(List.of(some));
         return others;
     }
 
     /** Returns the other hosts in the order in which their members would campaign if this leader were lost. */
-    List<Machine> successorsOf(Machine leader) {
-        List<Machine> order = new ArrayList<>(machines());
+    List<SimulatedMachine> successorsOf(SimulatedMachine leader) {
+        List<SimulatedMachine> order = new ArrayList<>(machines());
         order.sort(Comparator.comparing(machine -> core(machine).self()));
         Collections.rotate(order, -order.indexOf(leader));
         return order.subList(1, order.size());
     }
 
     /** Partitions one host from others, in both directions. */
-    void cutOff(Machine machine, List<Machine> others) {
+    void cutOff(SimulatedMachine machine, List<SimulatedMachine> others) {
         others.forEach(other -> network().cutBoth(machine.host(), other.host()));
     }
 
     /** Makes a firewall reset and refuse all connections between one host and others. */
-    void resetConnections(Machine machine, List<Machine> others) {
+    void resetConnections(SimulatedMachine machine, List<SimulatedMachine> others) {
         others.forEach(other -> network().resetConnections(machine.host(), other.host(), true));
     }
 
@@ -274,20 +274,20 @@ final class SimulatedCluster implements Machine.Owner {
     }
 
     /** Limits each link between one host and the others, in both directions. */
-    void limitBandwidth(Machine machine, long bytesPerSecond) {
-        for (Machine other : othersThan(machine)) {
+    void limitBandwidth(SimulatedMachine machine, long bytesPerSecond) {
+        for (SimulatedMachine other : othersThan(machine)) {
             network().bandwidth(machine.host(), other.host(), bytesPerSecond);
             network().bandwidth(other.host(), machine.host(), bytesPerSecond);
         }
     }
 
     /** Adds an idle host. */
-    Machine machine() {
+    SimulatedMachine machine() {
         return world.machine(this);
     }
 
     /** Adds an idle host that reports its events to another owner. */
-    Machine machine(Machine.Owner owner) {
+    SimulatedMachine machine(SimulatedMachine.Owner owner) {
         return world.machine(owner);
     }
 
@@ -364,7 +364,7 @@ final class SimulatedCluster implements Machine.Owner {
     }
 
     void grow(int members) {
-        Machine first = world.machine(this);
+        SimulatedMachine first = world.machine(this);
         up(first, MemberBootstrap.Intent.START);
         for (int i = 1; i < members; i++) {
             up(world.machine(this), MemberBootstrap.Intent.JOIN, first);
@@ -372,25 +372,25 @@ final class SimulatedCluster implements Machine.Owner {
     }
 
     /** Starts a member and waits until it is ready. */
-    void up(Machine machine, MemberBootstrap.Intent intent, Machine... via) {
+    void up(SimulatedMachine machine, MemberBootstrap.Intent intent, SimulatedMachine... via) {
         Exception failure = machine.start(
-                intent, List.of(via).stream().map(Machine::address).toList());
+                intent, List.of(via).stream().map(SimulatedMachine::address).toList());
         if (failure != null) {
             throw new AssertionError(failure);
         }
         runUntil(machine::isReady, 120_000, machine + " is ready");
     }
 
-    static LocalMember member(Machine machine) {
+    static LocalMember member(SimulatedMachine machine) {
         return Objects.requireNonNull(machine.member(), machine + " is down.");
     }
 
-    static CompletableFuture<Appended> append(Machine machine, String payload) {
+    static CompletableFuture<Appended> append(SimulatedMachine machine, String payload) {
         return member(machine).log().appendAsync(payload.getBytes(UTF_8));
     }
 
     /** Reads all entries that the member has applied, through a listener. */
-    List<Entry> readAll(Machine machine) {
+    List<Entry> readAll(SimulatedMachine machine) {
         List<Entry> entries = new ArrayList<>();
         long committed = member(machine).status().appliedIndex();
         try (Listener listener = member(machine).log().listen(1, 1 << 16)) {
@@ -429,7 +429,7 @@ final class SimulatedCluster implements Machine.Owner {
 
     private String describe() {
         StringBuilder text = new StringBuilder();
-        for (Machine machine : machines()) {
+        for (SimulatedMachine machine : machines()) {
             LocalMember member = machine.member();
             text.append('\n').append(machine).append(' ').append(member == null ? "down" : member.status());
         }

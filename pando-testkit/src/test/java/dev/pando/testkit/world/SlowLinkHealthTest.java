@@ -27,8 +27,8 @@ final class SlowLinkHealthTest {
 
     private final SimulatedCluster cluster =
             SimulatedCluster.of(3, 1, Raft.options().segmentBytes(256 << 10));
-    private final Machine leader = cluster.leader();
-    private final Machine follower = cluster.othersThan(leader).get(0);
+    private final SimulatedMachine leader = cluster.leader();
+    private final SimulatedMachine follower = cluster.othersThan(leader).get(0);
 
     @BeforeEach
     void openSessions() {
@@ -107,7 +107,7 @@ final class SlowLinkHealthTest {
     @Test
     void aClientStaysWithAFollowerThatIsForwardingItsLargeAppend() {
         List<ThreadlessClient> clients = new ArrayList<>();
-        Machine host = cluster.machine();
+        SimulatedMachine host = cluster.machine();
         host.startClient((loop, transport) ->
                 clients.add(new ThreadlessClient(loop, transport, new SeededRandom(1), List.of(follower.address()))));
         cluster.await(clients.get(0).append(new byte[1]));

@@ -28,9 +28,9 @@ final class SlowLinkTest {
 
     private final SimulatedCluster cluster =
             SimulatedCluster.of(3, 1, Raft.options().segmentBytes(64 << 10));
-    private final Machine leader = cluster.leader();
-    private final Machine follower = cluster.othersThan(leader).get(0);
-    private final Machine other = cluster.othersThan(leader).get(1);
+    private final SimulatedMachine leader = cluster.leader();
+    private final SimulatedMachine follower = cluster.othersThan(leader).get(0);
+    private final SimulatedMachine other = cluster.othersThan(leader).get(1);
     private final long term = member(leader).term().number();
 
     /** One element for each time that the large payload was sent. */
@@ -71,11 +71,11 @@ final class SlowLinkTest {
         return payload.length == LARGE.length;
     }
 
-    private static String way(Machine from, Machine to) {
+    private static String way(SimulatedMachine from, SimulatedMachine to) {
         return from.host() + " to " + to.host();
     }
 
-    private static long applied(Machine machine) {
+    private static long applied(SimulatedMachine machine) {
         return member(machine).status().appliedIndex();
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 final class SmallDiskTest {
     private static final int DISK_BYTES = 8 << 20;
 
-    private static void writeMoreThanTheDiskHolds(SimulatedCluster cluster, Machine leader) {
+    private static void writeMoreThanTheDiskHolds(SimulatedCluster cluster, SimulatedMachine leader) {
         for (int i = 0; i < 100; i++) {
             cluster.await(
                     SimulatedCluster.member(leader).machine(LastValue.TYPE).submitAsync(new byte[100_000]));
@@ -28,7 +28,7 @@ final class SmallDiskTest {
     @Test
     void aMemberWithDefaultSizesNeverFillsItsDisk() {
         SimulatedCluster cluster = SimulatedCluster.of(1, 1, LastValue.OPTIONS.segmentBytes(64 << 10));
-        Machine only = cluster.leader();
+        SimulatedMachine only = cluster.leader();
         only.disk().setCapacity(DISK_BYTES);
         cluster.restart(only, options -> options.segmentBytes(Raft.options().segmentBytes()));
 
@@ -44,8 +44,8 @@ final class SmallDiskTest {
                         .segmentBytes(64 << 10)
                         .snapshotBytesPerSecond(256 << 10)
                         .compaction(CompactionPolicy.bySize(500_000)));
-        Machine leader = cluster.leader();
-        Machine behind = cluster.othersThan(leader).get(0);
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine behind = cluster.othersThan(leader).get(0);
         byte[] incompressible = new byte[1_000_000];
         new SplittableRandom(1).nextBytes(incompressible);
         behind.crash();

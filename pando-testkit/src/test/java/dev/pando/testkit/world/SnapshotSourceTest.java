@@ -24,9 +24,9 @@ final class SnapshotSourceTest {
     private static final byte[] SNAPSHOT = new byte[700_000];
 
     private SimulatedCluster cluster;
-    private Machine leader;
-    private Machine follower;
-    private Machine away;
+    private SimulatedMachine leader;
+    private SimulatedMachine follower;
+    private SimulatedMachine away;
 
     @BeforeEach
     void appendWhileOneMemberIsDown() {
@@ -46,11 +46,11 @@ final class SnapshotSourceTest {
         cluster.runUntil(() -> applied(follower) == applied(leader), 10_000, "the follower has all entries");
     }
 
-    private void compact(Machine machine) {
+    private void compact(SimulatedMachine machine) {
         cluster.await(SimulatedCluster.member(machine).log().compactAsync(applied(machine), List.of(SNAPSHOT)));
     }
 
-    private static long applied(Machine machine) {
+    private static long applied(SimulatedMachine machine) {
         return SimulatedCluster.member(machine).status().appliedIndex();
     }
 
@@ -84,7 +84,7 @@ final class SnapshotSourceTest {
     void joinerThatKnowsOnlyTheLeaderFetchesFromAFollower() {
         compact(leader);
         compact(follower);
-        Machine joiner = cluster.machine();
+        SimulatedMachine joiner = cluster.machine();
         joiner.start(MemberBootstrap.Intent.JOIN, List.of(leader.address()));
         cluster.runUntil(
                 () -> SimulatedCluster.member(leader).roster().voters().size() == 4, 20_000, "the joiner is a voter");

@@ -1,5 +1,6 @@
 package dev.pando.testkit.world;
 
+import dev.pando.Machine;
 import dev.pando.Codec;
 import dev.pando.CommandContext;
 import dev.pando.MachineType;
@@ -17,7 +18,7 @@ final class SumMachine implements StateMachine<Long, Long> {
     private long sum;
 
     /** Returns the state machine's handle on the host's member. */
-    static dev.pando.Machine<Long, Long> on(Machine machine) {
+    static Machine<Long, Long> on(SimulatedMachine machine) {
         return SimulatedCluster.member(machine).machine(TYPE);
     }
 

@@ -19,11 +19,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Simulated hosts that all run the same list of peers. Fails the test if their disks ever hold two clusters. */
-final class SupervisedPeers implements Machine.Owner {
+final class SupervisedPeers implements SimulatedMachine.Owner {
     private static final Pattern CLUSTER = Pattern.compile("(?m)^cluster\\W+([0-9a-f]+)$");
 
     final SimulatedCluster cluster;
-    final List<Machine> machines = new ArrayList<>();
+    final List<SimulatedMachine> machines = new ArrayList<>();
 
     /** Every cluster that has existed. */
     final Set<String> clusters = new LinkedHashSet<>();
@@ -38,19 +38,19 @@ final class SupervisedPeers implements Machine.Owner {
         machines.forEach(machine -> configure(machine, options -> options));
     }
 
-    void configure(Machine machine, UnaryOperator<RaftOptions> more) {
-        List<String> peers = machines.stream().map(Machine::address).toList();
+    void configure(SimulatedMachine machine, UnaryOperator<RaftOptions> more) {
+        List<String> peers = machines.stream().map(SimulatedMachine::address).toList();
         machine.tune(options -> more.apply(options.peers(peers)));
     }
 
     /** Starts the host's process unless its member is running, as a supervisor would. */
-    void run(Machine machine) {
+    void run(SimulatedMachine machine) {
         if (!machine.isUp()) {
             machine.run(failures::add);
         }
     }
 
-    void wipe(Machine machine) {
+    void wipe(SimulatedMachine machine) {
         machine.crash();
         machine.disk().wipe();
     }
@@ -63,7 +63,7 @@ final class SupervisedPeers implements Machine.Owner {
 
     /** Whether all peers are running, and are the only members. */
     boolean isFormed() {
-        if (!machines.stream().allMatch(Machine::isReady)) {
+        if (!machines.stream().allMatch(SimulatedMachine::isReady)) {
             return false;
         }
         List<Peer> all = machines.stream()
@@ -76,17 +76,17 @@ final class SupervisedPeers implements Machine.Owner {
                         && roster.learners().isEmpty());
     }
 
-    boolean hasData(Machine machine) {
+    boolean hasData(SimulatedMachine machine) {
         return identity(machine) != null;
     }
 
-    private static byte[] identity(Machine machine) {
+    private static byte[] identity(SimulatedMachine machine) {
         return machine.disk().files().get(Path.of("/" + machine, "identity"));
     }
 
     void check() {
         Set<String> stored = new TreeSet<>();
-        for (Machine machine : cluster.machines()) {
+        for (SimulatedMachine machine : cluster.machines()) {
             byte[] identity = identity(machine);
             Matcher id = CLUSTER.matcher(identity == null ? "" : new String(identity, UTF_8));
             if (id.find() && !id.group(1).equals(ClusterId.UNKNOWN.toString())) {
@@ -99,24 +99,24 @@ final class SupervisedPeers implements Machine.Owner {
     }
 
     @Override
-    public void started(Machine machine, LocalMember member, Executor executor) {
+    public void started(SimulatedMachine machine, LocalMember member, Executor executor) {
         check();
     }
 
     @Override
-    public void notReady(Machine machine, Throwable cause) {
+    public void notReady(SimulatedMachine machine, Throwable cause) {
         failures.add(cause);
     }
 
     @Override
-    public void stopped(Machine machine, Throwable cause) {
+    public void stopped(SimulatedMachine machine, Throwable cause) {
         if (cause != null) { // null if the member has left
             failures.add(cause);
         }
     }
 
     @Override
-    public void broke(Machine machine, Throwable failure) {
+    public void broke(SimulatedMachine machine, Throwable failure) {
         failures.add(failure);
     }
 }

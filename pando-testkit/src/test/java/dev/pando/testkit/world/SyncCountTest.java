@@ -46,7 +46,7 @@ final class SyncCountTest {
 
     private static List<Integer> syncs(SimulatedCluster cluster) throws IOException {
         List<Integer> counts = new ArrayList<>();
-        for (Machine machine : cluster.machines()) {
+        for (SimulatedMachine machine : cluster.machines()) {
             counts.add(machine.disk().syncs(firstSegment(machine)));
         }
         return counts;
@@ -54,13 +54,13 @@ final class SyncCountTest {
 
     private static List<Integer> writes(SimulatedCluster cluster) throws IOException {
         List<Integer> counts = new ArrayList<>();
-        for (Machine machine : cluster.machines()) {
+        for (SimulatedMachine machine : cluster.machines()) {
             counts.add(machine.disk().writes(firstSegment(machine)));
         }
         return counts;
     }
 
-    private static Path firstSegment(Machine machine) {
+    private static Path firstSegment(SimulatedMachine machine) {
         return Path.of("/" + machine.host() + "/groups/0000000000000000/log/0000000000000001.log");
     }
 }

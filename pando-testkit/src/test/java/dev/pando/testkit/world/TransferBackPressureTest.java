@@ -13,8 +13,8 @@ final class TransferBackPressureTest {
     private static final long SESSION = 77;
 
     private final SimulatedCluster cluster = SimulatedCluster.of(3, 1);
-    private final Machine leader = cluster.leader();
-    private final Machine target = cluster.othersThan(leader).get(0);
+    private final SimulatedMachine leader = cluster.leader();
+    private final SimulatedMachine target = cluster.othersThan(leader).get(0);
 
     private long openSession() {
         Requester requester =

@@ -39,8 +39,8 @@ final class UnhealthyLeaderTest extends BuildsScenario {
 
     @Test
     void healthyVoterThatCannotWinCausesNoElections() {
-        List<Machine> others = List.of(second, third, join(Build.USUAL, false));
-        Machine healthy = join(Build.CORRECTED, false);
+        List<SimulatedMachine> others = List.of(second, third, join(Build.USUAL, false));
+        SimulatedMachine healthy = join(Build.CORRECTED, false);
         cluster.cutOff(healthy, others);
         cluster.runFor(10_000);
 
@@ -58,7 +58,7 @@ final class UnhealthyLeaderTest extends BuildsScenario {
 
     @Test
     void commandsThroughAHealthyReplicaDoNotGrowALogAtItsLimit() {
-        Machine replica = join(Build.CORRECTED, true);
+        SimulatedMachine replica = join(Build.CORRECTED, true);
         poison();
         write(16);
         cluster.runFor(2_000);
@@ -88,7 +88,7 @@ final class UnhealthyLeaderTest extends BuildsScenario {
         cluster.restart(second, Build.CANNOT_RESTORE);
         cluster.runFor(5_000);
         assertThat(cluster.leader()).isSameAs(third);
-        Machine joiner = cluster.machine();
+        SimulatedMachine joiner = cluster.machine();
         joiner.tune(Build.USUAL);
         cluster.cutOff(joiner, List.of(second));
         joiner.start(MemberBootstrap.Intent.JOIN, List.of(third.address()));

@@ -34,7 +34,7 @@ final class UnhealthyMemberTest extends BuildsScenario {
         cluster.await(submit(first, A, "2"));
     }
 
-    private void deploy(Machine machine, UnaryOperator<RaftOptions> build) {
+    private void deploy(SimulatedMachine machine, UnaryOperator<RaftOptions> build) {
         cluster.restart(machine, build);
         cluster.runFor(5_000);
     }
@@ -133,7 +133,7 @@ final class UnhealthyMemberTest extends BuildsScenario {
     @Test
     void joinWaitsForTheEndOfAHaltOnAllMembers() {
         long index = poison();
-        Machine joiner = startJoining(Build.USUAL, false);
+        SimulatedMachine joiner = startJoining(Build.USUAL, false);
         cluster.runFor(5_000);
         assertThat(member(first).roster().voters()).hasSize(3);
         assertThat(member(joiner).lastJoinErrors()).contains("a bug");
@@ -145,7 +145,7 @@ final class UnhealthyMemberTest extends BuildsScenario {
 
     @Test
     void healthyMemberJoinsWithoutWaitingForAPeriodicComparison() {
-        Machine joiner = startJoining(Build.USUAL, false);
+        SimulatedMachine joiner = startJoining(Build.USUAL, false);
 
         cluster.runUntil(joiner::isReady, 700, "the join");
     }
@@ -153,7 +153,7 @@ final class UnhealthyMemberTest extends BuildsScenario {
     @ParameterizedTest
     @EnumSource(names = {"THROWS", "DIVERGES", "CANNOT_RESTORE"})
     void unhealthyReadReplicaCannotReplaceAVoter(Build build) {
-        Machine replica = join(build, true);
+        SimulatedMachine replica = join(build, true);
         Reconfiguration move = Reconfiguration.of(new Change.Promote(id(replica)), new Change.Remove(id(third)));
 
         assertThat(cluster.failureOf(member(second).reconfigureAsync(move.forced())))
@@ -179,7 +179,7 @@ final class UnhealthyMemberTest extends BuildsScenario {
         Requester backup = Requester.sendFrom(cluster.machine(), third, new Packet.ExportOpen(1, true));
         second.kill();
         cluster.runFor(2_000);
-        Machine joiner = cluster.machine();
+        SimulatedMachine joiner = cluster.machine();
         joiner.tune(Build.USUAL);
         cluster.up(joiner, MemberBootstrap.Intent.JOIN, first);
 

@@ -12,10 +12,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Empty listed peers whose cluster has a majority on unlisted members. */
 final class UnlistedMembersTest {
-    private final List<Machine> unlisted = new ArrayList<>();
+    private final List<SimulatedMachine> unlisted = new ArrayList<>();
     private SupervisedPeers peers;
     private SimulatedCluster cluster;
-    private Machine first;
+    private SimulatedMachine first;
 
     private void form(int listed, long seed) {
         peers = new SupervisedPeers(listed, seed);
@@ -23,13 +23,13 @@ final class UnlistedMembersTest {
         first = peers.machines.get(0);
         peers.runAllUntilFormed();
         for (int i = 0; i <= listed; i++) {
-            Machine machine = cluster.machine(peers);
+            SimulatedMachine machine = cluster.machine(peers);
             cluster.up(machine, Intent.JOIN, first);
             unlisted.add(machine);
         }
     }
 
-    private void assertRejoins(Machine machine) {
+    private void assertRejoins(SimulatedMachine machine) {
         cluster.runUntil(machine::isReady, 60_000, "the listed peer is a voter");
         peers.check();
         assertThat(peers.clusters).hasSize(1);
@@ -51,7 +51,7 @@ final class UnlistedMembersTest {
     @Test
     void theFirstPeerWaitsUntilALatePeerCouldBeDialled() {
         form(2, 1);
-        Machine late = peers.machines.get(1);
+        SimulatedMachine late = peers.machines.get(1);
         peers.machines.forEach(peers::wipe);
         cluster.resetConnections(first, unlisted);
         cluster.resetConnections(late, unlisted);
@@ -68,11 +68,11 @@ final class UnlistedMembersTest {
     @Test
     void aPeerThatIsNotDialledFindsTheLeaderThroughAnIsolatedPeer() {
         form(2, 1);
-        Machine isolated = peers.machines.get(1);
+        SimulatedMachine isolated = peers.machines.get(1);
         cluster.await(member(first).leaveAsync());
         peers.wipe(first);
         cluster.cutOff(isolated, unlisted);
-        for (Machine other : unlisted) {
+        for (SimulatedMachine other : unlisted) {
             cluster.restart(other, options -> options); // forgets the address that it joined through
         }
         cluster.runFor(20_000);
@@ -115,9 +115,9 @@ final class UnlistedMembersTest {
     void theListedPeersClusterTakesPrecedenceOverAnotherThatDials() {
         form(2, 1);
         peers.machines.forEach(peers::wipe);
-        Machine listed = cluster.machine();
+        SimulatedMachine listed = cluster.machine();
         cluster.up(listed, Intent.START);
-        Machine empty = cluster.machine();
+        SimulatedMachine empty = cluster.machine();
         empty.swapAddresses(first);
         empty.tune(options -> options.peers(empty.address(), listed.address()));
         cluster.runFor(5_000);

@@ -17,7 +17,7 @@ final class UnresponsiveMembersTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(5, 1);
 
     private void removeSilentAfter(Duration timeout) {
-        for (Machine machine : cluster.machines()) {
+        for (SimulatedMachine machine : cluster.machines()) {
             machine.tune(options -> options.removeSilentAfter(timeout));
             machine.crash();
             cluster.up(machine, MemberBootstrap.Intent.RESUME);
@@ -28,7 +28,7 @@ final class UnresponsiveMembersTest {
                 "a leader is known");
     }
 
-    private Machine anyRunningHost() {
+    private SimulatedMachine anyRunningHost() {
         return cluster.machines().stream()
                 .filter(machine -> machine.member() != null)
                 .findFirst()
@@ -44,7 +44,7 @@ final class UnresponsiveMembersTest {
     @Test
     void unresponsiveMemberIsRemovedAfterTheTimeoutAndStopsOnReturn() {
         removeSilentAfter(Duration.ofSeconds(30));
-        Machine away = cluster.othersThan(cluster.leader()).get(0);
+        SimulatedMachine away = cluster.othersThan(cluster.leader()).get(0);
         MemberId id = SimulatedCluster.member(away).self().id();
         away.crash();
         cluster.runFor(25_000);
@@ -59,7 +59,7 @@ final class UnresponsiveMembersTest {
     @Test
     void votersAreRemovedOnlyWhileAQuorumResponds() {
         removeSilentAfter(Duration.ofSeconds(30));
-        List<Machine> others = cluster.othersThan(cluster.leader());
+        List<SimulatedMachine> others = cluster.othersThan(cluster.leader());
         others.get(0).crash();
         others.get(1).crash();
         cluster.runUntil(() -> voters().size() == 3, 60_000, "two voters are removed");
@@ -73,8 +73,8 @@ final class UnresponsiveMembersTest {
     @Test
     void unresponsiveJoinerIsRemoved() {
         removeSilentAfter(Duration.ofSeconds(30));
-        Machine joiner = cluster.machine();
-        Machine leader = cluster.leader();
+        SimulatedMachine joiner = cluster.machine();
+        SimulatedMachine leader = cluster.leader();
         cluster.whenConfigurationIsAppended(leader, joiner::crash);
         joiner.start(MemberBootstrap.Intent.JOIN, new Admission(List.of(leader.address()), false, null));
         cluster.runUntil(
@@ -88,17 +88,15 @@ final class UnresponsiveMembersTest {
 
     @Test
     void joinerWithoutProgressIsRemovedByDefault() {
-        for (Machine machine : cluster.machines()) {
+        for (SimulatedMachine machine : cluster.machines()) {
             machine.tune(options -> options.joinTimeout(Duration.ofSeconds(3)));
             machine.crash();
             cluster.up(machine, MemberBootstrap.Intent.RESUME);
         }
         cluster.runUntil(
-                () -> SimulatedCluster.member(anyRunningHost()).term().leader().isPresent(),
-                20_000,
-                "a leader is known");
-        Machine joiner = cluster.machine();
-        Machine leader = cluster.leader();
+                () -> SimulatedCluster.member(anyRunningHost()).term().leader().isPresent(), 20_000, "a leader is known");
+        SimulatedMachine joiner = cluster.machine();
+        SimulatedMachine leader = cluster.leader();
         cluster.whenConfigurationIsAppended(leader, joiner::crash);
         joiner.start(MemberBootstrap.Intent.JOIN, new Admission(List.of(leader.address()), false, null));
         cluster.runUntil(

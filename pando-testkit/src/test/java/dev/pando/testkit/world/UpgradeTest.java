@@ -40,19 +40,19 @@ final class UpgradeTest {
     private static final int NEWER = 2;
 
     private final SimulatedCluster cluster = SimulatedCluster.atLevel(OLDER, 3, 1);
-    private final List<Machine> machines = List.copyOf(cluster.machines());
-    private final Machine first = machines.get(0);
-    private final Machine second = machines.get(1);
-    private final Machine third = machines.get(2);
+    private final List<SimulatedMachine> machines = List.copyOf(cluster.machines());
+    private final SimulatedMachine first = machines.get(0);
+    private final SimulatedMachine second = machines.get(1);
+    private final SimulatedMachine third = machines.get(2);
 
-    private void restart(Machine machine, int version) {
+    private void restart(SimulatedMachine machine, int version) {
         machine.kill();
         machine.setHighestLevel(version);
         cluster.up(machine, MemberBootstrap.Intent.RESUME);
     }
 
     /** Leaves only the third member at the older version, and returns the leader. */
-    private Machine upgradeLeaderAndOneFollower() {
+    private SimulatedMachine upgradeLeaderAndOneFollower() {
         restart(first, NEWER);
         restart(second, NEWER);
         cluster.runFor(5_000);
@@ -63,11 +63,11 @@ final class UpgradeTest {
         return cluster.leader();
     }
 
-    private int level(Machine machine) {
+    private int level(SimulatedMachine machine) {
         return cluster.configuration(machine).level();
     }
 
-    private void awaitLevel(int level, List<Machine> all) {
+    private void awaitLevel(int level, List<SimulatedMachine> all) {
         cluster.runUntil(
                 () -> all.stream().allMatch(machine -> level(machine) == level),
                 10_000,
@@ -80,12 +80,12 @@ final class UpgradeTest {
         awaitLevel(2, machines);
     }
 
-    private RaftException rejection(Machine machine) {
+    private RaftException rejection(SimulatedMachine machine) {
         RaftException rejection = machine.start(MemberBootstrap.Intent.RESUME, List.of());
         return Objects.requireNonNull(rejection, machine + " has started.");
     }
 
-    private List<String> lines(Machine of) {
+    private List<String> lines(SimulatedMachine of) {
         return cluster.readAll(of).stream()
                 .filter(entry -> entry.kind() == Entry.Kind.DATA)
                 .map(entry -> new String(entry.payload(), UTF_8))
@@ -120,8 +120,8 @@ final class UpgradeTest {
     /** The leader has seen every member at the newer version, but one is down and may return with the older one. */
     @Test
     void theLevelStaysWhileAnUpgradedMemberIsDown() {
-        Machine leader = upgradeLeaderAndOneFollower();
-        Machine upgraded = leader.equals(first) ? second : first;
+        SimulatedMachine leader = upgradeLeaderAndOneFollower();
+        SimulatedMachine upgraded = leader.equals(first) ? second : first;
         upgraded.kill();
         restart(third, NEWER);
         cluster.runFor(20_000);
@@ -142,14 +142,14 @@ final class UpgradeTest {
         cluster.runFor(5_000);
         LocalMember newer = SimulatedCluster.member(first);
         cluster.await(newer.transferLeadershipAsync(newer.self().id()));
-        Machine fourth = cluster.machine();
+        SimulatedMachine fourth = cluster.machine();
         fourth.setHighestLevel(NEWER);
         cluster.up(fourth, MemberBootstrap.Intent.JOIN, first);
         assertThat(formats(fourth)).containsOnly(1);
 
         restart(third, NEWER);
         awaitLevel(2, List.copyOf(cluster.machines()));
-        Machine fifth = cluster.machine();
+        SimulatedMachine fifth = cluster.machine();
         fifth.setHighestLevel(NEWER);
         cluster.up(fifth, MemberBootstrap.Intent.JOIN, first);
         List<Integer> formats = formats(fifth);
@@ -158,7 +158,7 @@ final class UpgradeTest {
         assertThat(formats.subList(raised, formats.size())).containsExactly(3, 3, 3); // raised, joined, promoted
     }
 
-    private List<Integer> formats(Machine of) {
+    private List<Integer> formats(SimulatedMachine of) {
         return cluster.readAll(of).stream()
                 .filter(entry -> entry.kind() == Entry.Kind.CONFIG)
                 .map(entry -> (int) entry.payload()[0])
@@ -209,8 +209,8 @@ final class UpgradeTest {
         third.kill();
         third.setHighestLevel(NEWER);
         cluster.runFor(5_000);
-        Machine leader = cluster.leader();
-        Machine other = leader.equals(first) ? second : first;
+        SimulatedMachine leader = cluster.leader();
+        SimulatedMachine other = leader.equals(first) ? second : first;
         cluster.whenConfigurationIsAppended(leader, third::kill);
         assertThat(third.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
         awaitLevel(2, List.of(leader, other));
@@ -232,8 +232,8 @@ final class UpgradeTest {
     /** Only the leader has the level change, and the other members have since been rolled back. */
     @Test
     void uncommittedLevelChangeIsTruncatedByOlderMembers() {
-        Machine isolated = upgradeLeaderAndOneFollower();
-        List<Machine> others = cluster.othersThan(isolated);
+        SimulatedMachine isolated = upgradeLeaderAndOneFollower();
+        List<SimulatedMachine> others = cluster.othersThan(isolated);
         cluster.whenConfigurationIsAppended(isolated, () -> cluster.cutOff(isolated, others));
         restart(third, NEWER);
         cluster.runUntil(() -> level(isolated) == 2, 10_000, "the level is raised, as its leader sees it");
@@ -255,14 +255,14 @@ final class UpgradeTest {
     /** A newer member re-elects the leader that appended the level change, while an older member is connected to it. */
     @Test
     void olderMemberIsNotSentAnUncommittedLevelChange() {
-        Machine raiser = upgradeLeaderAndOneFollower();
-        List<Machine> others = cluster.othersThan(raiser);
+        SimulatedMachine raiser = upgradeLeaderAndOneFollower();
+        List<SimulatedMachine> others = cluster.othersThan(raiser);
         cluster.whenConfigurationIsAppended(raiser, () -> cluster.cutOff(raiser, others));
         restart(third, NEWER);
         cluster.runUntil(() -> level(raiser) == 2, 10_000, "the level is raised, as its leader sees it");
-        others.forEach(Machine::kill);
-        Machine newer = others.get(0);
-        Machine older = others.get(1);
+        others.forEach(SimulatedMachine::kill);
+        SimulatedMachine newer = others.get(0);
+        SimulatedMachine older = others.get(1);
         older.setHighestLevel(OLDER);
         cluster.network().healAll();
         cluster.cutOff(newer, List.of(older));
@@ -284,9 +284,9 @@ final class UpgradeTest {
     void olderJoinerIsRejectedWithAnErrorNamingBothLevels() {
         upgradeAll();
         List<Throwable> rejections = new ArrayList<>();
-        Machine joiner = cluster.machine(new Machine.Owner() {
+        SimulatedMachine joiner = cluster.machine(new SimulatedMachine.Owner() {
             @Override
-            public void notReady(Machine machine, @Nullable Throwable cause) {
+            public void notReady(SimulatedMachine machine, @Nullable Throwable cause) {
                 rejections.add(Objects.requireNonNull(cause));
             }
         });
@@ -377,9 +377,9 @@ final class UpgradeTest {
         third.setHighestLevel(OLDER);
         assertThat(third.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
 
-        Machine joiner = cluster.machine();
+        SimulatedMachine joiner = cluster.machine();
         joiner.setHighestLevel(NEWER);
-        Machine leader = cluster.leader();
+        SimulatedMachine leader = cluster.leader();
         cluster.whenConfigurationIsAppended( // first the admission, then the promotion
                 leader, () -> cluster.whenConfigurationIsAppended(leader, joiner::kill));
         assertThat(joiner.start(MemberBootstrap.Intent.JOIN, List.of(third.address(), first.address())))
@@ -395,7 +395,7 @@ final class UpgradeTest {
     @Test
     void newClusterRaisesItsLevelImmediately() {
         SimulatedCluster bootstrapped = new SimulatedCluster(3);
-        Machine alone = bootstrapped.machine();
+        SimulatedMachine alone = bootstrapped.machine();
         alone.setHighestLevel(NEWER);
         bootstrapped.up(alone, MemberBootstrap.Intent.START);
         bootstrapped.runUntil(() -> bootstrapped.configuration(alone).level() == 2, 1_000, "the level is 2");
@@ -406,7 +406,7 @@ final class UpgradeTest {
         cluster.await(SimulatedCluster.append(first, "kept"));
         upgradeAll();
         BackupReader.Source backup = backup();
-        Machine restored = cluster.machine();
+        SimulatedMachine restored = cluster.machine();
         Path data = Path.of("/" + restored.host());
         LogOptions options = LogOptions.defaults().withHighestLevel(NEWER);
         try (DataDirectory directory = DataDirectory.open(restored.disk(), data, options)) {
@@ -451,7 +451,7 @@ final class UpgradeTest {
     @Test
     void clusterRecoveredFromOneMemberKeepsItsLevel() {
         upgradeAll();
-        machines.forEach(Machine::crash);
+        machines.forEach(SimulatedMachine::crash);
         Path data = Path.of("/" + first.host());
         try (Recovery recovery = LocalRecovery.open(first.disk(), new SeededRandom(1), data, NEWER)) {
             recovery.run();

@@ -24,7 +24,7 @@ final class WrongSnapshotTest extends BuildsScenario {
     void repeatedJoinWithAFixDoesNotKeepTheDivergedState() {
         cluster.await(submit(first, A, "1"));
         write(2);
-        Machine joiner = startJoining(Build.DIVERGES, false);
+        SimulatedMachine joiner = startJoining(Build.DIVERGES, false);
         assertThat(cluster.await(joinFailure)).hasMessageContaining("has diverged");
 
         joiner.kill();

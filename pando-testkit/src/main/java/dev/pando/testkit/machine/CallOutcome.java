@@ -10,23 +10,23 @@ import org.jspecify.annotations.Nullable;
  * @param thrown the rejection or other exception
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by isSameAs
-record Outcome(byte @Nullable [] result, @Nullable Throwable thrown) {
-    static final Outcome NOTHING = new Outcome(null, null);
+record CallOutcome(byte @Nullable [] result, @Nullable Throwable thrown) {
+    static final CallOutcome NOTHING = new CallOutcome(null, null);
 
     interface Call<R> {
         @Nullable R call() throws Exception;
     }
 
     /** Calls a state machine, and encodes its result. */
-    static <R> Outcome of(Call<R> call, CheckedCodec<R> results) {
+    static <R> CallOutcome of(Call<R> call, CheckedCodec<R> results) {
         R result;
         try {
             result = call.call();
         } catch (Exception | Error e) {
             Check.rethrowFatal(e);
-            return new Outcome(null, e);
+            return new CallOutcome(null, e);
         }
-        return result == null ? NOTHING : new Outcome(results.encode(result), null);
+        return result == null ? NOTHING : new CallOutcome(results.encode(result), null);
     }
 
     /** Returns the exception that would halt a member if a command caused it, or null. */
@@ -35,7 +35,7 @@ record Outcome(byte @Nullable [] result, @Nullable Throwable thrown) {
     }
 
     /** Compares rejections by message, and other exceptions by class, since their messages are not replicated. */
-    boolean isSameAs(Outcome other, CheckedCodec<?> results) {
+    boolean isSameAs(CallOutcome other, CheckedCodec<?> results) {
         if (result != null && other.result != null) {
             return results.areSame(result, other.result);
         }

@@ -10,9 +10,13 @@ import org.jspecify.annotations.Nullable;
  * Checks that the term and vote are durable before any message of that term is sent (§3.8). Pre-votes are exempt,
  * because they promise nothing (§9.6).
  */
-final class SaidIsDurable extends Invariant {
+final class HardStateIsDurableBeforeSend extends Invariant {
+    HardStateIsDurableBeforeSend() {
+        super("SaidIsDurable");
+    }
+
     @Override
-    public void sends(MemberHistory member, Message message) {
+    public void beforeSend(MemberHistory member, Message message) {
         if (!isPreVote(message)) {
             check(
                     isDurable(member.durableHardState(), message),

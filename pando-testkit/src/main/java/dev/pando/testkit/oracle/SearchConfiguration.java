@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Model} state after them. The rest of the search depends on nothing else, so each configuration is explored
  * only once.
  */
-final class Configuration<S> {
+final class SearchConfiguration<S> {
     /** The number of leading bit-set words in which every window is placed. */
     private final int fullWords;
 
@@ -18,7 +18,7 @@ final class Configuration<S> {
     private final S state;
     private final int hash;
 
-    Configuration(int fullWords, long[] words, S state) {
+    SearchConfiguration(int fullWords, long[] words, S state) {
         this.fullWords = fullWords;
         this.words = words;
         this.state = state;
@@ -27,7 +27,7 @@ final class Configuration<S> {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Configuration<?> that
+        return other instanceof SearchConfiguration<?> that
                 && hash == that.hash
                 && fullWords == that.fullWords
                 && Arrays.equals(words, that.words)

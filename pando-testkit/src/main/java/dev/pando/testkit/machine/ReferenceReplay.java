@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * by entry. Snapshots are compared after every entry until they exceed a budget, and less often from then on.
  * Instances with directories are slow to open and have no comparable snapshots, so only their behaviour is compared.
  */
-final class Replay<C, R> {
+final class ReferenceReplay<C, R> {
     /** The number of entries between snapshots once the budget is spent. */
     static final int SPARSE = 64;
     /** How many entries are applied while a late read or checkpoint waits, and between two reopenings. */
@@ -66,7 +66,7 @@ final class Replay<C, R> {
 
     /** What the reference did at one step, and its snapshot afterwards if it took one. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Expected(Outcome outcome, long deadlineMs, Outcome answer, byte @Nullable [] state) {}
+    private record Expected(CallOutcome outcome, long deadlineMs, CallOutcome answer, byte @Nullable [] state) {}
 
     private final Subject<C, R> subject;
     private final List<Step> steps;
@@ -77,21 +77,21 @@ final class Replay<C, R> {
     private @Nullable Violation failure;
 
     /** @param isDetailed whether to take more snapshots, to locate a difference that is known to exist */
-    Replay(Subject<C, R> subject, List<Step> steps, boolean isDetailed) {
+    ReferenceReplay(Subject<C, R> subject, List<Step> steps, boolean isDetailed) {
         this.subject = subject;
         this.steps = steps;
         Instance<C, R> reference = subject.create();
         long usedBytes = 0;
         for (Step step : steps) {
-            Outcome outcome = reference.apply(step);
+            CallOutcome outcome = reference.apply(step);
             Throwable thrown = outcome.failure();
             if (thrown != null) {
                 failure = Check.THROWS.violation("Applying " + subject.describe(step) + " threw " + thrown, thrown);
-                expected.add(new Expected(outcome, 0, Outcome.NOTHING, null));
+                expected.add(new Expected(outcome, 0, CallOutcome.NOTHING, null));
                 break;
             }
             long deadlineMs = reference.nextDeadlineMs();
-            Outcome answer = query(reference, step);
+            CallOutcome answer = query(reference, step);
             int remaining = steps.size() - 1 - expected.size();
             long budgetBytes =
                     !isDetailed ? QUICK_BUDGET_BYTES : remaining < SPARSE ? MAX_BUDGET_BYTES : DETAILED_BUDGET_BYTES;
@@ -126,9 +126,9 @@ final class Replay<C, R> {
         return null;
     }
 
-    private Outcome query(Instance<C, R> instance, Step step) {
+    private CallOutcome query(Instance<C, R> instance, Step step) {
         byte[] query = step.query();
-        return query == null ? Outcome.NOTHING : instance.query(query);
+        return query == null ? CallOutcome.NOTHING : instance.query(query);
     }
 
     /** One instance on its way through the steps. */
@@ -141,7 +141,7 @@ final class Replay<C, R> {
 
         private int viewPosition;
         /** The reads that wait to run, one for each of the latest positions. */
-        private final Queue<Supplier<Outcome>> reads = new ArrayDeque<>();
+        private final Queue<Supplier<CallOutcome>> reads = new ArrayDeque<>();
 
         private final RandomGenerator batchEnds = new SplittableRandom(0);
 
@@ -154,7 +154,7 @@ final class Replay<C, R> {
             Expected reference = expected.get(position);
             boolean endsBatch =
                     variation != Variation.LONG_BATCHES || batchEnds.nextInt(8) == 0 || position == steps.size() - 1;
-            Outcome outcome = endsBatch ? instance.apply(step) : instance.applyInBatch(step);
+            CallOutcome outcome = endsBatch ? instance.apply(step) : instance.applyInBatch(step);
             if (!outcome.isSameAs(reference.outcome(), subject.results())) {
                 Mismatch found = mismatch(position, "The result", reference.outcome(), outcome, subject.results());
                 return new Mismatch(position, found.text(), found.cause(), true);
@@ -206,13 +206,13 @@ final class Replay<C, R> {
                                 expected.get(begun).answer(),
                                 reads.remove().get());
             }
-            Outcome answer = instance.query(query);
+            CallOutcome answer = instance.query(query);
             answer = variation == Variation.QUERIES_TWICE ? instance.query(query) : answer;
             return compareAnswers(
                     position, steps.get(position), expected.get(position).answer(), answer);
         }
 
-        private @Nullable Mismatch compareAnswers(int position, Step asked, Outcome reference, Outcome found) {
+        private @Nullable Mismatch compareAnswers(int position, Step asked, CallOutcome reference, CallOutcome found) {
             CheckedCodec<?> results = subject.queries().results();
             if (found.isSameAs(reference, results)) {
                 return null;
@@ -224,7 +224,7 @@ final class Replay<C, R> {
         /** Continues in a new directory from a snapshot, where the first queries must have the same results as now. */
         private @Nullable Mismatch reopen(int position) {
             List<Step> probes = steps.subList(0, Math.min(position + 1, SPARSE));
-            List<Outcome> before =
+            List<CallOutcome> before =
                     probes.stream().map(step -> query(instance, step)).toList();
             Optional<StateMachine.View> taken = instance.view(after(position));
             boolean isLate = variation == Variation.LATE_VIEWS && taken.isPresent();
@@ -286,7 +286,7 @@ final class Replay<C, R> {
         }
 
         private Mismatch mismatch(
-                int position, String what, Outcome reference, Outcome found, CheckedCodec<?> results) {
+                int position, String what, CallOutcome reference, CallOutcome found, CheckedCodec<?> results) {
             Throwable cause = found.failure() != null ? found.failure() : reference.failure();
             return mismatch(position, what, reference.text(results), found.text(results), cause);
         }

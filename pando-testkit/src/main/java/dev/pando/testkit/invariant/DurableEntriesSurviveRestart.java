@@ -9,9 +9,13 @@ import java.util.List;
  * Checks that entries reported as durable are present when the member's log store is reopened, whatever happened
  * meanwhile (§3.8).
  */
-final class DurableIsFound extends Invariant {
+final class DurableEntriesSurviveRestart extends Invariant {
+    DurableEntriesSurviveRestart() {
+        super("DurableIsFound");
+    }
+
     @Override
-    public void begins(MemberHistory member, HardState hardState, List<LogEntry> found) {
+    public void onStart(MemberHistory member, HardState hardState, List<LogEntry> found) {
         if (member.isDamaged()) {
             return;
         }

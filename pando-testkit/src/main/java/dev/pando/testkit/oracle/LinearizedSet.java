@@ -1,13 +1,13 @@
 package dev.pando.testkit.oracle;
 
 /** A bit set of the calls, each represented by its {@link Window}, that the {@link Search} has linearized so far. */
-final class Placed {
+final class LinearizedSet {
     private final long[] words;
 
     /** The highest word that has ever had a bit set. Only increases. */
     private int highestWord;
 
-    Placed(int windows) {
+    LinearizedSet(int windows) {
         words = new long[(windows + Long.SIZE - 1) / Long.SIZE];
     }
 
@@ -25,7 +25,7 @@ final class Placed {
      * Returns this set and a state as a memoization key. Windows are placed roughly in order, so few words are neither
      * full nor empty. Only those are copied: from the word of the first missing window to the last nonzero word.
      */
-    <S> Configuration<S> with(S state, int firstMissing) {
+    <S> SearchConfiguration<S> with(S state, int firstMissing) {
         int from = firstMissing / Long.SIZE;
         int to = Math.min(highestWord + 1, words.length);
         while (to > from && words[to - 1] == 0) {
@@ -33,6 +33,6 @@ final class Placed {
         }
         long[] middle = new long[Math.max(0, to - from)];
         System.arraycopy(words, from, middle, 0, middle.length);
-        return new Configuration<>(from, middle, state);
+        return new SearchConfiguration<>(from, middle, state);
     }
 }

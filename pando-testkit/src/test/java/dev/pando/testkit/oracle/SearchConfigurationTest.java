@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /** Search configurations are equal only if their sets and states are, even if their hashes collide. */
-final class ConfigurationTest {
+final class SearchConfigurationTest {
     private static final int WINDOWS = 200;
 
     /** A state whose hashes always collide. */
@@ -16,8 +16,8 @@ final class ConfigurationTest {
         }
     }
 
-    private static Configuration<State> with(int state, int firstMissing, int... windows) {
-        Placed placed = new Placed(WINDOWS);
+    private static SearchConfiguration<State> with(int state, int firstMissing, int... windows) {
+        LinearizedSet placed = new LinearizedSet(WINDOWS);
         for (int window : windows) {
             placed.add(window);
         }
@@ -31,7 +31,7 @@ final class ConfigurationTest {
 
     @Test
     void removedWindowDoesNotAffectEquality() {
-        Placed placed = new Placed(WINDOWS);
+        LinearizedSet placed = new LinearizedSet(WINDOWS);
         placed.add(0);
         placed.add(190);
         placed.remove(190);

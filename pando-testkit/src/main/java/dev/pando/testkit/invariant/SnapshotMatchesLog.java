@@ -13,15 +13,16 @@ import java.util.List;
 import java.util.TreeSet;
 
 /** Checks that a snapshot's metadata matches the committed log at exactly the snapshot's index (§5.1). */
-final class SnapshotIsOfTheLog extends Invariant {
+final class SnapshotMatchesLog extends Invariant {
     private final ClusterHistory history;
 
-    SnapshotIsOfTheLog(ClusterHistory history) {
+    SnapshotMatchesLog(ClusterHistory history) {
+        super("SnapshotIsOfTheLog");
         this.history = history;
     }
 
     @Override
-    public void installs(MemberHistory member, SnapshotPoint point) {
+    public void beforeSnapshotInstall(MemberHistory member, SnapshotPoint point) {
         check(
                 point.index() <= history.committedIndex(),
                 "%s installs %s, which is beyond the commit index",

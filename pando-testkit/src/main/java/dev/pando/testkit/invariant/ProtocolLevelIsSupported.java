@@ -19,18 +19,22 @@ import java.util.TreeMap;
  * configuration that raises the level nor anything after it, in entries or in a snapshot. Also checks that the level
  * never decreases along a log, and increases only when all members support the next level.
  */
-final class OnlyWhatIsKnown extends Invariant {
+final class ProtocolLevelIsSupported extends Invariant {
     /** The highest level that each member has ever supported. A recent downgrade cannot be known to the others. */
     private final Map<MemberId, Integer> everKnown = new TreeMap<>();
 
+    ProtocolLevelIsSupported() {
+        super("OnlyWhatIsKnown");
+    }
+
     @Override
-    public void begins(MemberHistory member, HardState foundHardState, List<LogEntry> found) {
+    public void onStart(MemberHistory member, HardState foundHardState, List<LogEntry> found) {
         everKnown.merge(member.id(), member.machine().highestLevel(), Math::max);
         checkKnows(member, member.core().configuration().configuration(), "starts with");
     }
 
     @Override
-    public void steps(MemberHistory member, Event event) {
+    public void beforeStep(MemberHistory member, Event event) {
         if (event instanceof Event.Received received && received.message() instanceof Message.AppendRequest request) {
             for (LogEntry entry : request.entries()) {
                 if (entry.kind() == EntryKind.CONFIG) {
@@ -43,7 +47,7 @@ final class OnlyWhatIsKnown extends Invariant {
     }
 
     @Override
-    public void ready(MemberHistory member, Ready ready) {
+    public void onReady(MemberHistory member, Ready ready) {
         Ready.Persist persist = ready.persist();
         if (persist == null) {
             return;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * A simulated host with its own disk and clock, which runs at most one process at a time: a member, a client or
  * a host of many groups. Faults are injected through its methods, and it reports its own events to its {@link Owner}.
  */
-public final class Machine {
+public final class SimulatedMachine {
     private static final int FIRST_PORT = 10240;
     private static final long QUICK_NANOS = 50_000;
     private static final long DISK_NANOS = 2_000_000;
@@ -67,7 +67,7 @@ public final class Machine {
     /** Receives the lifecycle events of a machine's process. */
     public interface Owner {
         /** Returns the observer for the Raft core of the member that is about to start. */
-        default CoreObserver witness(Machine machine) {
+        default CoreObserver coreObserver(SimulatedMachine machine) {
             return CoreObserver.NONE;
         }
 
@@ -75,22 +75,22 @@ public final class Machine {
          * Called when a member has started. Start its applications here; they run on {@code executor} and end with the
          * process.
          */
-        default void started(Machine machine, LocalMember member, Executor executor) {}
+        default void started(SimulatedMachine machine, LocalMember member, Executor executor) {}
 
         /** Called when the process has ended abruptly. */
-        default void ended(Machine machine) {}
+        default void ended(SimulatedMachine machine) {}
 
         /** Called when the member was rejected and will not become ready. It may keep running. */
-        default void notReady(Machine machine, @Nullable Throwable cause) {}
+        default void notReady(SimulatedMachine machine, @Nullable Throwable cause) {}
 
         /** Called when the member has stopped or was closed. The cause is null if its owner requested the stop. */
-        default void stopped(Machine machine, @Nullable Throwable cause) {}
+        default void stopped(SimulatedMachine machine, @Nullable Throwable cause) {}
 
         /** Called when a task in the machine's process has thrown an exception. */
-        default void broke(Machine machine, Throwable failure) {}
+        default void broke(SimulatedMachine machine, Throwable failure) {}
     }
 
-    Machine(World world, int number, String host, Owner owner) {
+    SimulatedMachine(World world, int number, String host, Owner owner) {
         this.world = world;
         this.number = number;
         this.name = host;
@@ -151,7 +151,7 @@ public final class Machine {
     }
 
     /** Exchanges addresses with another machine. No process may be running on either. */
-    public void swapAddresses(Machine other) {
+    public void swapAddresses(SimulatedMachine other) {
         if (process != null || other.process != null) {
             throw new IllegalStateException("Cannot swap " + this + " and " + other + " while a process is running.");
         }
@@ -225,7 +225,7 @@ public final class Machine {
      *     crashed the process
      */
     public @Nullable RaftException start(MemberBootstrap.Intent intent, Admission admission) {
-        SimulatedProcess begun = begin(owner.witness(this));
+        SimulatedProcess begun = begin(owner.coreObserver(this));
         RaftOptions options = options(admission);
         MemberBootstrap.Started started;
         try {
@@ -355,8 +355,8 @@ public final class Machine {
         return begin(random -> new HostProcess(world, this, random, options, observer));
     }
 
-    private SimulatedProcess begin(CoreObserver witness) {
-        return begin(random -> new SimulatedProcess(world, this, random, witness, highestLevel));
+    private SimulatedProcess begin(CoreObserver coreObserver) {
+        return begin(random -> new SimulatedProcess(world, this, random, coreObserver, highestLevel));
     }
 
     private SimulatedProcess begin(Function<SeededRandom, SimulatedProcess> create) {

@@ -3,12 +3,12 @@ package dev.pando.testkit.machine;
 import java.util.Arrays;
 
 /** An instance that receives no commands. If it changes all the same, it shares state with other instances. */
-final class Bystander {
+final class IdleInstance {
     private final Instance<?, ?> instance;
     private final Fields initialFields;
     private final byte[] initialSnapshot;
 
-    Bystander(Subject<?, ?> subject) {
+    IdleInstance(Subject<?, ?> subject) {
         instance = subject.create();
         initialSnapshot = snapshot();
         initialFields = subject.hasDirectory() ? Fields.NONE : Fields.withStatic(instance.machine());

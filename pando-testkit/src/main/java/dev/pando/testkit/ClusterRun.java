@@ -1,0 +1,318 @@
+package dev.pando.testkit;
+
+import dev.pando.MemberEvent;
+import dev.pando.RaftOptions;
+import dev.pando.Status;
+import dev.pando.core.CoreOptions;
+import dev.pando.runtime.local.LocalMember;
+import dev.pando.testkit.cluster.Cluster;
+import dev.pando.testkit.cluster.MembershipStatus;
+import dev.pando.testkit.fault.ClusterFaults;
+import dev.pando.testkit.fault.Faults;
+import dev.pando.testkit.fault.MistakeFaults;
+import dev.pando.testkit.history.ClusterHistory;
+import dev.pando.testkit.history.MemberHistory;
+import dev.pando.testkit.invariant.Invariants;
+import dev.pando.testkit.situation.Situations;
+import dev.pando.testkit.trace.Trace;
+import dev.pando.testkit.workload.Clients;
+import dev.pando.testkit.workload.Load;
+import dev.pando.testkit.workload.LocalDefects;
+import dev.pando.testkit.workload.Mistakes;
+import dev.pando.testkit.workload.Registrations;
+import dev.pando.testkit.world.SimulatedMachine;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** A run of one cluster, which grows member by member before the faults begin. */
+final class ClusterRun extends Run implements Cluster.Host {
+    private static final long MILLI = 1_000_000;
+    private static final long SECOND = 1_000 * MILLI;
+    private static final long SLICE_NANOS = 20 * MILLI;
+    private static final long SCAN_NANOS = 5 * SECOND;
+
+    /** How long a member may keep running after a disk failure. Allows for a pause and a stalled disk. */
+    private static final long FAIL_STOP_NANOS = 15 * SECOND;
+
+    private static final long GROW_NANOS = 60 * SECOND;
+    private static final long AFTERMATH_NANOS = 3 * SECOND;
+    private static final long SETTLE_NANOS = 60 * SECOND;
+
+    /** Detects livelock. Many times the number of tasks in the busiest time slice of a healthy run. */
+    private static final int MAX_TASKS_PER_SLICE = 500_000;
+
+    /** The share of members that get a non-default leader priority. */
+    private static final int PREFERRED_PER_MILLE = 300;
+
+    private final ClusterHistory history;
+    private final Cluster cluster;
+    private final Load load;
+    private final LocalDefects defects;
+
+    /** Null if the run tests an application, which registers its own state machines and makes its own mistakes. */
+    private final @Nullable Registrations registrations;
+
+    private final @Nullable Mistakes mistakes;
+    private final Faults faults;
+    private final LeaderCount leaders = new LeaderCount();
+    private long lastScanNanos;
+
+    ClusterRun(SimulationOptions options, long seed, Trace trace, Load.@Nullable Factory application) {
+        super(options, seed, trace);
+        if (options.groups() > 0) {
+            throw new IllegalArgumentException(
+                    "A simulation of groups runs only the built-in workload. Set groups to 0.");
+        }
+        history = new ClusterHistory(this::violated);
+        int preferred =
+                plan.faults().isEmpty() ? 0 : PREFERRED_PER_MILLE; // without faults, only elections choose the leader
+        cluster = new Cluster(world, preferred, plan.olderPerMille(), history, this, reached, this::violated);
+        int operations = options.plan().operations();
+        defects = new LocalDefects(world, cluster, history, reached, this::violated);
+        MistakeFaults mistakeFaults = null;
+        if (application == null) {
+            registrations =
+                    new Registrations(world, plan.workload(), cluster.disks(), defects, reached, this::violated);
+            mistakes = new Mistakes(world, cluster, history, plan, defects, reached, this::violated);
+            mistakeFaults = new MistakeFaults(
+                    world, cluster, history, registrations, mistakes, defects, reporter, reached, this::violated);
+            load = new Clients(
+                    world, cluster, plan.workload(), operations, this::termAt, mistakes, reached, this::violated);
+        } else {
+            registrations = null;
+            mistakes = null;
+            load = application.create(world, cluster, history, plan.workload(), this::violated);
+        }
+        faults = new ClusterFaults(
+                world, cluster, history, reporter, mistakeFaults, load::enlargeNextWrite, plan.workload());
+        Invariants.of(history, world.time()::nowNanos, plan.electionTimeoutMs() / CoreOptions.DEFAULT.electionTicks())
+                .forEach(history::add);
+        Situations.detectors(history, reached, faults::isPartitioned).forEach(history::add);
+        track(history, leaders);
+        if (trace != Trace.NONE) {
+            history.add(reporter);
+        }
+    }
+
+    private long termAt(long index) {
+        return history.committed().get((int) index - 1).term();
+    }
+
+    @Override
+    Faults faults() {
+        return faults;
+    }
+
+    @Override
+    long completedOperations() {
+        return load.completed();
+    }
+
+    // Phases of a run
+
+    @Override
+    void start() {
+        cluster.bootstrap();
+        while (cluster.memberships().size() < plan.members()) {
+            await(() -> !cluster.isSettling(), GROW_NANOS, "the cluster to add its next member");
+            cluster.join(false);
+        }
+        await(() -> !cluster.isSettling(), GROW_NANOS, "the cluster to reach its planned size");
+    }
+
+    @Override
+    void runWorkload() {
+        load.begin(cluster.running().stream().map(SimulatedMachine::address).toList());
+        int preVotes = leaders.preVotes();
+        pass(plan.faultNanos());
+        if (faults.counts().keySet().equals(Set.of(FaultKind.SLOW_LINK)) && leaders.preVotes() > preVotes) {
+            throw new Violation("StableLeadership", "slow links alone made a member time out and start an election");
+        }
+    }
+
+    @Override
+    void heal() {
+        faults.healAll();
+        defects.end();
+        if (plan.leavesMinorityDead()) {
+            cluster.quorumGuard().crashMinorityPermanently(world.newRandom("burial"));
+        }
+        cluster.down().forEach(cluster::start);
+        cluster.upgrade();
+        pass(AFTERMATH_NANOS);
+        cluster.restartStrandedMembers();
+        load.stop();
+        await(this::isSettled, SETTLE_NANOS, "all members to have the same log after the faults were healed");
+        List<CompletableFuture<?>> probes = load.probes(cluster.running());
+        await(
+                () -> probes.stream().allMatch(CompletableFuture::isDone) && isSettled(),
+                SETTLE_NANOS,
+                "every member and client to append and read after the faults were healed");
+        probes.forEach(Run::checkSucceeded);
+        if (mistakes != null) {
+            mistakes.repeatAfterHealing(faults.counts().keySet(), this::await);
+            await(this::isSettled, SETTLE_NANOS, "all members to have the same state after the last mistakes");
+            mistakes.repeatDefect(faults.counts().keySet(), this::await);
+            await(this::isSettled, SETTLE_NANOS, "all members to have the same state after the last defect");
+        }
+        await(this::isQuiet, SETTLE_NANOS, "the task and network queues to drain");
+    }
+
+    @Override
+    void verify() {
+        throwViolation();
+        history.scan();
+        throwViolation();
+        if (plan.bounds().preVote()) {
+            leaders.check(faults.counts().values().stream()
+                    .mapToInt(Integer::intValue)
+                    .sum());
+        }
+        checkStoredLogs(history);
+        cluster.running().forEach(machine -> load.checkIsSame(machine, history.committed()));
+        pass(SLICE_NANOS);
+        load.verify(history.committed());
+        throwViolation();
+    }
+
+    // Progress checks
+
+    private boolean isSettled() {
+        cluster.down().forEach(cluster::start);
+        cluster.upgrade();
+        if (!cluster.down().isEmpty()
+                || cluster.isSettling()
+                || cluster.administration().hasInFlight()
+                || !cluster.with(MembershipStatus.LEAVING).isEmpty()
+                || cluster.leader() == null
+                || cluster.misplaced() != null
+                || !cluster.isLevelRaised()) {
+            return false;
+        }
+        long last = history.committedIndex();
+        for (SimulatedMachine machine : cluster.running()) {
+            LocalMember member = machine.member();
+            MemberHistory known = history.on(machine);
+            if (member == null
+                    || known == null
+                    || known.durable().size() != last) { // the others can commit without its disk
+                return false;
+            }
+            Status status = member.status();
+            if (status.leader().isEmpty()
+                    || status.lastIndex() != last
+                    || status.appliedIndex() != last
+                    || !load.isAt(machine, last)) {
+                return false;
+            }
+        }
+        return load.open() == 0;
+    }
+
+    private boolean isQuiet() {
+        return world.machines().stream().allMatch(machine -> machine.backlog() < 10)
+                && world.network().queuedBytes() < 100_000;
+    }
+
+    // Time
+
+    /** Advances virtual time until the condition holds. Reports a liveness violation after the timeout. */
+    private void await(BooleanSupplier condition, long withinNanos, String what) {
+        long end = world.nowNanos() + withinNanos;
+        while (!condition.getAsBoolean()) {
+            if (world.nowNanos() >= end) {
+                throw new Violation(
+                        "Liveness",
+                        "timed out after " + withinNanos / SECOND + " s waiting for " + what + "; current state: "
+                                + describe());
+            }
+            pass(SLICE_NANOS);
+        }
+    }
+
+    private void pass(long nanos) {
+        long end = world.nowNanos() + nanos;
+        while (world.nowNanos() < end) {
+            slice(Math.min(end, world.nowNanos() + SLICE_NANOS));
+            if (world.nowNanos() - lastScanNanos >= SCAN_NANOS) {
+                lastScanNanos = world.nowNanos();
+                cluster.checkThatFailedDisksStopMembers(FAIL_STOP_NANOS);
+                history.scan();
+                throwViolation();
+            }
+        }
+    }
+
+    private void slice(long end) {
+        int tasks = 0;
+        while (world.time().nextNanos() <= end) {
+            world.time().runNext();
+            throwViolation();
+            if (++tasks > MAX_TASKS_PER_SLICE) {
+                throw new Violation(
+                        "Liveness", "livelock: tasks keep scheduling further tasks, so virtual time does not advance");
+            }
+        }
+        world.time().runFor(end - world.nowNanos());
+    }
+
+    private String describe() {
+        StringBuilder text = new StringBuilder();
+        cluster.memberships().forEach((machine, membership) -> {
+            LocalMember member = machine.member();
+            text.append(machine).append(' ').append(membership).append(' ');
+            MemberHistory known = history.on(machine);
+            text.append(member == null || known == null ? "down" : known);
+            if (member != null && known != null && known.isUp()) {
+                text.append(", applied to ").append(member.status().appliedIndex());
+            }
+            if (known != null && known.leads()) {
+                text.append(", followers ").append(known.core().followers());
+            }
+            text.append("; ");
+        });
+        String misplaced = cluster.misplaced();
+        text.append(misplaced == null ? "" : misplaced + "; ");
+        return text + "committed up to " + history.committedIndex() + ", " + load.open() + " operations pending";
+    }
+
+    // Machine lifecycle callbacks
+
+    @Override
+    public RaftOptions options(SimulatedMachine machine, RaftOptions base) {
+        return registrations == null ? load.options(machine, base) : registrations.register(machine, base);
+    }
+
+    @Override
+    public void started(SimulatedMachine machine, LocalMember member, Executor executor) {
+        reporter.machine(machine);
+        reporter.started(machine);
+        load.memberStarted(machine, member, executor);
+    }
+
+    @Override
+    public void ended(SimulatedMachine machine) {
+        load.memberEnded(machine);
+        reporter.down(machine);
+    }
+
+    @Override
+    public void stopped(SimulatedMachine machine) {
+        load.memberStopped(machine);
+        reporter.down(machine);
+    }
+
+    @Override
+    public void noted(SimulatedMachine machine, String what) {
+        reporter.happened(machine, what);
+    }
+
+    @Override
+    public boolean isExpected(MemberEvent divergence) {
+        return defects.explains(divergence);
+    }
+}
