@@ -33,6 +33,7 @@
     <module>pando-micrometer</module>
     <module>pando-http</module>
     <module>pando-cli</module>
+    <module>pando-lab</module>
     <module>pando-spring-boot-starter</module>
     <!-- Unpublished: the CLI's archive, examples and tooling. -->
     <module>deploy</module>

@@ -19,13 +19,13 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <pando.jar>${project.basedir}/../pando-cli/target/pando.jar</pando.jar>
+    <pando.jar>${project.basedir}/../pando-lab/target/pando.jar</pando.jar>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>dev.pando</groupId>
-      <artifactId>pando-cli</artifactId>
+      <artifactId>pando-lab</artifactId>
       <version>${project.version}</version>
     </dependency>
   </dependencies>

@@ -14,7 +14,7 @@
   <name>Pando command line</name>
   <description>The pando command-line tool.</description>
 
-  <!-- The CLI is one executable jar, target/pando.jar, and is not published as a dependency. -->
+  <!-- Not published as a dependency. pando-lab builds the executable jar. -->
   <properties>
     <pando.testJvm>${pando.quickJvm}</pando.testJvm>
     <maven.install.skip>true</maven.install.skip>
@@ -43,10 +43,6 @@
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.pando</groupId>
-      <artifactId>pando-testkit</artifactId>
-    </dependency>
-    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -61,10 +57,6 @@
     <dependency>
       <groupId>org.jline</groupId>
       <artifactId>jline-reader</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
       <groupId>org.bouncycastle</groupId>
@@ -84,102 +76,14 @@
 
   <build>
     <plugins>
+      <!-- The tests of pando-lab use Cli and FakeCluster. -->
       <plugin>
-        <artifactId>maven-shade-plugin</artifactId>
+        <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <phase>package</phase>
             <goals>
-              <goal>shade</goal>
+              <goal>test-jar</goal>
             </goals>
-            <configuration>
-              <outputFile>${project.build.directory}/pando.jar</outputFile>
-              <createDependencyReducedPom>false</createDependencyReducedPom>
-              <transformers>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <mainClass>dev.pando.cli.Main</mainClass>
-                  <manifestEntries>
-                    <Implementation-Title>pando</Implementation-Title>
-                    <Implementation-Version>${project.version}</Implementation-Version>
-                    <Multi-Release>true</Multi-Release>
-                  </manifestEntries>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                <!-- Different projects ship their licences and notices in files of the same name. -->
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/LICENSE.txt</resource>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/NOTICE</resource>
-                </transformer>
-              </transformers>
-              <filters>
-                <filter>
-                  <artifact>ch.qos.logback:*</artifact>
-                  <excludes>
-                    <exclude>META-INF/INDEX.LIST</exclude>
-                    <exclude>META-INF/services/jakarta.servlet.*</exclude>
-                  </excludes>
-                </filter>
-                <!-- A licence or notice that several jars of one project share is included once. -->
-                <filter>
-                  <artifact>com.fasterxml.jackson.core:jackson-annotations</artifact>
-                  <excludes>
-                    <exclude>META-INF/LICENSE</exclude>
-                    <exclude>META-INF/NOTICE</exclude>
-                  </excludes>
-                </filter>
-                <filter>
-                  <artifact>com.fasterxml.jackson.core:jackson-databind</artifact>
-                  <excludes>
-                    <exclude>META-INF/LICENSE</exclude>
-                    <exclude>META-INF/NOTICE</exclude>
-                  </excludes>
-                </filter>
-                <filter>
-                  <artifact>io.micrometer:micrometer-commons</artifact>
-                  <excludes>
-                    <exclude>META-INF/NOTICE</exclude>
-                  </excludes>
-                </filter>
-                <filter>
-                  <artifact>io.micrometer:micrometer-observation</artifact>
-                  <excludes>
-                    <exclude>META-INF/NOTICE</exclude>
-                  </excludes>
-                </filter>
-                <filter>
-                  <artifact>io.micrometer:micrometer-registry-prometheus</artifact>
-                  <excludes>
-                    <exclude>META-INF/NOTICE</exclude>
-                  </excludes>
-                </filter>
-                <!-- Bouncy Castle only encodes certificates; its provider and algorithms would add 7 MB. Its jars hold no
-                     licence file, so this module's resources do. -->
-                <filter>
-                  <artifact>org.bouncycastle:*</artifact>
-                  <excludes>
-                    <exclude>META-INF/services/**</exclude>
-                    <exclude>META-INF/versions/**</exclude>
-                    <exclude>org/bouncycastle/crypto/*/*.class</exclude>
-                    <exclude>org/bouncycastle/jcajce/provider/**</exclude>
-                    <exclude>org/bouncycastle/math/**</exclude>
-                    <exclude>org/bouncycastle/pqc/**</exclude>
-                  </excludes>
-                </filter>
-                <filter>
-                  <artifact>*:*</artifact>
-                  <excludes>
-                    <exclude>module-info.class</exclude>
-                    <exclude>META-INF/versions/*/module-info.class</exclude>
-                    <exclude>META-INF/MANIFEST.MF</exclude>
-                    <exclude>META-INF/*.SF</exclude>
-                    <exclude>META-INF/*.DSA</exclude>
-                    <exclude>META-INF/*.RSA</exclude>
-                  </excludes>
-                </filter>
-              </filters>
-            </configuration>
           </execution>
         </executions>
       </plugin>

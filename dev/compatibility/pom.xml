@@ -38,7 +38,7 @@
     <!-- These two only order the build: with their dependencies, they are everything that the gate checks. -->
     <dependency>
       <groupId>dev.pando</groupId>
-      <artifactId>pando-cli</artifactId>
+      <artifactId>pando-lab</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

@@ -25,7 +25,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.pando</groupId>
-      <artifactId>pando-cli</artifactId>
+      <artifactId>pando-lab</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

@@ -2,13 +2,6 @@ package dev.pando.cli;
 
 import dev.pando.cli.certs.CertsCommand;
 import dev.pando.cli.groups.GroupsCommand;
-import dev.pando.cli.lab.bench.BenchCommand;
-import dev.pando.cli.lab.bench.JoinBenchCommand;
-import dev.pando.cli.lab.bench.SnapshotBenchCommand;
-import dev.pando.cli.lab.chaos.ChaosCommand;
-import dev.pando.cli.lab.demo.DemoCommand;
-import dev.pando.cli.lab.sim.ExploreCommand;
-import dev.pando.cli.lab.sim.SimCommand;
 import dev.pando.cli.map.DeleteCommand;
 import dev.pando.cli.map.GetCommand;
 import dev.pando.cli.map.ListCommand;
@@ -41,8 +34,10 @@ import dev.pando.cli.remote.StatusCommand;
 import dev.pando.cli.remote.TailCommand;
 import dev.pando.cli.remote.TransferCommand;
 import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.CommandProvider;
 import dev.pando.cli.support.CommonFlags;
 import dev.pando.cli.support.ParentCommand;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import picocli.CommandLine;
@@ -53,19 +48,25 @@ final class Commands {
     /** The commands that describe the others. */
     private static final Set<String> NEED_ALL = Set.of("help", "completion");
 
-    /** A new command also needs a line in {@link Overview}. */
+    /** The built-in commands. A new one also needs a line in {@link Overview}. */
     private static final List<String> NAMES = List.of("""
         run start resume join host append tail get put delete list watch quota lock locks unlock elect queue
         counter status members leave remove transfer reconfigure skip retire groups replace recover backup
-        compact verify dump repair certs demo chaos bench sim explore shell completion version help
+        compact verify dump repair certs shell completion version help
         """.split("\\s"));
 
     private Commands() {}
 
     static List<CommandLine> all(CliContext environment) {
-        return NAMES.stream()
-                .map(name -> model(create(name, environment), "", environment))
-                .toList();
+        List<CommandLine> all = new ArrayList<>();
+        NAMES.forEach(name -> all.add(model(create(name, environment), "", environment)));
+        int at = NAMES.indexOf("shell"); // the commands about the CLI itself come last
+        for (CommandProvider provider : CommandProvider.load()) {
+            for (String name : provider.names()) {
+                all.add(at++, provider.create(name, environment));
+            }
+        }
+        return all;
     }
 
     /** Returns the commands that a command line needs: usually only the one that it names. */
@@ -74,10 +75,16 @@ final class Commands {
         while (at < words.length && (words[at].equals(CommonFlags.VERBOSE) || words[at].startsWith("--log-"))) {
             at += words[at].equals(CommonFlags.VERBOSE) || words[at].contains("=") ? 1 : 2;
         }
-        if (at >= words.length || !NAMES.contains(words[at]) || NEED_ALL.contains(words[at])) {
-            return all(environment);
+        String name = at < words.length ? words[at] : "";
+        if (NAMES.contains(name) && !NEED_ALL.contains(name)) {
+            return List.of(model(create(name, environment), at + 1 < words.length ? words[at + 1] : "", environment));
         }
-        return List.of(model(create(words[at], environment), at + 1 < words.length ? words[at + 1] : "", environment));
+        for (CommandProvider provider : CommandProvider.load()) {
+            if (provider.names().contains(name)) {
+                return List.of(provider.create(name, environment));
+            }
+        }
+        return all(environment);
     }
 
     /** Unlike a table of constructors, a switch loads only the class that it selects. */
@@ -119,11 +126,6 @@ final class Commands {
             case "dump" -> new DumpCommand(environment);
             case "repair" -> new RepairCommand(environment);
             case "certs" -> new CertsCommand(environment);
-            case "demo" -> new DemoCommand(environment);
-            case "chaos" -> new ChaosCommand(environment);
-            case "bench" -> new BenchCommand(environment);
-            case "sim" -> new SimCommand(environment);
-            case "explore" -> new ExploreCommand(environment);
             case "shell" -> new ShellCommand(environment);
             case "completion" -> new CompletionCommand(environment);
             case "version" -> new VersionCommand(environment);
@@ -147,8 +149,6 @@ final class Commands {
                     .map(List::of)
                     .orElse(all)
                     .forEach(model::addSubcommand);
-        } else if (name(command).equals("bench")) {
-            model.addSubcommand(new SnapshotBenchCommand(environment)).addSubcommand(new JoinBenchCommand(environment));
         }
         return model;
     }

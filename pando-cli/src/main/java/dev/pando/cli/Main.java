@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -76,9 +77,13 @@ public final class Main implements Runnable {
 
     /** Runs a command and returns its exit code. */
     static int execute(CliContext environment, String... args) {
+        return executeWith(() -> Commands.neededBy(args, environment), environment, args);
+    }
+
+    /** Runs one of the given subcommands, and returns its exit code. */
+    static int executeWith(Supplier<List<CommandLine>> commands, CliContext environment, String... args) {
         Settings settings = new Settings(environment);
-        return ListArguments.execute(
-                () -> commandLine(environment, settings, Commands.neededBy(args, environment)), args);
+        return ListArguments.execute(() -> commandLine(environment, settings, commands.get()), args);
     }
 
     /** Builds the full command tree. The CLI reference and the completion script are generated from it. */

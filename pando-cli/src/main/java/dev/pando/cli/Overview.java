@@ -1,5 +1,6 @@
 package dev.pando.cli;
 
+import dev.pando.cli.support.CommandProvider;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -58,12 +59,6 @@ final class Overview {
           dump         Print the entries in the log
           repair       Run crash recovery
           recover      Create a new cluster after a quorum is permanently lost
-        Test:
-          demo         Run a local cluster through a crash and membership changes
-          bench        Measure throughput and latency
-          chaos        Inject faults into real processes and check the results
-          sim          Simulate whole clusters under random faults
-          explore      Model-check the Raft core
         """;
 
     private Overview() {}
@@ -78,8 +73,11 @@ final class Overview {
     }
 
     private static String render(Set<String> commands) {
+        StringBuilder all = new StringBuilder(TEXT);
+        CommandProvider.load().forEach(provider -> all.append(provider.overview()));
         StringBuilder text = new StringBuilder();
-        TEXT.lines()
+        all.toString()
+                .lines()
                 .filter(line -> !line.startsWith(INDENT)
                         || commands.contains(line.strip().split(" ", 2)[0]))
                 .forEach(line -> text.append(line).append(System.lineSeparator()));

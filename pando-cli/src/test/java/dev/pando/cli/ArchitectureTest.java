@@ -38,12 +38,7 @@ final class ArchitectureTest {
         "recipes,     recipes options output support",
         "groups,      groups options output support",
         "offline,     offline options output support",
-        "certs,       certs options output support",
-        "lab.process, lab.process certs options output support",
-        "lab.bench,   lab.bench lab.process options output support",
-        "lab.chaos,   lab.chaos lab.process certs options output support",
-        "lab.demo,    lab.demo lab.process options output support",
-        "lab.sim,     lab.sim lab.process options output support"
+        "certs,       certs options output support"
     })
     void aPackageUsesOnlyTheListedPackages(String name, String allowed) {
         String[] packages =

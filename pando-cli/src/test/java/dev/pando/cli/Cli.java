@@ -10,7 +10,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import picocli.CommandLine;
 
 /** Runs commands in this process and captures what they print. */
 public final class Cli {
@@ -25,17 +28,17 @@ public final class Cli {
         this.library = library;
     }
 
-    Cli in(byte[] bytes) {
+    public Cli in(byte[] bytes) {
         return in(new ByteArrayInputStream(bytes));
     }
 
-    Cli in(InputStream stream) {
+    public Cli in(InputStream stream) {
         in = stream;
         return this;
     }
 
     /** Sets an environment variable for the following commands. */
-    Cli variable(String name, String value) {
+    public Cli variable(String name, String value) {
         variables.put(name, value);
         return this;
     }
@@ -51,6 +54,14 @@ public final class Cli {
         out.reset();
         err.reset();
         return Main.execute(environment(), args);
+    }
+
+    /** Like {@link #run}, with a command that the test creates. */
+    public int runWith(Function<CliContext, Object> command, String... args) {
+        out.reset();
+        err.reset();
+        CliContext environment = environment();
+        return Main.executeWith(() -> List.of(new CommandLine(command.apply(environment))), environment, args);
     }
 
     /** Returns the context in which commands run. */

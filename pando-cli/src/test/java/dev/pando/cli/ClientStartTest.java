@@ -14,8 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Guards the start-up time of client commands, which is mostly class loading. */
 final class ClientStartTest {
     private static final String SERVER_CLASSES =
-            "dev\\.pando\\.(runtime|http|fleet|micrometer|testkit|sim|storage\\.[a-z]+|cli\\.(member|lab|groups|certs))\\..*"
-                    + "|.*\\.(RaftCore|RaftOptions|MapMachine)|(org\\.eclipse|org\\.bouncycastle|io\\.micrometer)\\..*";
+            "dev\\.pando\\.(runtime|http|fleet|micrometer|storage\\.[a-z]+|cli\\.(member|groups|certs))\\..*"
+                    + "|.*\\.(RaftCore|RaftOptions|MapMachine|CommandProvider)|(org\\.eclipse|org\\.bouncycastle|io\\.micrometer)\\..*";
 
     @Test
     @Tag("slow")

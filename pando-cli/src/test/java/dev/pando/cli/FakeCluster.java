@@ -18,9 +18,6 @@ import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
-import dev.pando.testkit.SimulationOptions;
-import dev.pando.testkit.SimulationResult;
-import dev.pando.testkit.trace.Trace;
 import dev.pando.transport.TlsOptions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -279,15 +276,5 @@ public final class FakeCluster implements PandoFacade {
                 calls.add("close");
             }
         };
-    }
-
-    @Override
-    public SimulationResult simulate(SimulationOptions options, long seed, Trace trace) {
-        throw new AssertionError("there is no simulator here");
-    }
-
-    @Override
-    public List<String> situations(SimulationOptions options) {
-        return List.of();
     }
 }

@@ -7,7 +7,6 @@ import dev.pando.Host;
 import dev.pando.HostOptions;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
-import dev.pando.cli.lab.process.ProgramCommand;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.recipes.ShardedMap;
@@ -96,9 +95,7 @@ final class FleetCommandsTest {
         assertThat(run(0, "groups list")).contains("operation 1 (create slow): running");
         assertThat(run(0, "groups operations")).contains("1 create running");
 
-        List<String> follow = new ArrayList<>(
-                ProgramCommand.withFlags("-XX:TieredStopAtLevel=1").prefix());
-        follow.addAll(List.of("groups", "follow", "1", "--via", via));
+        List<String> follow = CliProcess.command("groups", "follow", "1", "--via", via);
         Process process = new ProcessBuilder(follow).start();
         try (BufferedReader err = process.errorReader(StandardCharsets.UTF_8)) {
             assertThat(err.lines().anyMatch(line -> line.startsWith("operation 1")))

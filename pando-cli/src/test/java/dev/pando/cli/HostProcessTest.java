@@ -3,13 +3,11 @@ package dev.pando.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.PandoClient;
-import dev.pando.cli.lab.process.ProgramCommand;
 import dev.pando.cli.output.Json;
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,9 +25,7 @@ final class HostProcessTest {
     void aHostReadsItsSettingsExitsWithZeroOnSigtermAndResumesItsGroups(@TempDir Path folder) throws Exception {
         Path config =
                 Files.writeString(folder.resolve("host.conf"), "listen = 127.0.0.1:0\ndata = data\nthreads = 2\n");
-        List<String> command = new ArrayList<>(
-                ProgramCommand.withFlags("-XX:TieredStopAtLevel=1").prefix());
-        command.addAll(List.of("host", "--json", "--config", config.toString()));
+        List<String> command = CliProcess.command("host", "--json", "--config", config.toString());
         Process process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pando.cli.lab.process.LoopbackCertificates;
+import dev.pando.cli.certs.Authority;
+import dev.pando.cli.certs.Validity;
+import dev.pando.cli.options.CertificateHost;
 import dev.pando.cli.options.TlsFileOptions;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.ExitCode;
@@ -17,6 +19,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLException;
@@ -87,7 +90,13 @@ final class HttpServerOptionsTest {
     /** The HTTP server uses the member's TLS files. */
     @Test
     void memberWithTlsServesHttps() throws Exception {
-        TlsOptions files = LoopbackCertificates.in(folder);
+        Validity validity = new Validity(Instant.now().minusSeconds(3600), Instant.now().plusSeconds(365 * 86_400L));
+        Authority authority = Authority.create(validity);
+        Authority.Issued member = authority.member(List.of(CertificateHost.LOCALHOST), validity);
+        TlsOptions files = TlsOptions.of(
+                Files.writeString(folder.resolve("member.crt"), member.certificate()),
+                Files.writeString(folder.resolve("member.key"), member.key()),
+                Files.writeString(folder.resolve("ca.crt"), authority.certificate()));
         List<String> arguments = new ArrayList<>(List.of("--http", ":0"));
         arguments.addAll(TlsFileOptions.asArguments(files));
         try (MemberInProcess seed =

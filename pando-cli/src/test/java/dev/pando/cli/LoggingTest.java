@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.StartException;
-import dev.pando.cli.lab.process.ProgramCommand;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.ExitCode;
 import java.net.URI;
@@ -48,8 +47,7 @@ final class LoggingTest {
         String arguments = "start --listen 127.0.0.1:0 --data d --http :0 --http-token-file token --json"
                 + " --exit-with-stdin --log-level trace --log-format json";
         ProcessBuilder builder = new ProcessBuilder(
-                        ProgramCommand.withFlags("-XX:TieredStopAtLevel=1", "-Duser.timezone=Asia/Kolkata")
-                                .with(List.of(arguments.split(" "))))
+                        CliProcess.command(List.of("-Duser.timezone=Asia/Kolkata"), arguments.split(" ")))
                 .directory(folder.toFile())
                 .redirectError(folder.resolve("err").toFile());
         builder.environment().remove("JAVA_TOOL_OPTIONS"); // the JVM announces it on standard error

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pando.cli.lab.process.MemberMessages;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.PandoFacade;
 import java.nio.file.Path;
@@ -83,7 +82,8 @@ final class RealMembersTest {
             assertThat(cli.run("status", "--via", seed.address(), "--json")).isZero();
             assertThat(Json.parse(cli.out()).path("members")).hasSize(1);
             assertThat(resume("2")).isNotZero();
-            assertThat(cli.err().lines().toList()).last().asString().contains(MemberMessages.ALREADY_REMOVED);
+            // MemberMessages in pando-lab has a copy of this text.
+            assertThat(cli.err().lines().toList()).last().asString().contains("was removed from its cluster, or left it");
         }
     }
 

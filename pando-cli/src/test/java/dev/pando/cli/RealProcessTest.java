@@ -6,14 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
-import dev.pando.cli.lab.process.ProgramCommand;
 import dev.pando.cli.support.PandoFacade;
 import java.io.File;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -94,7 +92,6 @@ final class RealProcessTest {
     @CsvSource(delimiter = '|', textBlock = """
         append --via $VIA /dev/zero   | 1 | line 1 exceeds the maximum entry size of 1,048,576 bytes
         shell --via $VIA </dev/zero   | 1 | line 1 is longer than 2,162,688 characters
-        demo --input /dev/zero        | 1 | line 1 exceeds the maximum entry size of 1,048,576 bytes
         start --listen :0 --data d --http :0 --http-token-file /dev/zero | 2 | /dev/zero has no complete line in its first 64 KiB
         status --via $VIA --tls-cert /dev/zero --tls-key /dev/zero --tls-ca /dev/zero | 2 | /dev/zero is larger than 1 MiB
         """)
@@ -109,9 +106,7 @@ final class RealProcessTest {
     void aMemberThatWaitsForItsPeersExitsWithZeroOnSigterm() throws Exception {
         try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String other = "127.0.0.1:" + peer.getLocalPort();
-            List<String> command = new ArrayList<>(
-                    ProgramCommand.withFlags("-XX:TieredStopAtLevel=1").prefix());
-            command.addAll(List.of("run", "--peers", other, "--advertise", "127.0.0.1:1", "--listen", ":0"));
+            List<String> command = CliProcess.command("run", "--peers", other, "--advertise", "127.0.0.1:1", "--listen", ":0");
             command.addAll(List.of("--data", folder.resolve("waiting").toString()));
             Process process = new ProcessBuilder(command)
                     .redirectErrorStream(true)
@@ -137,7 +132,7 @@ final class RealProcessTest {
 
     /** Defines the shell function {@code pando}. */
     private static String definition() {
-        return ProgramCommand.withFlags("-Xmx32m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1").prefix().stream()
+        return CliProcess.command(List.of("-Xmx32m", "-XX:+UseSerialGC")).stream()
                 .map(word -> "'" + word.replace("'", "'\\''") + "'")
                 .collect(Collectors.joining(" ", "pando() { ", " \"$@\"; }; "));
     }

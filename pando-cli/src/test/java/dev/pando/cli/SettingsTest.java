@@ -337,15 +337,13 @@ final class SettingsTest {
     }
 
     @Test
-    void operationsAndLabCommandsIgnoreVariables() {
-        Stream.of("RESTORE", "ADVANCE_INDEX", "ACCEPT_MIXED_LOG", "EXIT_WITH_STDIN", "YES", "FROM", "MAX_ENTRY")
+    void operationsIgnoreVariables() {
+        Stream.of("RESTORE", "ADVANCE_INDEX", "ACCEPT_MIXED_LOG", "EXIT_WITH_STDIN", "YES", "FROM")
                 .forEach(name -> cli.variable("PANDO_" + name, "1"));
 
         assertThat(values(START, "restore advance-index accept-mixed-log exit-with-stdin"))
                 .containsExactly(null, null, false, false);
         assertThat(values("retire --via a:1 m", "yes")).containsExactly(false);
-        assertThat(Stream.of("demo", "chaos", "bench").flatMap(lab -> values(lab, "max-entry").stream()))
-                .containsExactly(1 << 20, 1 << 20, 1 << 20);
     }
 
     private void assertRejected(String message) {

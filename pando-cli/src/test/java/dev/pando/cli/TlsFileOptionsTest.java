@@ -3,7 +3,6 @@ package dev.pando.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.cli.lab.process.ProgramCommand;
 import dev.pando.cli.options.TlsFileOptions;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.transport.TlsOptions;
@@ -66,8 +65,7 @@ final class TlsFileOptionsTest {
                         + " --tls-key-password-file %key --tls-truststore @trust.p12"
                         + " --tls-truststore-password-file %trust"))) {
             String status = "status --via " + member.address() + " --tls-truststore @trust.p12 --tls-keystore ";
-            ProcessBuilder command = new ProcessBuilder(ProgramCommand.ofThisProcess()
-                            .with(List.of(words(status + "@both.jks --tls-key-alias client"))))
+            ProcessBuilder command = new ProcessBuilder(CliProcess.command(words(status + "@both.jks --tls-key-alias client")))
                     .redirectErrorStream(true);
             command.environment().put("PANDO_TLS_KEYSTORE_PASSWORD", "store-secret");
             command.environment().put("PANDO_TLS_KEY_PASSWORD", "key-secret");

@@ -41,21 +41,6 @@ final class TypedInputTest {
         resume --listen=:0 --data=d | --scrub-rate       | 0.5MiB/s  | 524288
         resume --listen=:0 --data=d | --election-timeout | 1.5s      | PT1.5S
         tail --via=h:1              | --from             | 1,234,567 | 1234567
-        demo                        | --lines            | 10k       | 10000
-        bench                       | --payload          | 4KiB      | 4096
-        bench                       | --seconds          | 2m        | 120
-        bench                       | --warm-up          | 3s        | 3
-        bench snapshots             | --entries          | 1_000_000 | 1000000
-        bench snapshots             | --payload          | 1k        | 1024
-        bench join                  | --snapshot         | 2GiB      | 2048
-        bench join                  | --snapshot         | 64        | 64
-        bench join                  | --heap             | 4g        | 4294967296
-        bench join                  | --seconds          | 10s       | 10
-        chaos                       | --minutes          | 90s       | 1.5
-        sim                         | --minutes          | 1h        | 60
-        sim                         | --seconds          | 2500ms    | 2.5
-        sim                         | --seed             | -7        | -7
-        sim                         | --members          | 3 - 5     | MemberRange[min=3, max=5]
         """)
     void optionsTakeUnitsAndSeparators(String command, String option, String typed, String value) {
         String[] arguments = (command.replace(' ', '\n') + "\n" + option + "=" + typed)

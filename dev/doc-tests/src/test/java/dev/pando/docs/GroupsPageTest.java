@@ -7,7 +7,7 @@ import dev.pando.Fleet;
 import dev.pando.GroupListing;
 import dev.pando.PandoClient;
 import dev.pando.cli.Main;
-import dev.pando.cli.lab.process.Await;
+import dev.pando.lab.process.Await;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.PandoFacade;
 import java.io.ByteArrayOutputStream;

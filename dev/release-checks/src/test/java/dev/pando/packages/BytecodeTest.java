@@ -26,7 +26,7 @@ final class BytecodeTest {
     static Stream<Path> jars() {
         return Stream.concat(
                 Project.published().stream().filter(Project::hasJar).map(Project::jar),
-                Stream.of(Project.root().folder().resolve("pando-cli/target/pando.jar")));
+                Stream.of(Project.root().folder().resolve("pando-lab/target/pando.jar")));
     }
 
     @ParameterizedTest

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("slow")
 final class ShadedCertsTest {
-    private static final Path JAR = Project.root().folder().resolve("pando-cli/target/pando.jar");
+    private static final Path JAR = Project.root().folder().resolve("pando-lab/target/pando.jar");
 
     @TempDir
     Path dir;

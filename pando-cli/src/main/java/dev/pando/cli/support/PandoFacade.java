@@ -5,10 +5,6 @@ import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.Recovery;
-import dev.pando.testkit.Simulation;
-import dev.pando.testkit.SimulationOptions;
-import dev.pando.testkit.SimulationResult;
-import dev.pando.testkit.trace.Trace;
 import dev.pando.transport.TlsOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,16 +55,6 @@ public interface PandoFacade {
         public Recovery recovery(Path data) {
             return Raft.options().dataDir(data).recovery();
         }
-
-        @Override
-        public SimulationResult simulate(SimulationOptions options, long seed, Trace trace) {
-            return Simulation.run(options, seed, trace);
-        }
-
-        @Override
-        public List<String> situations(SimulationOptions options) {
-            return Simulation.situations(options);
-        }
     };
 
     Member start(RaftOptions options, String listen);
@@ -95,10 +81,4 @@ public interface PandoFacade {
 
     /** Opens a member's data directory in order to recover a new cluster from it. */
     Recovery recovery(Path data);
-
-    /** Runs the simulator with one seed. Thread-safe. */
-    SimulationResult simulate(SimulationOptions options, long seed, Trace trace);
-
-    /** Returns the coverage goals that a long simulator run must reach, in addition to those named in its results. */
-    List<String> situations(SimulationOptions options);
 }

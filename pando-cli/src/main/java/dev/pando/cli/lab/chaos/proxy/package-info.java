@@ -1,5 +1,0 @@
-/** {@link dev.pando.cli.lab.chaos.proxy.FaultProxy} injects network faults where network namespaces are unavailable. */
-@NullMarked
-package dev.pando.cli.lab.chaos.proxy;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * {@code pando sim} and {@code pando explore}: deterministic simulation of clusters under faults, and model checking of
- * the Raft core. {@link dev.pando.cli.lab.sim.Campaign} runs the seeds; the simulator is in {@code pando-testkit}.
- */
-@NullMarked
-package dev.pando.cli.lab.sim;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.pando.cli.lab.bench;
-
-import org.jspecify.annotations.NullMarked;

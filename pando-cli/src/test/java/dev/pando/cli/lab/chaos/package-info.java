@@ -1,4 +1,0 @@
-@NullMarked
-package dev.pando.cli.lab.chaos;
-
-import org.jspecify.annotations.NullMarked;

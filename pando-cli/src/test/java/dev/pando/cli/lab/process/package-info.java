@@ -1,4 +1,0 @@
-@NullMarked
-package dev.pando.cli.lab.process;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,34 @@
+package dev.pando.lab.chaos;
+
+import dev.pando.lab.process.MemberProcess;
+import dev.pando.lab.process.Processes;
+import java.io.IOException;
+
+/** Fault: rotates the certificate authority and all certificates while the cluster keeps running. */
+final class CaRotation implements Fault {
+    private final Processes cluster;
+    private final Certificates certificates;
+
+    CaRotation(Processes cluster, Certificates certificates) {
+        this.cluster = cluster;
+        this.certificates = certificates;
+    }
+
+    @Override
+    public FaultKind kind() {
+        return FaultKind.AUTHORITY;
+    }
+
+    @Override
+    public Injection inject() throws IOException, InterruptedException {
+        certificates.replaceAuthority(this::triggerReload);
+        return Injection.completed("rotated the certificate authority");
+    }
+
+    /** Connects to each member, because a new connection makes it check its certificate files for changes. */
+    private void triggerReload() {
+        for (MemberProcess member : cluster.members()) {
+            cluster.connectTo(member).close();
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package dev.pando.lab.chaos;
+
+import dev.pando.lab.process.Cluster;
+import dev.pando.lab.process.HostCluster;
+import dev.pando.lab.process.Processes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Determines which of the requested faults a chaos run can inject, and why the others are skipped. */
+final class SupportedFaults {
+    private final Processes cluster;
+    private final FaultEnvironment faultEnvironment;
+    private final Victims victims;
+    private final Random random;
+    private final Duration electionTimeout;
+    private final List<Fault> faults = new ArrayList<>();
+    private final List<String> skipped = new ArrayList<>();
+
+    /** @param electionTimeout the members' election timeout */
+    SupportedFaults(
+            Set<FaultKind> wanted,
+            Processes cluster,
+            FaultEnvironment faultEnvironment,
+            Random random,
+            Duration electionTimeout) {
+        this.cluster = cluster;
+        this.faultEnvironment = faultEnvironment;
+        this.victims = new Victims(cluster, random);
+        this.random = random;
+        this.electionTimeout = electionTimeout;
+        EnumSet.copyOf(wanted).forEach(this::add);
+    }
+
+    List<Fault> faults() {
+        return List.copyOf(faults);
+    }
+
+    /** The skipped faults, each with its reason. */
+    List<String> skipped() {
+        return List.copyOf(skipped);
+    }
+
+    private void add(FaultKind kind) {
+        Network network = faultEnvironment.network();
+        switch (kind) {
+            case KILL -> faults.add(new Kill(cluster, victims, random));
+            case PAUSE -> faults.add(new Pause(victims));
+            case RESTART -> faults.add(new RollingRestart(cluster));
+            case MEMBERSHIP ->
+                faults.add(
+                        cluster instanceof HostCluster hosts
+                                ? new HostChurn(hosts, faultEnvironment, victims)
+                                : new MembershipChurn((Cluster) cluster, faultEnvironment, victims));
+            case REPLACE ->
+                faults.add(
+                        cluster instanceof HostCluster hosts
+                                ? new HostLoss(hosts, faultEnvironment, victims, random)
+                                : new Replacement((Cluster) cluster, faultEnvironment, victims));
+            case INTERRUPTED_MOVE, CONTROLLER_KILL ->
+                add(
+                        kind,
+                        cluster instanceof HostCluster hosts ? hosts : null,
+                        hosts -> new InterruptedMove(kind, hosts, faultEnvironment, victims, random),
+                        "requires --shards");
+            case PARTITION ->
+                add(
+                        kind,
+                        network.canCut() ? network : null,
+                        through -> new Partition(through, victims, random),
+                        "the relay cannot identify callers over TLS");
+            case SLOW ->
+                add(
+                        kind,
+                        network.canSlow() ? network : null,
+                        through -> new SlowNetwork(through, victims, random, electionTimeout),
+                        "requires tc netem");
+            case FULL_DISK ->
+                add(
+                        kind,
+                        faultEnvironment.disks(),
+                        disks -> new FullDisk(disks, victims, electionTimeout.multipliedBy(10)),
+                        "requires --network namespaces");
+            case CLOCK_JUMP ->
+                add(
+                        kind,
+                        faultEnvironment.clocks(),
+                        clocks -> new ClockJump(clocks, victims, random),
+                        "requires a C compiler (cc) and LD_PRELOAD support");
+            case AUTHORITY ->
+                add(
+                        kind,
+                        faultEnvironment.certificates(),
+                        certificates -> new CaRotation(cluster, certificates),
+                        "requires --tls");
+        }
+    }
+
+    private <T> void add(FaultKind kind, @Nullable T needed, Function<T, Fault> fault, String otherwise) {
+        if (needed == null) {
+            skip(kind, otherwise);
+        } else {
+            faults.add(fault.apply(needed));
+        }
+    }
+
+    private void skip(FaultKind kind, String why) {
+        skipped.add(kind.label() + " (" + why + ")");
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pando.lab.bench;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pando.lab.chaos;
+
+import org.jspecify.annotations.NullMarked;

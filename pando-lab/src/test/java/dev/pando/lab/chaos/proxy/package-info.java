@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pando.lab.chaos.proxy;
+
+import org.jspecify.annotations.NullMarked;

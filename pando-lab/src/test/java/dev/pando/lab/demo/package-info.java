@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pando.lab.demo;
+
+import org.jspecify.annotations.NullMarked;

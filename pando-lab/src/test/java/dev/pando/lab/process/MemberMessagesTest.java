@@ -1,0 +1,18 @@
+package dev.pando.lab.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pando.storage.StorageFullException;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/** {@link MemberMessages#ALREADY_REMOVED} needs a running cluster, so {@code RealMembersTest} checks it. */
+final class MemberMessagesTest {
+
+    @Test
+    void theLibraryReportsAFullDiskWithTheExpectedText() {
+        assertThat(new StorageFullException(Path.of("data"), 4096, new IOException("No space left on device")))
+                .hasMessageContaining(MemberMessages.DISK_FULL);
+    }
+}

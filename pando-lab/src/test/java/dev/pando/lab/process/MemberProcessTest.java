@@ -1,0 +1,148 @@
+package dev.pando.lab.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.Usage;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(60)
+final class MemberProcessTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    private Path folder;
+
+    private MemberProcess member =
+            new MemberProcess(7, Path.of(""), MemberPlacement.onLoopback(ScriptedMember.that("runs")));
+
+    @AfterEach
+    void kill() throws InterruptedException {
+        member.kill();
+    }
+
+    @Test
+    void idAndAddressComeFromTheUpEvent() throws Exception {
+        launch("runs");
+        member.awaitUp(TIMEOUT);
+
+        assertThat(member.isRunning()).isTrue();
+        assertThat(member.id()).isEqualTo("1a2b3c4d000000000000000000000001");
+        assertThat(member.address()).isEqualTo("127.0.0.1:4711");
+        assertThat(member).hasToString("member 7 (1a2b3c4d, 127.0.0.1:4711)");
+    }
+
+    @Test
+    void processInheritsNoPandoVariables() {
+        ProcessBuilder builder = new ProcessBuilder();
+        builder.environment().putAll(Map.of("PANDO_CONFIG", "real.conf", "PANDO_MAP", "m", "OTHER", "kept"));
+
+        assertThat(MemberProcess.withoutSettings(builder).environment())
+                .containsEntry("OTHER", "kept")
+                .doesNotContainKeys("PANDO_CONFIG", "PANDO_MAP");
+    }
+
+    @Test
+    void processExitsWhenItsStandardInputCloses() throws Exception {
+        launch("runs");
+        member.awaitUp(TIMEOUT);
+        member.close();
+
+        assertThat(member.awaitExit(TIMEOUT)).isZero();
+        assertThat(member.isRunning()).isFalse();
+        assertThat(folder.resolve("member-7/stdout.log")).isNotEmptyFile();
+    }
+
+    @Test
+    void resourceUsageComesFromTheUsageEvent() throws Exception {
+        launch("runs");
+        assertThat(member.usage()).isEqualTo(new Usage(5e9, Double.NaN, 7));
+        assertThat(member.usage()).isEqualTo(new Usage(5e9, Double.NaN, 7));
+    }
+
+    @Test
+    void usageRequestFailsIfTheProcessExits() throws Exception {
+        launch("fails");
+
+        assertThatThrownBy(() -> member.usage())
+                .isInstanceOf(CommandException.class)
+                .hasMessage(
+                        "member 7 did not report its resource usage: pando start: Port 10240 is in use; give another.");
+    }
+
+    @Test
+    void killedProcessStopsAndCanBeRelaunched() throws Exception {
+        launch("runs");
+        member.awaitUp(TIMEOUT);
+        member.kill();
+        assertThat(member.isRunning()).isFalse();
+
+        member.launch("resume", List.of());
+        member.awaitUp(TIMEOUT);
+        assertThat(member.isRunning()).isTrue();
+    }
+
+    @Test
+    void startupTimeIsRecorded() throws Exception {
+        launch("runs");
+        member.awaitUp(TIMEOUT);
+
+        assertThat(member.startupTime()).isPositive().isLessThan(TIMEOUT);
+    }
+
+    @Test
+    void deletingTheDataKeepsTheErrorOutput() throws Exception {
+        launch("fails");
+        assertThat(member.awaitExit(TIMEOUT)).isEqualTo(1);
+        Files.createDirectories(folder.resolve("member-7/data/groups"));
+        member.deleteData();
+        member.deleteData(); // idempotent
+
+        assertThat(folder.resolve("member-7/data")).doesNotExist();
+        assertThat(member.failure("left, and went on"))
+                .hasMessage("member 7 left, and went on: pando start: Port 10240 is in use; give another.");
+    }
+
+    @Test
+    void startFailureIncludesTheLastErrorLine() throws Exception {
+        launch("fails");
+
+        assertThatThrownBy(() -> member.awaitUp(TIMEOUT))
+                .isInstanceOf(CommandException.class)
+                .hasMessage("member 7 failed to start: pando start: Port 10240 is in use; give another.");
+    }
+
+    @Test
+    void startFailureWithoutErrorOutputIncludesTheExitCode() throws Exception {
+        launch("babbles");
+
+        assertThatThrownBy(() -> member.awaitUp(TIMEOUT))
+                .isInstanceOf(CommandException.class)
+                .hasMessageStartingWith("member 7 failed to start: exit code ");
+    }
+
+    @Test
+    void startOfAnUnresponsiveProcessTimesOut() throws Exception {
+        launch("hangs");
+
+        assertThatThrownBy(() -> member.awaitUp(Duration.ofMillis(1)))
+                .isInstanceOf(CommandException.class)
+                .hasMessage("member 7 did not start within 0 s");
+    }
+
+    private void launch(String script) throws Exception {
+        member = new MemberProcess(
+                7, folder.resolve("member-7"), MemberPlacement.onLoopback(ScriptedMember.that(script)));
+        member.launch("start", List.of("--max-entry", "10"));
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pando.lab.process;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pando.lab.sim;
+
+import org.jspecify.annotations.NullMarked;
