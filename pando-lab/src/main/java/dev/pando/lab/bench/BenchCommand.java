@@ -51,7 +51,6 @@ public final class BenchCommand implements Callable<Integer> {
     private static final int WARM_UP_IN_FLIGHT = 256;
     private static final int MAX_IN_FLIGHT = 1 << 16;
     private static final int MAX_RATE = 10_000_000;
-    private static final int MAX_SECONDS = 86_400;
     private static final int MAX_KEYS = 10_000_000;
     private static final int MAX_CLIENTS = 1_000;
     private static final int CLIENTS = 4;
@@ -228,9 +227,7 @@ public final class BenchCommand implements Callable<Integer> {
         if (rate != null) {
             load.checkRange("--rate", rate, 1, MAX_RATE);
         }
-        load.check(
-                payload >= 0 && payload <= tuning.maxEntryBytes() / 2,
-                "--payload must be 0 to half of --max-entry, not " + payload);
+        load.checkPayload(payload, tuning.maxEntryBytes());
         load.check(clients == null || processes, "--clients requires --processes");
         load.checkRange("--clients", clients(), 1, MAX_CLIENTS);
         int maxInFlight =
@@ -240,8 +237,8 @@ public final class BenchCommand implements Callable<Integer> {
                 "--in-flight " + maxInFlight + " needs more --clients: the limit per client is "
                         + MAX_IN_FLIGHT_OF_CLIENT);
         load.checkRange("--keys", keys, 1, MAX_KEYS);
-        load.checkRange("--warm-up", warmUpSeconds, 0, MAX_SECONDS);
-        load.checkRange("--seconds", seconds, 1, MAX_SECONDS);
+        load.checkRange("--warm-up", warmUpSeconds, 0, LoadOptions.MAX_SECONDS);
+        load.checkRange("--seconds", seconds, 1, LoadOptions.MAX_SECONDS);
     }
 
     private int clients() {

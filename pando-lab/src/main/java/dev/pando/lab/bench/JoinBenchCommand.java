@@ -56,7 +56,6 @@ public final class JoinBenchCommand implements Callable<Integer> {
     private static final long MIB = 1L << 20;
     private static final int MAX_SNAPSHOT_MIB = 1 << 20;
     private static final int MAX_RATE = 1_000_000;
-    private static final int MAX_SECONDS = 86_400;
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final String INCOMING = "incoming.part";
 
@@ -123,7 +122,7 @@ public final class JoinBenchCommand implements Callable<Integer> {
         load.checkRange("--snapshot", snapshotMib, 1, MAX_SNAPSHOT_MIB);
         load.check(heapBytes >= 32 << 20, "--heap must be 32MiB or more, not " + heapBytes);
         load.checkRange("--rate", rate, 1, MAX_RATE);
-        load.checkRange("--seconds", seconds, 1, MAX_SECONDS);
+        load.checkRange("--seconds", seconds, 1, LoadOptions.MAX_SECONDS);
         load.check(
                 snapshotRate == null || snapshotRate >= 256 << 10,
                 "--snapshot-rate must be 256KiB or more, not " + snapshotRate);

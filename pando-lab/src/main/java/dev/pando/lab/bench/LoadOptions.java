@@ -12,6 +12,7 @@ import picocli.CommandLine.Spec;
 
 /** Options and argument checks shared by all benchmarks. */
 final class LoadOptions {
+    static final int MAX_SECONDS = 86_400;
     private static final int MAX_MEMBERS = 9;
 
     @Spec(Spec.Target.MIXEE)
@@ -43,6 +44,10 @@ final class LoadOptions {
 
     void checkMembers(int members) {
         checkRange("--members", members, 1, MAX_MEMBERS);
+    }
+
+    void checkPayload(int bytes, int maxEntryBytes) {
+        check(bytes >= 0 && bytes <= maxEntryBytes / 2, "--payload must be 0 to half of --max-entry, not " + bytes);
     }
 
     void checkRange(String option, int value, int min, int max) {

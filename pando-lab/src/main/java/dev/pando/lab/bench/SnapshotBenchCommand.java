@@ -102,9 +102,7 @@ public final class SnapshotBenchCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         load.checkMembers(members);
         load.checkRange("--entries", entries, 1, MAX_ENTRIES);
-        load.check(
-                payload >= 0 && payload <= tuning.maxEntryBytes() / 2,
-                "--payload must be 0 to half of --max-entry, not " + payload);
+        load.checkPayload(payload, tuning.maxEntryBytes());
         load.checkRange("--rounds", rounds, 1, MAX_ROUNDS);
         load.check(rate == null || rate >= 1, "--rate must be 1 or more, not " + rate);
         List<SnapshotTrigger> triggers = new ArrayList<>();

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Fault: like {@link HostChurn}, but a random host or the controller is killed and restarted during the rebalance, and
+ * Fault: like {@link MembershipChurn}, but a random host or the controller is killed and restarted during the rebalance, and
  * again during the drain. Each operation must succeed without being submitted again. Each kill that hits one in flight
  * counts.
  */

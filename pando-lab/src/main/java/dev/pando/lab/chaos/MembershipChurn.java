@@ -1,33 +1,86 @@
 package dev.pando.lab.chaos;
 
 import dev.pando.lab.process.Cluster;
+import dev.pando.lab.process.HostCluster;
 import dev.pando.lab.process.MemberProcess;
+import dev.pando.lab.process.Processes;
 import java.io.IOException;
+import java.util.Random;
 
-/** Fault: a member joins, then a random member leaves, possibly the leader. */
-final class MembershipChurn implements Fault {
-    private final Cluster cluster;
-    private final FaultEnvironment faultEnvironment;
-    private final Victims victims;
-
-    MembershipChurn(Cluster cluster, FaultEnvironment faultEnvironment, Victims victims) {
-        this.cluster = cluster;
-        this.faultEnvironment = faultEnvironment;
-        this.victims = victims;
-    }
-
-    @Override
-    public FaultKind kind() {
-        return FaultKind.MEMBERSHIP;
-    }
+/**
+ * Fault: exchanges a member or host for a new one, either gracefully ({@link FaultKind#MEMBERSHIP}) or after killing it
+ * and deleting its data ({@link FaultKind#REPLACE}).
+ */
+record MembershipChurn(
+        @Override FaultKind kind, Processes processes, FaultEnvironment faultEnvironment, Victims victims, Random random)
+        implements Fault {
 
     @Override
     public Injection inject() throws IOException, InterruptedException {
+        if (processes instanceof HostCluster hosts) {
+            return kind == FaultKind.REPLACE ? replaceHost(hosts) : addAndDrain(hosts);
+        }
+        Cluster members = (Cluster) processes;
+        return kind == FaultKind.REPLACE ? replaceMember(members) : joinAndLeave(members);
+    }
+
+    /** A member joins, then a random member leaves, possibly the leader. */
+    private Injection joinAndLeave(Cluster cluster) throws IOException, InterruptedException {
         MemberProcess joined = cluster.join();
         MemberProcess leaving = victims.one();
         cluster.leave(leaving);
         faultEnvironment.forget(leaving);
         return Injection.completed(
                 "member %s joined and member %s left".formatted(Names.of(joined), Names.of(leaving)));
+    }
+
+    /** Replaces a lost member with a new one. */
+    private Injection replaceMember(Cluster cluster) throws IOException, InterruptedException {
+        MemberProcess lost = loseOne();
+        MemberProcess replacement = cluster.replace(lost);
+        faultEnvironment.forget(lost);
+        return Injection.completed("deleted the data of member %s and replaced it with member %s"
+                .formatted(Names.of(lost), Names.of(replacement)));
+    }
+
+    /** A host is added and receives its share of the shards, then a random host is drained and shut down. */
+    private Injection addAndDrain(HostCluster cluster) throws IOException, InterruptedException {
+        MemberProcess added = cluster.add();
+        int rebalanceSteps = cluster.startRebalance().await().steps().size();
+        MemberProcess leaving = victims.one();
+        int drainSteps = cluster.startDrain(leaving).await().steps().size();
+        cluster.retire(leaving);
+        faultEnvironment.forget(leaving);
+        return Injection.completed("added host %s and rebalanced in %d steps, then drained host %s in %d"
+                .formatted(Names.of(added), rebalanceSteps, Names.of(leaving), drainSteps));
+    }
+
+    /**
+     * A lost host either returns empty and a rebalance replaces its replicas, or it stays dead and a drain moves them
+     * to a new host, after which the fleet forgets it.
+     */
+    private Injection replaceHost(HostCluster cluster) throws IOException, InterruptedException {
+        MemberProcess lost = loseOne();
+        if (random.nextBoolean()) {
+            cluster.resume(lost);
+            cluster.awaitLeaders();
+            int steps = cluster.startRebalance().await().steps().size();
+            return Injection.completed("deleted the data of host %s, restarted it and rebalanced in %d steps"
+                    .formatted(Names.of(lost), steps));
+        }
+        MemberProcess added = cluster.add();
+        cluster.awaitLeaders();
+        int steps = cluster.startDrain(lost).await().steps().size();
+        cluster.remove(lost);
+        faultEnvironment.forget(lost);
+        return Injection.completed("deleted the data of host %s, added host %s and drained the dead one in %d steps"
+                .formatted(Names.of(lost), Names.of(added), steps));
+    }
+
+    private MemberProcess loseOne() throws IOException, InterruptedException {
+        MemberProcess lost = victims.one();
+        lost.kill();
+        lost.deleteData();
+        return lost;
     }
 }

@@ -1,6 +1,5 @@
 package dev.pando.lab.chaos;
 
-import dev.pando.lab.process.Cluster;
 import dev.pando.lab.process.HostCluster;
 import dev.pando.lab.process.Processes;
 import java.time.Duration;
@@ -52,16 +51,8 @@ final class SupportedFaults {
             case KILL -> faults.add(new Kill(cluster, victims, random));
             case PAUSE -> faults.add(new Pause(victims));
             case RESTART -> faults.add(new RollingRestart(cluster));
-            case MEMBERSHIP ->
-                faults.add(
-                        cluster instanceof HostCluster hosts
-                                ? new HostChurn(hosts, faultEnvironment, victims)
-                                : new MembershipChurn((Cluster) cluster, faultEnvironment, victims));
-            case REPLACE ->
-                faults.add(
-                        cluster instanceof HostCluster hosts
-                                ? new HostLoss(hosts, faultEnvironment, victims, random)
-                                : new Replacement((Cluster) cluster, faultEnvironment, victims));
+            case MEMBERSHIP, REPLACE ->
+                faults.add(new MembershipChurn(kind, cluster, faultEnvironment, victims, random));
             case INTERRUPTED_MOVE, CONTROLLER_KILL ->
                 add(
                         kind,
