@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 final class Cluster {
     private static final long GROUP = 7;
     private static final int MUCH = 1 << 30;
-    private static final Disk NOTHING = new Disk(HardState.INITIAL, Logs.EMPTY, 0);
+    private static final DiskState NOTHING = new DiskState(HardState.INITIAL, Logs.EMPTY, 0);
 
     final Bounds bounds;
     final CoreOptions options;
@@ -57,15 +57,15 @@ final class Cluster {
     }
 
     /** Starts a member from the contents of its disk. */
-    RaftCore start(MemberId self, Disk disk) {
+    RaftCore start(MemberId self, DiskState disk) {
         return new RaftCore(options, GROUP, self, disk.hardState(), disk.stored(logs), MemberStep.RANDOM_SEED);
     }
 
-    List<Member> initial() {
-        List<Member> members = new ArrayList<>();
+    List<ExploredMember> initial() {
+        List<ExploredMember> members = new ArrayList<>();
         for (int i = 0; i < bounds.members(); i++) {
-            Disk disk = initialDisk(i);
-            members.add(new Member(settled(start(id(i), disk)), disk, disk.log(), List.of(), List.of()));
+            DiskState disk = initialDisk(i);
+            members.add(new ExploredMember(settled(start(id(i), disk)), disk, disk.log(), List.of(), List.of()));
         }
         return members;
     }
@@ -89,18 +89,18 @@ final class Cluster {
         return configuration.voters().size() == 1 && configuration.isVoter(core.self());
     }
 
-    private Disk initialDisk(int member) {
+    private DiskState initialDisk(int member) {
         int formed = logs.append(Logs.EMPTY, configuration());
         return switch (bounds.start()) {
             case BLANK -> NOTHING;
-            case FORMED, LED, REPLICATED -> new Disk(new HardState(1, null), formed, 1);
-            case JOINING -> isVoter(member) ? new Disk(new HardState(1, null), formed, 1) : NOTHING;
+            case FORMED, LED, REPLICATED -> new DiskState(new HardState(1, null), formed, 1);
+            case JOINING -> isVoter(member) ? new DiskState(new HardState(1, null), formed, 1) : NOTHING;
             case UNEQUAL_LOGS ->
                 switch (member) {
                     case 0 ->
-                        new Disk(new HardState(2, id(0)), logs.append(formed, List.of(noop(2, 2), noop(3, 2))), 1);
-                    case 1 -> new Disk(new HardState(3, id(2)), formed, 1);
-                    default -> new Disk(new HardState(3, id(2)), logs.append(formed, noop(2, 3)), 1);
+                        new DiskState(new HardState(2, id(0)), logs.append(formed, List.of(noop(2, 2), noop(3, 2))), 1);
+                    case 1 -> new DiskState(new HardState(3, id(2)), formed, 1);
+                    default -> new DiskState(new HardState(3, id(2)), logs.append(formed, noop(2, 3)), 1);
                 };
         };
     }

@@ -17,7 +17,7 @@ public final class Exploration {
 
     private final Bounds bounds;
     private final ExplorationListener listener;
-    private final Model model;
+    private final ClusterModel model;
     private final Visited visited = new Visited();
     private final Frontier frontier = new Frontier();
     private final World after;
@@ -31,7 +31,7 @@ public final class Exploration {
     private Exploration(Bounds bounds, ExplorationListener listener) {
         this.bounds = bounds;
         this.listener = listener;
-        model = new Model(bounds);
+        model = new ClusterModel(bounds);
         after = new World(bounds.members());
     }
 
@@ -49,7 +49,7 @@ public final class Exploration {
             }
         } catch (Violation violation) {
             depth++;
-            return result(false, violation, new Counterexample(model, visited).trace(current));
+            return result(false, violation, new CounterexampleTrace(model, visited).trace(current));
         }
         try {
             model.checkDiscarded();

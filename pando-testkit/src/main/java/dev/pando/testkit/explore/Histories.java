@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Interns each distinct {@link History} under an int id, and stores its hash under each permutation of member names.
+ * Interns each distinct {@link SafetyHistory} under an int id, and stores its hash under each permutation of member names.
  */
 final class Histories {
     private final Permutations permutations;
-    private final List<History> histories = new ArrayList<>();
-    private final Map<History, Integer> numbers = new HashMap<>();
+    private final List<SafetyHistory> histories = new ArrayList<>();
+    private final Map<SafetyHistory, Integer> numbers = new HashMap<>();
 
     /** Indexed by history and permutation. */
     private final Longs hashes = new Longs();
@@ -20,11 +20,11 @@ final class Histories {
         this.permutations = permutations;
     }
 
-    History get(int number) {
+    SafetyHistory get(int number) {
         return histories.get(number);
     }
 
-    int number(History history) {
+    int number(SafetyHistory history) {
         Integer known = numbers.get(history);
         if (known != null) {
             return known;
@@ -42,7 +42,7 @@ final class Histories {
         return orbit[0];
     }
 
-    private int add(History history) {
+    private int add(SafetyHistory history) {
         Integer known = numbers.putIfAbsent(history, histories.size());
         if (known != null) {
             return known;

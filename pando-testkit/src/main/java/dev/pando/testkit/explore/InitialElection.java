@@ -5,11 +5,11 @@ import dev.pando.testkit.explore.Action.Kind;
 /** Reaches an initial state with a leader by stepping the real Raft cores, starting from only a configuration. */
 @SuppressWarnings("ReferenceEquality") // compares with a sentinel instance
 final class InitialElection {
-    private final Model model;
+    private final ClusterModel model;
     private final World world;
     private final World after;
 
-    InitialElection(Model model, World world) {
+    InitialElection(ClusterModel model, World world) {
         this.model = model;
         this.world = world;
         after = new World(world.members.length);

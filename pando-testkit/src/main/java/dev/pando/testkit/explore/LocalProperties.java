@@ -31,7 +31,7 @@ final class LocalProperties {
     }
 
     /** Checks a complete step. Some properties do not apply to a crash, which loses state. */
-    static void check(Logs logs, Member before, Member after, boolean isCrash) {
+    static void check(Logs logs, ExploredMember before, ExploredMember after, boolean isCrash) {
         if (!isCrash) {
             commitNeverFalls(before, after);
             leaderAppendsOnly(logs, before, after);
@@ -41,14 +41,14 @@ final class LocalProperties {
         }
     }
 
-    private static void commitNeverFalls(Member before, Member after) {
+    private static void commitNeverFalls(ExploredMember before, ExploredMember after) {
         long from = before.core.commitIndex();
         long to = after.core.commitIndex();
         require(to >= from, "CommitNeverFalls", "The commit index decreases from ", from, " to ", to, ": ", after);
     }
 
     /** §3.2: a leader never overwrites or deletes entries in its own log. */
-    private static void leaderAppendsOnly(Logs logs, Member before, Member after) {
+    private static void leaderAppendsOnly(Logs logs, ExploredMember before, ExploredMember after) {
         boolean isSameLeader = before.isLeader && after.isLeader && before.core.term() == after.core.term();
         require(
                 !isSameLeader || logs.isPrefix(before.log, after.log),
@@ -57,7 +57,7 @@ final class LocalProperties {
                 after);
     }
 
-    static void truncatesNothingCommitted(Member before, Persist persist) {
+    static void truncatesNothingCommitted(ExploredMember before, Persist persist) {
         require(
                 persist.truncateFrom() == 0 || persist.truncateFrom() > before.core.commitIndex(),
                 "CommittedIsNeverCut",
@@ -115,7 +115,7 @@ final class LocalProperties {
      * @param log the log as the Raft core sees it. Acknowledgements in this term refer to this log; those of an earlier
      *     term may refer to another
      */
-    static void sentOnlyWhenDurable(Logs logs, long term, int log, Disk disk, Message message) {
+    static void sentOnlyWhenDurable(Logs logs, long term, int log, DiskState disk, Message message) {
         HardState durable = disk.hardState();
         boolean isPre = (message instanceof VoteRequest request && request.pre())
                 || (message instanceof VoteResponse response && response.pre());

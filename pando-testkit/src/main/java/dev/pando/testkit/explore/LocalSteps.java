@@ -23,8 +23,8 @@ final class LocalSteps {
     private final Cluster cluster;
     private final Permutations permutations;
     private final Messages messages;
-    private final List<Member> members = new ArrayList<>();
-    private final Map<Member, Integer> numbers = new HashMap<>();
+    private final List<ExploredMember> members = new ArrayList<>();
+    private final Map<ExploredMember, Integer> numbers = new HashMap<>();
 
     /** Indexed by state and permutation. */
     private final Longs renamed = new Longs();
@@ -41,7 +41,7 @@ final class LocalSteps {
 
     /** Returns the numbers of the members' initial states. */
     int[] start() {
-        List<Member> initial = cluster.initial();
+        List<ExploredMember> initial = cluster.initial();
         int[] start = new int[initial.size()];
         for (int i = 0; i < start.length; i++) {
             start[i] = add(initial.get(i));
@@ -58,7 +58,7 @@ final class LocalSteps {
         return members.size();
     }
 
-    Member get(int member) {
+    ExploredMember get(int member) {
         return members.get(member);
     }
 
@@ -94,9 +94,9 @@ final class LocalSteps {
     }
 
     private LocalStep compute(int number, int action) {
-        Member before = get(number);
+        ExploredMember before = get(number);
         MemberStep step = new MemberStep(cluster, before);
-        Member after = after(step, action);
+        ExploredMember after = after(step, action);
         boolean isCrash = Action.kind(action) == Action.Kind.CRASH;
         LocalProperties.check(cluster.logs, before, after, isCrash);
         if (step.sent().isEmpty() && after.equals(before)) {
@@ -111,7 +111,7 @@ final class LocalSteps {
                 next != null ? next : addAll(number, action, after), sent, changes(before, after, step.sent()));
     }
 
-    private Member after(MemberStep step, int action) {
+    private ExploredMember after(MemberStep step, int action) {
         try {
             apply(step, action);
             return step.finish();
@@ -160,7 +160,7 @@ final class LocalSteps {
         step.step(new Event.Reconfigure(0, Reconfiguration.of(changes).forced()));
     }
 
-    private static int changes(Member before, Member after, List<Message> sent) {
+    private static int changes(ExploredMember before, ExploredMember after, List<Message> sent) {
         int changes = 0;
         if (after.isLeader && !(before.isLeader && before.core.term() == after.core.term())) {
             changes |= LocalStep.ELECTED;
@@ -180,7 +180,7 @@ final class LocalSteps {
     }
 
     /** Adds a new state and all states that differ from it only in member names. */
-    private int addAll(int before, int action, Member after) {
+    private int addAll(int before, int action, ExploredMember after) {
         int[] orbit = new int[permutations.count()];
         orbit[0] = add(after);
         for (int p = 1; p < orbit.length; p++) {
@@ -212,7 +212,7 @@ final class LocalSteps {
         };
     }
 
-    private int add(Member member) {
+    private int add(ExploredMember member) {
         Integer number = numbers.putIfAbsent(member, members.size());
         if (number != null) {
             return number;

@@ -24,9 +24,9 @@ final class MemberStep {
 
     private final Cluster cluster;
     private final Logs logs;
-    private final Member before;
+    private final ExploredMember before;
     private RaftCore core;
-    private Disk disk;
+    private DiskState disk;
     private int log;
     private final List<Write> writes;
     private final List<Ready.Load> loads;
@@ -36,7 +36,7 @@ final class MemberStep {
 
     private final List<Message> sent = new ArrayList<>();
 
-    MemberStep(Cluster cluster, Member before) {
+    MemberStep(Cluster cluster, ExploredMember before) {
         this.cluster = cluster;
         logs = cluster.logs;
         this.before = before;
@@ -107,7 +107,7 @@ final class MemberStep {
     }
 
     /** Returns the highest index that is both committed and durable. */
-    static int compactableIndex(Member member) {
+    static int compactableIndex(ExploredMember member) {
         return (int) Math.min(member.core.commitIndex(), member.core.durableIndex());
     }
 
@@ -134,7 +134,7 @@ final class MemberStep {
     }
 
     /** Returns the number of ways in which a crash can tear the oldest write. Some have the same result. */
-    static int waysToTear(Member member) {
+    static int waysToTear(ExploredMember member) {
         Persist persist = member.writes.isEmpty() ? null : member.writes.get(0).persist();
         return persist == null ? 1 : 2 + persist.entries().size();
     }
@@ -160,11 +160,11 @@ final class MemberStep {
     }
 
     /** Drains the core's output and returns the resulting member state. */
-    Member finish() {
+    ExploredMember finish() {
         if (core.hasReady()) {
             drain(core.ready());
         }
-        return new Member(core.copyWithTimerStarted(RANDOM_SEED), disk, log, writes, loads);
+        return new ExploredMember(core.copyWithTimerStarted(RANDOM_SEED), disk, log, writes, loads);
     }
 
     private void drain(Ready ready) {

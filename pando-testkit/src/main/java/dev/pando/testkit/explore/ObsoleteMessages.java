@@ -39,7 +39,7 @@ final class ObsoleteMessages {
         mayBeRemoved = cluster.bounds.changes() > 0 || cluster.bounds.jointChanges() > 0;
     }
 
-    boolean isOver(Member receiver, Member sender, Message message) {
+    boolean isOver(ExploredMember receiver, ExploredMember sender, Message message) {
         return isResponse(message)
                 ? isUnawaited(receiver, message)
                 : isSettled(receiver, message)
@@ -52,7 +52,7 @@ final class ObsoleteMessages {
     }
 
     /** Returns whether the receiver's durable term is at least the response's, and it no longer needs the response. */
-    private static boolean isUnawaited(Member receiver, Message response) {
+    private static boolean isUnawaited(ExploredMember receiver, Message response) {
         boolean isPre = response instanceof VoteResponse vote && vote.pre();
         boolean isLeading = receiver.isLeader && response instanceof VoteResponse;
         return !isPre
@@ -60,13 +60,13 @@ final class ObsoleteMessages {
                 && (isLeading || !isAsking(receiver, response.term()));
     }
 
-    private static boolean isAsking(Member member, long term) {
+    private static boolean isAsking(ExploredMember member, long term) {
         Role role = member.core.role();
         return member.core.term() == term && (role == Role.CANDIDATE || role == Role.LEADER);
     }
 
     /** Returns whether the receiver will do nothing but reply with its term. */
-    private boolean isSettled(Member receiver, Message request) {
+    private boolean isSettled(ExploredMember receiver, Message request) {
         long term = receiver.disk.hardState().term();
         if (request instanceof VoteRequest vote) {
             MemberId given = receiver.disk.hardState().vote();
@@ -77,14 +77,14 @@ final class ObsoleteMessages {
     }
 
     /** Returns whether a step between these states can make a message obsolete. */
-    static boolean mayMakeObsolete(Member before, Member after) {
+    static boolean mayMakeObsolete(ExploredMember before, ExploredMember after) {
         return before.core.role() != after.core.role()
                 || before.core.term() != after.core.term()
                 || !before.disk.hardState().equals(after.disk.hardState());
     }
 
     /** Verifies that the message changes nothing if it can be obsolete for this receiver. */
-    void check(Member receiver, Message message) {
+    void check(ExploredMember receiver, Message message) {
         boolean mayBeOver = isResponse(message) ? isUnawaited(receiver, message) : isSettled(receiver, message);
         if (!mayBeOver || receiver.core.term() > lastTerm) {
             return;

@@ -17,15 +17,15 @@ import java.util.List;
 
 /** Formats each step of a counterexample as one line. Members are named A, B, C and so on. */
 final class StepFormatter {
-    private final Model model;
+    private final ClusterModel model;
 
-    StepFormatter(Model model) {
+    StepFormatter(ClusterModel model) {
         this.model = model;
     }
 
     /** Describes a step: the action, the member's resulting state and the messages that it sends. */
     String of(int actor, int action, LocalStep step) {
-        Member member = model.locals.get(step.next());
+        ExploredMember member = model.locals.get(step.next());
         HardState durable = member.disk.hardState();
         StringBuilder line = new StringBuilder(of(actor, action));
         line.append(" -> ")

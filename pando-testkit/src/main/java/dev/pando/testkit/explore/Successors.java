@@ -59,7 +59,7 @@ final class Successors {
     }
 
     private void writes(World world, int actor, Visitor visitor) {
-        Member member = locals.get(world.members[actor]);
+        ExploredMember member = locals.get(world.members[actor]);
         int most = bounds.isDiskSlow() ? member.writes.size() : Math.min(1, member.writes.size());
         for (int count = 1; count <= most; count++) {
             visit(world, actor, Action.of(Kind.FINISH_WRITES, count), NO_MESSAGE, world.used, visitor);
@@ -73,7 +73,7 @@ final class Successors {
     }
 
     private void localActions(World world, int actor, Visitor visitor) {
-        Member member = locals.get(world.members[actor]);
+        ExploredMember member = locals.get(world.members[actor]);
         if (!member.loads.isEmpty()) {
             visit(world, actor, Action.of(Kind.FINISH_LOAD, 0), NO_MESSAGE, world.used, visitor);
         }
@@ -98,12 +98,12 @@ final class Successors {
     /**
      * A snapshot can arrive even when it is not needed, since it may have been requested long ago or by another leader.
      */
-    private void snapshotActions(World world, int actor, Member member, Visitor visitor) {
+    private void snapshotActions(World world, int actor, ExploredMember member, Visitor visitor) {
         if (MemberStep.compactableIndex(member) > member.disk.base()) {
             within(world, actor, Kind.COMPACT, 0, Budget.COMPACTIONS, visitor);
         }
         for (int other = 0; other < world.members.length; other++) {
-            Disk source = locals.get(world.members[other]).disk;
+            DiskState source = locals.get(world.members[other]).disk;
             if (source.base() > member.core.commitIndex()) {
                 int covered = logs.prefix(source.log(), source.base());
                 visit(world, actor, Action.of(Kind.FETCH, covered), NO_MESSAGE, world.used, visitor);

@@ -3,7 +3,7 @@ package dev.pando.testkit.explore;
 import java.util.Arrays;
 
 /**
- * A global state of the explored cluster: the state of each member, the in-flight messages and the {@link History},
+ * A global state of the explored cluster: the state of each member, the in-flight messages and the {@link SafetyHistory},
  * each as the int id under which it is interned. Instances are mutable and reused as scratch space.
  */
 final class World {

@@ -8,7 +8,7 @@ import dev.pando.core.message.Message.AppendResponse;
 import dev.pando.testkit.invariant.Majorities;
 
 /**
- * The safety properties that relate members to each other and to the {@link History} (figure 3.2 of the Raft
+ * The safety properties that relate members to each other and to the {@link SafetyHistory} (figure 3.2 of the Raft
  * dissertation), checked after each step.
  */
 final class WorldProperties {
@@ -33,9 +33,9 @@ final class WorldProperties {
         if (step.changes() == 0) {
             return world.history;
         }
-        History history = histories.get(world.history);
-        Member before = locals.get(world.members[actor]);
-        Member after = locals.get(step.next());
+        SafetyHistory history = histories.get(world.history);
+        ExploredMember before = locals.get(world.members[actor]);
+        ExploredMember after = locals.get(step.next());
         if (step.has(LocalStep.LOG_CHANGED)) {
             logsMatch(world, actor, after);
         }
@@ -54,7 +54,7 @@ final class WorldProperties {
     /**
      * Election safety and leader completeness: a term has one leader, which has all entries committed in earlier terms.
      */
-    private History elected(History history, int actor, Member leader) {
+    private SafetyHistory elected(SafetyHistory history, int actor, ExploredMember leader) {
         long term = leader.core.term();
         int known = history.leader(term);
         require(known == 0, "ElectionSafety", "Member ", known, " was already elected in the same term: ", leader);
@@ -66,7 +66,7 @@ final class WorldProperties {
         return history.withLeader(term, actor);
     }
 
-    private void hasCommitted(History history, int index, Member leader) {
+    private void hasCommitted(SafetyHistory history, int index, ExploredMember leader) {
         require(
                 logs.length(leader.log) >= index
                         && logs.prefix(leader.log, index) == logs.prefix(history.committed(), index),
@@ -82,7 +82,7 @@ final class WorldProperties {
     }
 
     /** State machine safety: all members commit the same entry at each index. */
-    private History committed(World world, History history, int actor, Member before, Member after) {
+    private SafetyHistory committed(World world, SafetyHistory history, int actor, ExploredMember before, ExploredMember after) {
         long index = after.core.commitIndex();
         int known = logs.length(history.committed());
         int shared = (int) Math.min(index, known);
@@ -100,9 +100,9 @@ final class WorldProperties {
         require(before.isLeader || after.isLeader, "LeadersCommitFirst", "A follower commits first: ", after);
         durableOnQuorum(world, actor, after);
         long term = before.isLeader ? before.core.term() : after.core.term();
-        History next = history.withCommitted(logs.prefix(after.log, index), known, (int) index, term);
+        SafetyHistory next = history.withCommitted(logs.prefix(after.log, index), known, (int) index, term);
         for (int other = 0; other < world.members.length; other++) {
-            Member leader = locals.get(world.members[other]);
+            ExploredMember leader = locals.get(world.members[other]);
             if (other != actor && leader.isLeader && leader.core.term() > term) {
                 hasCommitted(next, (int) index, leader);
             }
@@ -114,7 +114,7 @@ final class WorldProperties {
      * Checks against the current configuration, or the previous one if the current one was appended in the same step,
      * after the commit.
      */
-    private void durableOnQuorum(World world, int actor, Member member) {
+    private void durableOnQuorum(World world, int actor, ExploredMember member) {
         ConfigurationAt current = member.core.configuration();
         boolean isChanging = current.index() > member.core.commitIndex();
         require(
@@ -126,27 +126,27 @@ final class WorldProperties {
                 member);
     }
 
-    private boolean isDurableOnQuorum(World world, int actor, Member member, ConfigurationAt configuration) {
+    private boolean isDurableOnQuorum(World world, int actor, ExploredMember member, ConfigurationAt configuration) {
         int committed = logs.prefix(member.log, member.core.commitIndex());
         return Majorities.isQuorum(configuration.configuration(), id -> {
             int number = Cluster.number(id);
-            Disk disk = number == actor ? member.disk : locals.get(world.members[number]).disk;
+            DiskState disk = number == actor ? member.disk : locals.get(world.members[number]).disk;
             return logs.isPrefix(committed, disk.log());
         });
     }
 
     /** §3.5: two entries with the same index and term are identical, and so are all entries before them. */
-    private void logsMatch(World world, int actor, Member member) {
+    private void logsMatch(World world, int actor, ExploredMember member) {
         for (int other = 0; other < world.members.length; other++) {
             if (other != actor) {
-                Member that = locals.get(world.members[other]);
+                ExploredMember that = locals.get(world.members[other]);
                 match(member, that.log);
                 match(member, that.disk.log());
             }
         }
     }
 
-    private void match(Member member, int other) {
+    private void match(ExploredMember member, int other) {
         for (int index = Math.min(logs.length(member.log), logs.length(other)); index > 0; index--) {
             if (logs.termAt(member.log, index) == logs.termAt(other, index)) {
                 require(
@@ -163,11 +163,11 @@ final class WorldProperties {
     }
 
     /** The entries that a follower acknowledges must match the leader's log and be on the follower's disk. */
-    private void acknowledged(World world, Member follower, LocalStep step) {
+    private void acknowledged(World world, ExploredMember follower, LocalStep step) {
         for (int number : step.sent()) {
             Message message = messages.get(number);
             if (message instanceof AppendResponse response && response.success()) {
-                Member leader = locals.get(world.members[Cluster.number(response.to())]);
+                ExploredMember leader = locals.get(world.members[Cluster.number(response.to())]);
                 boolean leadsOn = leader.isLeader
                         && leader.core.term() == response.term()
                         && follower.disk.hardState().term() == response.term();

@@ -10,15 +10,15 @@ import java.util.List;
  * Reconstructs the sequence of steps that led the model checker to a violation, by replaying it, since only
  * fingerprints of its states were stored. Member names may be permuted relative to the original path.
  */
-final class Counterexample {
-    private final Model model;
+final class CounterexampleTrace {
+    private final ClusterModel model;
     private final Visited visited;
     private final StepFormatter description;
     private final List<String> trace = new ArrayList<>();
     private final World world;
     private final World next;
 
-    Counterexample(Model model, Visited visited) {
+    CounterexampleTrace(ClusterModel model, Visited visited) {
         this.model = model;
         this.visited = visited;
         description = new StepFormatter(model);

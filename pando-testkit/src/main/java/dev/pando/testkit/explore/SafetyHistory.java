@@ -7,7 +7,7 @@ package dev.pando.testkit.explore;
  * @param committed the id in {@link Logs} of the longest log ever known to be committed
  * @param committedIn the term in which each entry was committed, in the 4 bits starting at {@code 4 * index}
  */
-record History(long leaders, int committed, long committedIn) {
+record SafetyHistory(long leaders, int committed, long committedIn) {
     private static final int BITS = 4;
 
     /** Returns the member number of the term's leader plus one, or 0 if the term has no leader. */
@@ -19,27 +19,27 @@ record History(long leaders, int committed, long committedIn) {
         return at(committedIn, index);
     }
 
-    History withLeader(long term, int member) {
-        return new History(with(leaders, term, member + 1L), committed, committedIn);
+    SafetyHistory withLeader(long term, int member) {
+        return new SafetyHistory(with(leaders, term, member + 1L), committed, committedIn);
     }
 
     /** Records that the entries after {@code from}, up to {@code to}, were committed in {@code term}. */
-    History withCommitted(int log, int from, int to, long term) {
+    SafetyHistory withCommitted(int log, int from, int to, long term) {
         long terms = committedIn;
         for (int index = from + 1; index <= to; index++) {
             terms = with(terms, index, term);
         }
-        return new History(leaders, log, terms);
+        return new SafetyHistory(leaders, log, terms);
     }
 
     /** Returns this history with the member names permuted. */
-    History renamed(int[] permutation) {
+    SafetyHistory renamed(int[] permutation) {
         long renamed = 0;
         for (int term = 0; term < Long.SIZE / BITS; term++) {
             int leader = leader(term);
             renamed = with(renamed, term, leader == 0 ? 0 : permutation[leader - 1] + 1L);
         }
-        return new History(renamed, committed, committedIn);
+        return new SafetyHistory(renamed, committed, committedIn);
     }
 
     private static int at(long packed, long position) {

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  * An immutable state of one member: its Raft core, its disk and its pending disk operations. Equality does not depend
  * on how the state was reached.
  */
-final class Member {
+final class ExploredMember {
     /** Has no pending output. Copy it before stepping it. */
     final RaftCore core;
 
-    final Disk disk;
+    final DiskState disk;
 
     /** The log as the Raft core sees it, derived from the disk and the pending writes. */
     final int log;
@@ -26,7 +26,7 @@ final class Member {
     final boolean isLeader;
     private final int hash;
 
-    Member(RaftCore core, Disk disk, int log, List<Write> writes, List<Ready.Load> loads) {
+    ExploredMember(RaftCore core, DiskState disk, int log, List<Write> writes, List<Ready.Load> loads) {
         this.core = core;
         this.disk = disk;
         this.log = log;
@@ -38,7 +38,7 @@ final class Member {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Member that
+        return other instanceof ExploredMember that
                 && hash == that.hash
                 && log == that.log
                 && disk.equals(that.disk)

@@ -5,7 +5,7 @@ package dev.pando.testkit.explore;
  * Member states, messages and histories get int ids in the order in which they are first seen, so a new instance that
  * takes the same steps assigns the same ids.
  */
-final class Model {
+final class ClusterModel {
     final Cluster cluster;
     final Messages messages;
     final LocalSteps locals;
@@ -15,7 +15,7 @@ final class Model {
     private final WorldProperties properties;
     private final ObsoleteMessages obsolete;
 
-    Model(Bounds bounds) {
+    ClusterModel(Bounds bounds) {
         cluster = new Cluster(bounds);
         boolean isSymmetric = (bounds.start() == Start.FORMED || bounds.start() == Start.LED)
                 && bounds.changes() == 0
@@ -34,7 +34,7 @@ final class Model {
     void start(World world) {
         int[] members = locals.start();
         System.arraycopy(members, 0, world.members, 0, members.length);
-        History nothing = new History(0, Logs.EMPTY, 0);
+        SafetyHistory nothing = new SafetyHistory(0, Logs.EMPTY, 0);
         int committed = cluster.committed();
         world.history = histories.number(
                 committed == Logs.EMPTY
@@ -100,15 +100,15 @@ final class Model {
     }
 
     private boolean isOver(World world, int message) {
-        Member receiver = locals.get(world.members[messages.to(message)]);
-        Member sender = locals.get(world.members[messages.from(message)]);
+        ExploredMember receiver = locals.get(world.members[messages.to(message)]);
+        ExploredMember sender = locals.get(world.members[messages.from(message)]);
         return obsolete.isOver(receiver, sender, messages.get(message));
     }
 
     /** Verifies that no message discarded as obsolete could have had an effect. */
     void checkDiscarded() {
         for (int member = 0; member < locals.count(); member++) {
-            Member receiver = locals.get(member);
+            ExploredMember receiver = locals.get(member);
             int number = Cluster.number(receiver.core.self());
             for (int message = 0; message < messages.count() && locals.isRepresentative(member); message++) {
                 if (messages.to(message) == number) {

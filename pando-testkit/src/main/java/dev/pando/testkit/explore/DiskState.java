@@ -21,25 +21,25 @@ import java.util.List;
  * @param commitIndex the stored commit index hint
  * @param base the index up to which the log is compacted, which is exactly what the snapshot covers
  */
-record Disk(HardState hardState, int log, long commitIndex, int base) {
+record DiskState(HardState hardState, int log, long commitIndex, int base) {
 
     /** Creates a disk with an uncompacted log. */
-    Disk(HardState hardState, int log, long commitIndex) {
+    DiskState(HardState hardState, int log, long commitIndex) {
         this(hardState, log, commitIndex, 0);
     }
 
-    Disk write(Logs logs, Write write, Persist persist) {
+    DiskState write(Logs logs, Write write, Persist persist) {
         return withHardState(persist)
                 .withEntries(logs, write, persist, persist.entries().size());
     }
 
     /** Compacts the log up to a committed index. */
-    Disk compacted(int index) {
-        return new Disk(hardState, log, Math.max(commitIndex, index), index);
+    DiskState compacted(int index) {
+        return new DiskState(hardState, log, Math.max(commitIndex, index), index);
     }
 
     /** Writes the term and vote, which come first and have their own fsync. */
-    Disk withHardState(Persist persist) {
+    DiskState withHardState(Persist persist) {
         HardState next = persist.hardState();
         if (next == null) {
             return this;
@@ -51,11 +51,11 @@ record Disk(HardState hardState, int log, long commitIndex, int base) {
             throw new Violation(
                     "TermAndVoteNeverGoBack", "The term and vote go back from " + hardState + " to " + next + ".");
         }
-        return new Disk(next, log, commitIndex, base);
+        return new DiskState(next, log, commitIndex, base);
     }
 
     /** Applies the log restart and truncation, then appends the first {@code count} entries. */
-    Disk withEntries(Logs logs, Write write, Persist persist, int count) {
+    DiskState withEntries(Logs logs, Write write, Persist persist, int count) {
         boolean isRestart = persist.restart() != null;
         int before = isRestart ? write.covered() : log;
         int kept = persist.truncateFrom() == 0 ? before : logs.prefix(before, persist.truncateFrom() - 1);
@@ -66,7 +66,7 @@ record Disk(HardState hardState, int log, long commitIndex, int base) {
                     "The next index is " + (logs.length(kept) + 1) + ", but the appended entry is " + entries.get(0)
                             + ".");
         }
-        return new Disk(
+        return new DiskState(
                 hardState,
                 logs.append(kept, entries),
                 Math.max(commitIndex, persist.commitIndex()),
