@@ -20,12 +20,12 @@ import java.util.TreeSet;
  * One member's durable state, which survives crashes. Checks that term and vote never regress. Entries that a snapshot
  * covers stay in {@link #entries} for the invariant checks, but the Raft core never sees them.
  */
-final class FakeDisk {
-    HardState hardState = HardState.INITIAL;
-    final List<LogEntry> entries = new ArrayList<>();
+public final class FakeDisk {
+    public HardState hardState = HardState.INITIAL;
+    public final List<LogEntry> entries = new ArrayList<>();
 
     /** The last compacted index. */
-    int base;
+    public int base;
 
     private SnapshotPoint snapshot = SnapshotPoint.NONE;
     private long commitIndex;
@@ -33,11 +33,11 @@ final class FakeDisk {
     /** The entries committed on any member. A snapshot covers a prefix of them. */
     private final List<LogEntry> committed;
 
-    FakeDisk(List<LogEntry> committed) {
+    public FakeDisk(List<LogEntry> committed) {
         this.committed = committed;
     }
 
-    void write(Ready.Persist persist) {
+    public void write(Ready.Persist persist) {
         writeHardState(persist);
         restart(persist);
         truncate(persist);
@@ -99,7 +99,7 @@ final class FakeDisk {
     }
 
     /** Takes a snapshot up to a committed, durable index, and compacts the log up to {@code baseIndex}. */
-    void compact(long snapshotIndex, int baseIndex) {
+    public void compact(long snapshotIndex, int baseIndex) {
         if (snapshotIndex > snapshot.index()) {
             snapshot = pointAt(entries, (int) snapshotIndex);
         }
@@ -108,7 +108,7 @@ final class FakeDisk {
     }
 
     /** A snapshot of a log up to some index. */
-    static SnapshotPoint pointAt(List<LogEntry> log, int index) {
+    public static SnapshotPoint pointAt(List<LogEntry> log, int index) {
         LogEntry last = log.get(index - 1);
         ConfigurationAt current = ConfigurationAt.NONE;
         TreeSet<MemberId> removed = new TreeSet<>();
@@ -145,7 +145,7 @@ final class FakeDisk {
                 || (index <= entries.size() && entries.get((int) index - 1).term() == term);
     }
 
-    StoredLog stored() {
+    public StoredLog stored() {
         List<TermRun> runs = new ArrayList<>();
         List<ConfigurationAt> configurations = new ArrayList<>();
         for (LogEntry entry : entries.subList(0, base)) {
