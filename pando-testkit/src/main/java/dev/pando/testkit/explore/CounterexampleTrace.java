@@ -26,7 +26,7 @@ final class CounterexampleTrace {
         next = new World(model.cluster.bounds.members());
     }
 
-    /** Returns one line per step. The last line is the violation caused by a step from {@code state}. */
+    /** Returns one element per step, then the violation caused by a step from {@code state}. */
     List<String> trace(int state) {
         Deque<Integer> path = new ArrayDeque<>();
         for (int at = state; visited.parent(at) != Visited.NONE; at = visited.parent(at)) {
@@ -37,6 +37,9 @@ final class CounterexampleTrace {
             goTo(visited.fingerprint(at));
         }
         fail();
+        if (!trace.isEmpty()) {
+            trace.set(0, description.setUp() + trace.get(0));
+        }
         return trace;
     }
 

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param depth the number of steps from the initial state to the furthest state, or to the violation if there is one
  * @param isExhaustive whether every state within the bounds was explored
  * @param violation the violated property, or null if there is none
- * @param trace a shortest path to the violation, one line per step; empty if there is no violation
+ * @param trace a shortest path to the violation as a scenario script, with one element of one or more lines per step.
+ *     The first element also sets up the cluster. Empty if there is no violation
  * @hidden Internal.
  * @since 0.1
  */
