@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Interns each distinct {@link SafetyHistory} under an int id, and stores its hash under each permutation of member names.
+ * Interns each distinct {@link SafetyHistory} under an int id, and stores its hash under each permutation of member
+ * names.
  */
 final class Histories {
     private final Permutations permutations;

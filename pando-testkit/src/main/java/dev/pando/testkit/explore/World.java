@@ -3,8 +3,9 @@ package dev.pando.testkit.explore;
 import java.util.Arrays;
 
 /**
- * A global state of the explored cluster: the state of each member, the in-flight messages and the {@link SafetyHistory},
- * each as the int id under which it is interned. Instances are mutable and reused as scratch space.
+ * A global state of the explored cluster: the state of each member, the in-flight messages and the
+ * {@link SafetyHistory}, each as the int id under which it is interned. Instances are mutable and reused as scratch
+ * space.
  */
 final class World {
     /** Each member's state, as numbered by {@link LocalSteps}. */
