@@ -29,7 +29,18 @@ module dev.pando {
     exports dev.pando.fleet.survey to
             dev.pando.testkit;
     exports dev.pando.internal to
+            dev.pando.testkit;
+    exports dev.pando.internal.argument to
             dev.pando.http,
+            dev.pando.testkit;
+    exports dev.pando.internal.call to
+            dev.pando.testkit;
+    exports dev.pando.internal.command to
+            dev.pando.testkit;
+    exports dev.pando.internal.limit to
+            dev.pando.http,
+            dev.pando.testkit;
+    exports dev.pando.internal.loop to
             dev.pando.testkit;
     exports dev.pando.mux to
             dev.pando.testkit;

@@ -1,6 +1,6 @@
 package dev.pando;
 
-import dev.pando.internal.SizePolicy;
+import dev.pando.internal.argument.SizePolicy;
 import java.time.Duration;
 import java.util.Objects;
 

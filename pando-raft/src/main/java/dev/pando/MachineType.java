@@ -1,6 +1,6 @@
 package dev.pando;
 
-import dev.pando.internal.MachineIds;
+import dev.pando.internal.argument.MachineIds;
 import java.util.Objects;
 
 /**

@@ -4,7 +4,7 @@ import dev.pando.client.hosts.ClientConnector;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
-import dev.pando.internal.GroupNames;
+import dev.pando.internal.argument.GroupNames;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.Transport;
 import java.io.IOException;

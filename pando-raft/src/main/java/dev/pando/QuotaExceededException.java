@@ -1,6 +1,6 @@
 package dev.pando;
 
-import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.command.CommandOutcome;
 
 /**
  * A command was rejected because it would grow a state machine's state beyond its quota. Nothing has changed. Delete

@@ -66,6 +66,15 @@ final class ArchitectureTest {
     }
 
     @Test
+    void sharedPackagesAreFreeOfCycles() {
+        SlicesRuleDefinition.slices()
+                .matching("dev.pando.internal.(*)")
+                .should()
+                .beFreeOfCycles()
+                .check(PANDO);
+    }
+
+    @Test
     void theMultiplexerKnowsNeitherMembersNorClients() {
         classes()
                 .that()
@@ -74,7 +83,7 @@ final class ArchitectureTest {
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
                         "dev.pando.mux",
-                        "dev.pando.internal",
+                        "dev.pando.internal..",
                         "dev.pando.core.membership",
                         "dev.pando.transport",
                         "dev.pando.transport.spi",

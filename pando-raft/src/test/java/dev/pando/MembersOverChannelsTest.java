@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.membership.MemberId;
-import dev.pando.internal.ThreadEventLoop;
+import dev.pando.internal.loop.ThreadEventLoop;
 import dev.pando.mux.Multiplexer;
 import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;

@@ -1,6 +1,6 @@
 package dev.pando.http;
 
-import dev.pando.internal.SharedBudget;
+import dev.pando.internal.limit.SharedBudget;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;

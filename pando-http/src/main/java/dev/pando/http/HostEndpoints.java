@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Host;
 import dev.pando.HostedGroup;
 import dev.pando.Status.MemberStatus;
-import dev.pando.internal.GroupNames;
+import dev.pando.internal.argument.GroupNames;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

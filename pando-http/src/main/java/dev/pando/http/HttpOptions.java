@@ -4,7 +4,7 @@ import dev.pando.Host;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.StartException;
-import dev.pando.internal.HeapLimit;
+import dev.pando.internal.limit.HeapLimit;
 import dev.pando.recipes.ShardedMap;
 import dev.pando.transport.TlsOptions;
 import java.time.Duration;

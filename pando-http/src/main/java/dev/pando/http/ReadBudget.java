@@ -1,6 +1,6 @@
 package dev.pando.http;
 
-import dev.pando.internal.HeapLimit;
+import dev.pando.internal.limit.HeapLimit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

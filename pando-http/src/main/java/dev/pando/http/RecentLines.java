@@ -1,6 +1,6 @@
 package dev.pando.http;
 
-import dev.pando.internal.SharedBudget;
+import dev.pando.internal.limit.SharedBudget;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.pando.http;
 
 import dev.pando.Entry;
 import dev.pando.Log;
-import dev.pando.internal.HeapLimit;
-import dev.pando.internal.SharedBudget;
+import dev.pando.internal.limit.HeapLimit;
+import dev.pando.internal.limit.SharedBudget;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package dev.pando.http;
 
-import dev.pando.internal.HeapLimit;
+import dev.pando.internal.limit.HeapLimit;
 import java.util.IdentityHashMap;
 
 /** Limits the unsent changes of all map watches. A change that several watches hold counts once. Thread-safe. */

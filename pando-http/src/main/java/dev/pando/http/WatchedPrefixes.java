@@ -1,6 +1,6 @@
 package dev.pando.http;
 
-import dev.pando.internal.SharedBudget;
+import dev.pando.internal.limit.SharedBudget;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Member;
 import dev.pando.Raft;
-import dev.pando.internal.SharedBudget;
+import dev.pando.internal.limit.SharedBudget;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

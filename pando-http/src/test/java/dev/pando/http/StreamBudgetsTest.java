@@ -2,7 +2,7 @@ package dev.pando.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.internal.SharedBudget;
+import dev.pando.internal.limit.SharedBudget;
 import org.junit.jupiter.api.Test;
 
 final class StreamBudgetsTest {

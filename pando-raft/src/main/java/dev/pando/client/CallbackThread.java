@@ -1,7 +1,7 @@
 package dev.pando.client;
 
-import dev.pando.internal.StallWatchdog;
-import dev.pando.internal.TaskTracker;
+import dev.pando.internal.loop.StallWatchdog;
+import dev.pando.internal.loop.TaskTracker;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;

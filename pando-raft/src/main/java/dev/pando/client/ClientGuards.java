@@ -1,10 +1,10 @@
 package dev.pando.client;
 
 import dev.pando.core.membership.MemberId;
-import dev.pando.internal.ApplicationLoop;
-import dev.pando.internal.ApplicationLoop.Work;
-import dev.pando.internal.BlockingGuard;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.ApplicationLoop;
+import dev.pando.internal.loop.ApplicationLoop.Work;
+import dev.pando.internal.call.BlockingGuard;
+import dev.pando.internal.loop.EventLoop;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

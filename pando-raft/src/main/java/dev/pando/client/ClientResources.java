@@ -1,7 +1,7 @@
 package dev.pando.client;
 
 import dev.pando.client.connection.KnownAddresses;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Transport;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

@@ -1,9 +1,9 @@
 package dev.pando.client;
 
 import dev.pando.client.connection.KnownAddresses;
-import dev.pando.internal.EventLoop;
-import dev.pando.internal.Interrupts;
-import dev.pando.internal.ThreadEventLoop;
+import dev.pando.internal.loop.EventLoop;
+import dev.pando.internal.call.Interrupts;
+import dev.pando.internal.loop.ThreadEventLoop;
 import dev.pando.transport.Transport;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -3,7 +3,7 @@ package dev.pando.client;
 import dev.pando.client.append.ClientAppender;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.request.PendingRequests;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;

@@ -1,4 +1,4 @@
-/** The event loop and the helpers that members and clients share. */
+/** Helpers that depend on no other package of this module. Members and clients share them and the subpackages. */
 @NullMarked
 package dev.pando.internal;
 

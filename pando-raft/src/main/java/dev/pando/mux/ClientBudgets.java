@@ -1,6 +1,6 @@
 package dev.pando.mux;
 
-import dev.pando.internal.SharedBudget;
+import dev.pando.internal.limit.SharedBudget;
 import dev.pando.mux.ClientShare.Resource;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

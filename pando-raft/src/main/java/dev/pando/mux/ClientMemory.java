@@ -1,6 +1,6 @@
 package dev.pando.mux;
 
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.pando.mux;
 
-import dev.pando.internal.HeapLimit;
+import dev.pando.internal.limit.HeapLimit;
 import dev.pando.transport.Connection;
 import org.jspecify.annotations.Nullable;
 

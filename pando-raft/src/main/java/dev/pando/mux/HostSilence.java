@@ -1,6 +1,6 @@
 package dev.pando.mux;
 
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

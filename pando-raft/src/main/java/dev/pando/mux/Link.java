@@ -1,6 +1,6 @@
 package dev.pando.mux;
 
-import dev.pando.internal.HeapLimit;
+import dev.pando.internal.limit.HeapLimit;
 import dev.pando.internal.LongMap;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler.CloseReason;

@@ -1,6 +1,6 @@
 package dev.pando.mux;
 
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Transport;
 import java.util.function.BooleanSupplier;
 

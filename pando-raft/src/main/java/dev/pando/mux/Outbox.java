@@ -1,7 +1,7 @@
 package dev.pando.mux;
 
-import dev.pando.internal.EventLoop;
-import dev.pando.internal.HeapLimit;
+import dev.pando.internal.loop.EventLoop;
+import dev.pando.internal.limit.HeapLimit;
 import dev.pando.internal.LongMap;
 import dev.pando.transport.Connection;
 import dev.pando.transport.MuxMessage;

@@ -10,7 +10,7 @@ import dev.pando.client.append.ClientAppendLimiter;
 import dev.pando.client.append.ClientPayload;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.internal.BlockingGuard;
+import dev.pando.internal.call.BlockingGuard;
 import dev.pando.transport.Transport;
 import dev.pando.transport.testing.ManualScheduler;
 import dev.pando.transport.testing.MemoryNetwork;

@@ -16,7 +16,7 @@ import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.client.append.ClientCommand;
 import dev.pando.client.request.ClientQuery;
-import dev.pando.internal.BlockingGuard;
+import dev.pando.internal.call.BlockingGuard;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal.Code;

@@ -13,7 +13,7 @@ import dev.pando.client.connection.GroupLocator;
 import dev.pando.client.connection.GroupLocator.Placement;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;
 import java.util.ArrayList;

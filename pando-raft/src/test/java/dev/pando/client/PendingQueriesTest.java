@@ -10,7 +10,7 @@ import dev.pando.EntryTooLargeException;
 import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
 import dev.pando.admin.AdminOperation;
-import dev.pando.internal.BlockingGuard;
+import dev.pando.internal.call.BlockingGuard;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.nio.ByteBuffer;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.Appended;
 import dev.pando.Entry;
 import dev.pando.OutcomeUnknownException;
-import dev.pando.internal.BufferedListener;
+import dev.pando.internal.call.BufferedListener;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal.Code;
 import java.time.Duration;

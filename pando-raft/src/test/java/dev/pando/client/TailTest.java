@@ -10,7 +10,7 @@ import dev.pando.InterruptedOperationException;
 import dev.pando.client.tail.TailStream;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
-import dev.pando.internal.BufferedListener;
+import dev.pando.internal.call.BufferedListener;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal.Code;
 import java.time.Duration;

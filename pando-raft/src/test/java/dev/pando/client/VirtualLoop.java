@@ -1,6 +1,6 @@
 package dev.pando.client;
 
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.testing.ManualScheduler;
 
 /** A loop on virtual time. */

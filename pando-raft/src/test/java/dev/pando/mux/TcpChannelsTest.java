@@ -3,8 +3,8 @@ package dev.pando.mux;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.MemberId;
-import dev.pando.internal.EventLoop;
-import dev.pando.internal.ThreadEventLoop;
+import dev.pando.internal.loop.EventLoop;
+import dev.pando.internal.loop.ThreadEventLoop;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Hello;

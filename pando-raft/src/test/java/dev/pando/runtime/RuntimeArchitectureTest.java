@@ -92,6 +92,6 @@ final class RuntimeArchitectureTest {
 
     private static String layer(JavaClass type) {
         String name = type.getPackageName();
-        return name.equals(INTERNAL) ? "internal" : name.replace(RUNTIME, "");
+        return name.startsWith(INTERNAL) ? "internal" : name.replace(RUNTIME, "");
     }
 }

@@ -5,7 +5,7 @@ import dev.pando.MachineType;
 import dev.pando.QueryType;
 import dev.pando.Queryable;
 import dev.pando.StateMachine;
-import dev.pando.internal.DirectoryFactory;
+import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.testkit.machine.QuerySource;
 import dev.pando.testkit.machine.Subject;
 import dev.pando.testkit.machine.Trial;

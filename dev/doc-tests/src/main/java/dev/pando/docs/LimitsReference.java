@@ -1,6 +1,6 @@
 package dev.pando.docs;
 
-import dev.pando.internal.HeapLimit;
+import dev.pando.internal.limit.HeapLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import dev.pando.Codec;
 import dev.pando.MachineHaltedException;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.fuzz.Allocation;
-import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.command.CommandOutcome;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.snapshot.SnapshotCodec;
 import dev.pando.storage.SnapshotStore;

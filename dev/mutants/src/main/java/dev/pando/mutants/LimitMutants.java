@@ -16,7 +16,7 @@ final class LimitMutants {
             Mutant.of(
                             "close-leaves-those-who-wait-for-room",
                             "Closing a loop does not release the threads that are blocked on its queue limit.",
-                            RAFT.edit("internal/ThreadEventLoop", """
+                            RAFT.edit("internal/loop/ThreadEventLoop", """
                             wakeThread();
                             capacityFreed.signalAll();
                             """, "wakeThread();"))
@@ -25,7 +25,7 @@ final class LimitMutants {
                             "interrupt-bypasses-queue-limit",
                             "An interrupted thread exceeds a loop's queue limit and loses its interrupt status.",
                             RAFT.edit(
-                                    "internal/ThreadEventLoop",
+                                    "internal/loop/ThreadEventLoop",
                                     "capacityFreed.awaitUninterruptibly();",
                                     "try { capacityFreed.await(); } catch (InterruptedException e) { break; }"))
                     .ruleTestsAlone("Simulation does not use threads."),

@@ -9,7 +9,7 @@ import dev.pando.cli.support.ExitCode;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
-import dev.pando.internal.GroupNames;
+import dev.pando.internal.argument.GroupNames;
 import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.storage.offline.ReplayedDirectory;
 import java.io.IOException;

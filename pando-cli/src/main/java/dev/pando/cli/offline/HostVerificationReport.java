@@ -6,7 +6,7 @@ import dev.pando.cli.options.OfflineOptions;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.TextTable;
 import dev.pando.cli.support.ExitCode;
-import dev.pando.internal.GroupNames;
+import dev.pando.internal.argument.GroupNames;
 import dev.pando.storage.Finding;
 import dev.pando.storage.offline.HostVerification;
 import dev.pando.storage.offline.Verification;

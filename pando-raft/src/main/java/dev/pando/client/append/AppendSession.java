@@ -2,7 +2,7 @@ package dev.pando.client.append;
 
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.core.membership.ProtocolLevel;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Packet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

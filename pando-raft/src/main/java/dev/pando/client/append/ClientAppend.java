@@ -2,7 +2,7 @@ package dev.pando.client.append;
 
 import dev.pando.EntryTooLargeException;
 import dev.pando.RaftException;
-import dev.pando.internal.InflightWindow;
+import dev.pando.internal.command.InflightWindow;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;

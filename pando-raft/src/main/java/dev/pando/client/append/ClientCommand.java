@@ -2,9 +2,9 @@ package dev.pando.client.append;
 
 import dev.pando.MachineType;
 import dev.pando.core.membership.ProtocolLevel;
-import dev.pando.internal.BlockingGuard;
-import dev.pando.internal.CommandOutcome;
-import dev.pando.internal.Commands;
+import dev.pando.internal.call.BlockingGuard;
+import dev.pando.internal.command.CommandOutcome;
+import dev.pando.internal.command.Commands;
 import dev.pando.transport.Packet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

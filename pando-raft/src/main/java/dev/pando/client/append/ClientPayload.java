@@ -1,7 +1,7 @@
 package dev.pando.client.append;
 
 import dev.pando.Appended;
-import dev.pando.internal.BlockingGuard;
+import dev.pando.internal.call.BlockingGuard;
 import dev.pando.transport.Packet;
 import java.util.concurrent.CompletableFuture;
 

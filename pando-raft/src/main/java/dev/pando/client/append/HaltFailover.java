@@ -2,7 +2,7 @@ package dev.pando.client.append;
 
 import dev.pando.MachineHaltedException;
 import dev.pando.client.connection.FailoverConnection;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

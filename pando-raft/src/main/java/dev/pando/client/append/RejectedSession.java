@@ -2,7 +2,7 @@ package dev.pando.client.append;
 
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
-import dev.pando.internal.InflightWindow;
+import dev.pando.internal.command.InflightWindow;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,7 +2,7 @@ package dev.pando.client.append;
 
 import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Packet.Refusal;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.pando.client.append;
 
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import dev.pando.ClusterReplacedException;
 import dev.pando.RaftException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.UnknownAddress;
 import dev.pando.transport.Address;
 import dev.pando.transport.ConnectionHandler.CloseReason;

@@ -1,6 +1,6 @@
 package dev.pando.client.connection;
 
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;

@@ -1,7 +1,7 @@
 package dev.pando.client.connection;
 
 import dev.pando.core.membership.MemberId;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;

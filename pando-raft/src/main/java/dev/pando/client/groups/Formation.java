@@ -12,7 +12,7 @@ import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Request;
 import dev.pando.fleet.survey.Census;
 import dev.pando.fleet.survey.Surveyor;
-import dev.pando.internal.Async;
+import dev.pando.internal.loop.Async;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

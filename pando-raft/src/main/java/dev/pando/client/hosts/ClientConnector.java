@@ -5,7 +5,7 @@ import dev.pando.PandoClient;
 import dev.pando.client.DedicatedResources;
 import dev.pando.client.RemoteClient;
 import dev.pando.client.connection.KnownAddresses;
-import dev.pando.internal.Interrupts;
+import dev.pando.internal.call.Interrupts;
 import dev.pando.transport.Address;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.Transport;

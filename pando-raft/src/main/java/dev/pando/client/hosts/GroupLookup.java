@@ -7,7 +7,7 @@ import dev.pando.client.connection.GroupLocator.Placement;
 import dev.pando.client.connection.GroupLocator.Request;
 import dev.pando.client.hosts.HostRequests.Located;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.Failures;
 import java.util.ArrayList;
 import java.util.Collection;

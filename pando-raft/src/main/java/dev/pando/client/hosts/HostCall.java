@@ -5,7 +5,7 @@ import dev.pando.NoLeaderException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.client.connection.ClientTimeout;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;

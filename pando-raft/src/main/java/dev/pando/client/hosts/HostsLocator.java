@@ -3,7 +3,7 @@ package dev.pando.client.hosts;
 import dev.pando.UnknownGroupException;
 import dev.pando.client.connection.GroupLocator;
 import dev.pando.client.hosts.HostRequests.Located;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

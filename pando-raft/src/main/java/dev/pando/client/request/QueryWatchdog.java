@@ -2,7 +2,7 @@ package dev.pando.client.request;
 
 import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 

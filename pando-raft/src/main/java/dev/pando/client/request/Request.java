@@ -3,7 +3,7 @@ package dev.pando.client.request;
 import dev.pando.ClosedException;
 import dev.pando.RaftException;
 import dev.pando.client.connection.FailoverConnection;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.util.Map;

@@ -5,7 +5,7 @@ import dev.pando.Listener;
 import dev.pando.NotDoneException;
 import dev.pando.Replay;
 import dev.pando.Snapshot;
-import dev.pando.internal.BlockingGuard;
+import dev.pando.internal.call.BlockingGuard;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;

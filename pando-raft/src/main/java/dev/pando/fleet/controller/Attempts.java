@@ -6,7 +6,7 @@ import dev.pando.NoLeaderException;
 import dev.pando.fleet.plan.Task;
 import dev.pando.fleet.protocol.Hosts;
 import dev.pando.internal.Failures;
-import dev.pando.internal.QueryFailures;
+import dev.pando.internal.command.QueryFailures;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

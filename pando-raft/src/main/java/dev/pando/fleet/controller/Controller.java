@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.metadata.Metadata;
-import dev.pando.internal.SingleFlight;
+import dev.pando.internal.loop.SingleFlight;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;

@@ -8,7 +8,7 @@ import dev.pando.fleet.metadata.Metadata;
 import dev.pando.fleet.protocol.Hosts;
 import dev.pando.fleet.protocol.Request;
 import dev.pando.fleet.survey.Census;
-import dev.pando.internal.Timeouts;
+import dev.pando.internal.argument.Timeouts;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

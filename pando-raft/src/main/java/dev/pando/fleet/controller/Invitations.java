@@ -8,7 +8,7 @@ import dev.pando.fleet.metadata.Metadata;
 import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Hosts;
 import dev.pando.fleet.protocol.Request;
-import dev.pando.internal.Async;
+import dev.pando.internal.loop.Async;
 import dev.pando.internal.Failures;
 import java.util.Set;
 import java.util.TreeSet;

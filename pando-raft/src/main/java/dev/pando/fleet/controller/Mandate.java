@@ -11,7 +11,7 @@ import dev.pando.fleet.plan.Task;
 import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Hosts;
 import dev.pando.fleet.protocol.Request;
-import dev.pando.internal.Async;
+import dev.pando.internal.loop.Async;
 import dev.pando.storage.Notices;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;

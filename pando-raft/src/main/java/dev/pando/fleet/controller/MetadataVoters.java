@@ -8,7 +8,7 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.fleet.metadata.HostRecord;
 import dev.pando.fleet.metadata.MetadataGroup;
-import dev.pando.internal.SingleFlight;
+import dev.pando.internal.loop.SingleFlight;
 import dev.pando.internal.UnknownAddress;
 import java.util.ArrayList;
 import java.util.Comparator;

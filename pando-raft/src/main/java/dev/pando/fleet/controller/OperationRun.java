@@ -21,7 +21,7 @@ import dev.pando.fleet.protocol.Request;
 import dev.pando.fleet.survey.Seat;
 import dev.pando.fleet.survey.Survey;
 import dev.pando.fleet.survey.Surveyor;
-import dev.pando.internal.Async;
+import dev.pando.internal.loop.Async;
 import dev.pando.internal.Failures;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package dev.pando.fleet.metadata;
 
 import dev.pando.core.membership.ClusterId;
-import dev.pando.internal.GroupNames;
+import dev.pando.internal.argument.GroupNames;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.pando.fleet.placement;
 
-import dev.pando.internal.GroupNames;
+import dev.pando.internal.argument.GroupNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -2,7 +2,7 @@ package dev.pando.fleet.placement;
 
 import dev.pando.NotDoneException;
 import dev.pando.fleet.placement.Placement.Mobility;
-import dev.pando.internal.GroupNames;
+import dev.pando.internal.argument.GroupNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -7,7 +7,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Hosts;
 import dev.pando.fleet.protocol.Request;
-import dev.pando.internal.Async;
+import dev.pando.internal.loop.Async;
 import dev.pando.internal.Failures;
 import dev.pando.internal.UnknownAddress;
 import dev.pando.transport.HostPacket;

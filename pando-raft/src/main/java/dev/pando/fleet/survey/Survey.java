@@ -7,7 +7,7 @@ import dev.pando.fleet.metadata.GroupRecord;
 import dev.pando.fleet.placement.Topology;
 import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Request;
-import dev.pando.internal.GroupNames;
+import dev.pando.internal.argument.GroupNames;
 import dev.pando.internal.UnknownAddress;
 import dev.pando.transport.HostPacket;
 import java.util.ArrayList;

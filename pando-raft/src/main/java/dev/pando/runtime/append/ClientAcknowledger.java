@@ -4,7 +4,7 @@ import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.internal.HeapLimit;
+import dev.pando.internal.limit.HeapLimit;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;

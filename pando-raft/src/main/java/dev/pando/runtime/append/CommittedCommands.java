@@ -3,7 +3,7 @@ package dev.pando.runtime.append;
 import dev.pando.MachineHaltedException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
-import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.command.CommandOutcome;
 import dev.pando.runtime.session.ResultCache;
 import java.util.Arrays;
 import java.util.List;

@@ -2,9 +2,9 @@ package dev.pando.runtime.append;
 
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
-import dev.pando.internal.BlockingGuard;
-import dev.pando.internal.GuardedFuture;
-import dev.pando.internal.InflightWindow;
+import dev.pando.internal.call.BlockingGuard;
+import dev.pando.internal.call.GuardedFuture;
+import dev.pando.internal.command.InflightWindow;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
 /**

@@ -1,6 +1,6 @@
 package dev.pando.runtime.append;
 
-import dev.pando.internal.BlockingGuard;
+import dev.pando.internal.call.BlockingGuard;
 import dev.pando.runtime.env.BudgetShare;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;

@@ -2,8 +2,8 @@ package dev.pando.runtime.append;
 
 import dev.pando.MachineType;
 import dev.pando.RaftException;
-import dev.pando.internal.CommandOutcome;
-import dev.pando.internal.Commands;
+import dev.pando.internal.command.CommandOutcome;
+import dev.pando.internal.command.Commands;
 
 /** A {@link PendingAppend} of a state machine command. It completes with the command's result. */
 public final class PendingCommand<R> extends PendingAppend<R> {

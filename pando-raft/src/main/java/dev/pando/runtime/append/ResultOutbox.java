@@ -1,6 +1,6 @@
 package dev.pando.runtime.append;
 
-import dev.pando.internal.ResultChunks;
+import dev.pando.internal.command.ResultChunks;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;

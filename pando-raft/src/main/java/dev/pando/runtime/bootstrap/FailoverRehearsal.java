@@ -7,7 +7,7 @@ import dev.pando.MachineType;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Started;
 import dev.pando.runtime.env.VirtualEnvironment;

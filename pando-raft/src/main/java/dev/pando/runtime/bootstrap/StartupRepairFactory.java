@@ -3,7 +3,7 @@ package dev.pando.runtime.bootstrap;
 import dev.pando.InvalidDataException;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;

@@ -4,7 +4,7 @@ import dev.pando.RaftOptions;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.ProtocolLevel;
-import dev.pando.internal.MachineIds;
+import dev.pando.internal.argument.MachineIds;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.OperatorEntries;
 import dev.pando.transport.Packet;

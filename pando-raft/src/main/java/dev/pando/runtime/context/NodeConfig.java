@@ -3,8 +3,8 @@ package dev.pando.runtime.context;
 import dev.pando.RaftOptions;
 import dev.pando.core.CoreOptions;
 import dev.pando.core.membership.ProtocolLevel;
-import dev.pando.internal.DirectoryFactory;
-import dev.pando.internal.Timeouts;
+import dev.pando.internal.argument.DirectoryFactory;
+import dev.pando.internal.argument.Timeouts;
 import dev.pando.runtime.env.Environment;
 import java.time.Duration;
 

@@ -7,7 +7,7 @@ import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.ReplicaBudgets;
 import dev.pando.transport.Connection;

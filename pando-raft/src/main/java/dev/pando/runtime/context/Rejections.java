@@ -7,7 +7,7 @@ import dev.pando.RaftException;
 import dev.pando.core.Outcome;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
-import dev.pando.internal.QueryFailures;
+import dev.pando.internal.command.QueryFailures;
 import dev.pando.transport.Packet;
 import java.util.Objects;
 import java.util.Optional;

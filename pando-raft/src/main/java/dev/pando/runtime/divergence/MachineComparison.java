@@ -4,7 +4,7 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Quorum;
 import dev.pando.core.membership.Server;
-import dev.pando.internal.LogThrottle;
+import dev.pando.internal.loop.LogThrottle;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.Comparator;

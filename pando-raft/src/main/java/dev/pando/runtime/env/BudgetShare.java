@@ -1,6 +1,6 @@
 package dev.pando.runtime.env;
 
-import dev.pando.internal.SharedBudget;
+import dev.pando.internal.limit.SharedBudget;
 import org.jspecify.annotations.Nullable;
 
 /**

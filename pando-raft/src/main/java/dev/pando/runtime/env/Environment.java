@@ -3,7 +3,7 @@ package dev.pando.runtime.env;
 import dev.pando.core.CoreOptions;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.ProtocolLevel;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.journal.DeferredSync;

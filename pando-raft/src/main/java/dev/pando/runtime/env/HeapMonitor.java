@@ -1,6 +1,6 @@
 package dev.pando.runtime.env;
 
-import dev.pando.internal.HeapLimit;
+import dev.pando.internal.limit.HeapLimit;
 import java.lang.ref.SoftReference;
 import java.util.HashMap;
 import java.util.Map;

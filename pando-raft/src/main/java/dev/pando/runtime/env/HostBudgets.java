@@ -1,7 +1,7 @@
 package dev.pando.runtime.env;
 
-import dev.pando.internal.Permits;
-import dev.pando.internal.Permits.Permit;
+import dev.pando.internal.limit.Permits;
+import dev.pando.internal.limit.Permits.Permit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

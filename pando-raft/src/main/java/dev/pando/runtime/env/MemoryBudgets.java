@@ -1,7 +1,7 @@
 package dev.pando.runtime.env;
 
-import dev.pando.internal.HeapLimit;
-import dev.pando.internal.SharedBudget;
+import dev.pando.internal.limit.HeapLimit;
+import dev.pando.internal.limit.SharedBudget;
 import org.jspecify.annotations.Nullable;
 
 /** The heap that all members and replicas of a process share. Their own limits still apply. Thread-safe. */

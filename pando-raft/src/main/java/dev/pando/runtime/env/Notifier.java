@@ -1,7 +1,7 @@
 package dev.pando.runtime.env;
 
 import dev.pando.Member;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;

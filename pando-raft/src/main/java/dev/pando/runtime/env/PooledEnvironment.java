@@ -1,10 +1,10 @@
 package dev.pando.runtime.env;
 
 import dev.pando.HostOptions;
-import dev.pando.internal.EventLoop;
-import dev.pando.internal.LoopPool;
-import dev.pando.internal.LoopPool.Mode;
-import dev.pando.internal.LoopTimer;
+import dev.pando.internal.loop.EventLoop;
+import dev.pando.internal.loop.LoopPool;
+import dev.pando.internal.loop.LoopPool.Mode;
+import dev.pando.internal.loop.LoopTimer;
 import dev.pando.storage.Disk;
 import dev.pando.transport.Transport;
 import java.io.IOException;

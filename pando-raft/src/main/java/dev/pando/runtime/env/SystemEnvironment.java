@@ -1,7 +1,7 @@
 package dev.pando.runtime.env;
 
-import dev.pando.internal.EventLoop;
-import dev.pando.internal.ThreadEventLoop;
+import dev.pando.internal.loop.EventLoop;
+import dev.pando.internal.loop.ThreadEventLoop;
 import dev.pando.storage.Disk;
 import dev.pando.storage.snapshot.LocalFiles;
 import dev.pando.transport.Transport;

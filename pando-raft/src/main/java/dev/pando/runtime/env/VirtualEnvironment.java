@@ -1,6 +1,6 @@
 package dev.pando.runtime.env;
 
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.storage.Disk;
 import dev.pando.transport.Transport;
 import java.util.ArrayDeque;

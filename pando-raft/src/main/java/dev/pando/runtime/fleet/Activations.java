@@ -6,7 +6,7 @@ import dev.pando.fleet.metadata.Lineage;
 import dev.pando.fleet.metadata.Metadata;
 import dev.pando.fleet.protocol.Hosts;
 import dev.pando.fleet.protocol.Request;
-import dev.pando.internal.Async;
+import dev.pando.internal.loop.Async;
 import dev.pando.runtime.local.LocalMember;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

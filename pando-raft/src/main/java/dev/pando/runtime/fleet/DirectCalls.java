@@ -10,7 +10,7 @@ import dev.pando.fleet.metadata.GroupRecord;
 import dev.pando.fleet.metadata.MetadataGroup;
 import dev.pando.fleet.protocol.Hosts;
 import dev.pando.fleet.protocol.Request;
-import dev.pando.internal.Async;
+import dev.pando.internal.loop.Async;
 import dev.pando.runtime.local.LocalMember;
 import java.util.HashSet;
 import java.util.List;

@@ -15,7 +15,7 @@ import dev.pando.fleet.metadata.Metadata;
 import dev.pando.fleet.metadata.MetadataGroup;
 import dev.pando.fleet.protocol.Hosts;
 import dev.pando.fleet.protocol.Request;
-import dev.pando.internal.Async;
+import dev.pando.internal.loop.Async;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
 import java.util.Collection;

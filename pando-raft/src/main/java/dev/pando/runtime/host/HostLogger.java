@@ -1,6 +1,6 @@
 package dev.pando.runtime.host;
 
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.env.ReplicaLogLimiter;
 import dev.pando.storage.Notices;
 import java.util.Set;

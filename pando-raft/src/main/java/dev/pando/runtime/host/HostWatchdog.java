@@ -1,7 +1,7 @@
 package dev.pando.runtime.host;
 
 import dev.pando.StorageFailedException;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;

@@ -2,7 +2,7 @@ package dev.pando.runtime.host;
 
 import dev.pando.Host;
 import dev.pando.Member;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import dev.pando.RaftOptions;
 import dev.pando.StorageFailedException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.env.LoopKind;

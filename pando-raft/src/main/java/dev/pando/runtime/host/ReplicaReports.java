@@ -6,7 +6,7 @@ import dev.pando.Roster;
 import dev.pando.Status;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.metadata.GroupRecord;
-import dev.pando.internal.GroupNames;
+import dev.pando.internal.argument.GroupNames;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.transport.HostPacket;

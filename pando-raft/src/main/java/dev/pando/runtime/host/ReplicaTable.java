@@ -6,7 +6,7 @@ import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.UnknownGroupException;
 import dev.pando.internal.Failures;
-import dev.pando.internal.GroupNames;
+import dev.pando.internal.argument.GroupNames;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.storage.host.ReplicaRecord;
 import java.io.IOException;

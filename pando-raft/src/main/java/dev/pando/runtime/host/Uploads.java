@@ -6,7 +6,7 @@ import dev.pando.NotDoneException;
 import dev.pando.OverloadedException;
 import dev.pando.backup.BackupReader;
 import dev.pando.fleet.metadata.OperationRecord;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.storage.Disk;
 import dev.pando.transport.HostPacket.Operated;

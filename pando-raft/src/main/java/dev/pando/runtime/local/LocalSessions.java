@@ -7,7 +7,7 @@ import dev.pando.Member;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.core.membership.ProtocolLevel;
-import dev.pando.internal.BlockingGuard;
+import dev.pando.internal.call.BlockingGuard;
 import dev.pando.internal.Failures;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;

@@ -1,7 +1,7 @@
 package dev.pando.runtime.local;
 
-import dev.pando.internal.BlockingGuard;
-import dev.pando.internal.GuardedFuture;
+import dev.pando.internal.call.BlockingGuard;
+import dev.pando.internal.call.GuardedFuture;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,7 @@
 package dev.pando.runtime.log;
 
 import dev.pando.core.entry.LogEntry;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.storage.LogStore;
 import java.io.IOException;
 import java.util.List;

@@ -7,7 +7,7 @@ import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.message.Message;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.metrics.WriteLatencyTracker;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.StorageFullException;

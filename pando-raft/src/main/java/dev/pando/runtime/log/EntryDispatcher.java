@@ -4,7 +4,7 @@ import dev.pando.ClosedException;
 import dev.pando.CompactedException;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.env.BudgetShare;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;

@@ -1,7 +1,7 @@
 package dev.pando.runtime.membership;
 
 import dev.pando.InvalidDataException;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.peer.AddressProbe;
 import dev.pando.storage.directory.Identity;
 import dev.pando.transport.Transport;

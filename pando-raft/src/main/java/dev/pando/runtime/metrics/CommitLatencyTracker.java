@@ -1,6 +1,6 @@
 package dev.pando.runtime.metrics;
 
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 
 /**
  * Measures the time from an entry's append on this leader to its commit. It keeps one timestamp per batch, for a

@@ -1,7 +1,7 @@
 package dev.pando.runtime.metrics;
 
 import dev.pando.MemberEvent;
-import dev.pando.internal.LogThrottle;
+import dev.pando.internal.loop.LogThrottle;
 import dev.pando.runtime.context.NodeContext;
 
 /**

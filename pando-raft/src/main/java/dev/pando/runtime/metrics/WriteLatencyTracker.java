@@ -2,7 +2,7 @@ package dev.pando.runtime.metrics;
 
 import dev.pando.core.Ready;
 import dev.pando.core.entry.Entries;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package dev.pando.runtime.node;
 
 import dev.pando.MachineHaltedException;
 import dev.pando.MemberEvent;
-import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.command.CommandOutcome;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;

@@ -18,7 +18,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.NodeContext;

@@ -2,7 +2,7 @@ package dev.pando.runtime.peer;
 
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message.AppendRequest;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

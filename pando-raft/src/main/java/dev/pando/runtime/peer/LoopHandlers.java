@@ -2,7 +2,7 @@ package dev.pando.runtime.peer;
 
 import dev.pando.core.entry.Entries;
 import dev.pando.core.message.Message;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Packet;

@@ -1,6 +1,6 @@
 package dev.pando.runtime.peer;
 
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 
 /**
  * Estimates the round-trip time of append requests to one member. It times one request at a time and smooths like TCP,

@@ -2,7 +2,7 @@ package dev.pando.runtime.peer;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.ProtocolLevel;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;

@@ -1,7 +1,7 @@
 package dev.pando.runtime.quiescence;
 
 import dev.pando.core.membership.MemberId;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.mux.Channel;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.pando.runtime.read;
 
-import dev.pando.internal.QueryOutcome;
+import dev.pando.internal.command.QueryOutcome;
 import dev.pando.mux.ClientShare;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.MachineRegistry;

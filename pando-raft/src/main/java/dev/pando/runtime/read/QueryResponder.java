@@ -1,7 +1,7 @@
 package dev.pando.runtime.read;
 
-import dev.pando.internal.EventLoop;
-import dev.pando.internal.QueryOutcome;
+import dev.pando.internal.loop.EventLoop;
+import dev.pando.internal.command.QueryOutcome;
 import dev.pando.mux.ClientShare;
 import dev.pando.mux.ClientShare.Resource;
 import dev.pando.runtime.env.BudgetShare;

@@ -1,8 +1,8 @@
 package dev.pando.runtime.read;
 
 import dev.pando.MachineHaltedException;
-import dev.pando.internal.QueryFailures;
-import dev.pando.internal.QueryOutcome;
+import dev.pando.internal.command.QueryFailures;
+import dev.pando.internal.command.QueryOutcome;
 import dev.pando.runtime.context.Rejections;
 import dev.pando.transport.Packet;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package dev.pando.runtime.repair;
 
 import dev.pando.core.membership.MemberId;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;

@@ -5,7 +5,7 @@ import static dev.pando.runtime.repair.RepairRounds.MAX_ROUNDS;
 import dev.pando.MemberEvent;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Server;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;

@@ -5,7 +5,7 @@ import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.snapshot.SnapshotReceiver;
 import dev.pando.storage.CorruptLogException;

@@ -1,7 +1,7 @@
 package dev.pando.runtime.repair;
 
 import dev.pando.core.membership.Server;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.peer.PeerDialer;

@@ -3,7 +3,7 @@ package dev.pando.runtime.repair;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Quorum;
 import dev.pando.core.membership.Server;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeContext;
 import java.util.ArrayDeque;
 import java.util.Deque;

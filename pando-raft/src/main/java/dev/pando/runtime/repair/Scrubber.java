@@ -1,6 +1,6 @@
 package dev.pando.runtime.repair;
 
-import dev.pando.internal.Permits.Permit;
+import dev.pando.internal.limit.Permits.Permit;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;

@@ -2,7 +2,7 @@ package dev.pando.runtime.repair;
 
 import dev.pando.InvalidDataException;
 import dev.pando.RemovedException;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.runtime.context.DataDirectories;
 import dev.pando.runtime.env.Environment;

@@ -3,7 +3,7 @@ package dev.pando.runtime.repair;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.peer.LoopHandlers;
 import dev.pando.storage.LogRepair;
 import dev.pando.storage.directory.Identity;

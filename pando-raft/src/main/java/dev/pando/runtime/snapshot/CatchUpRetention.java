@@ -2,7 +2,7 @@ package dev.pando.runtime.snapshot;
 
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.membership.MemberId;
-import dev.pando.internal.LogThrottle;
+import dev.pando.internal.loop.LogThrottle;
 import dev.pando.runtime.context.NodeContext;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package dev.pando.runtime.snapshot;
 
 import dev.pando.Compaction;
 import dev.pando.NotDoneException;
-import dev.pando.internal.CompactionIndex;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.argument.CompactionIndex;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;

@@ -3,7 +3,7 @@ package dev.pando.runtime.snapshot;
 import dev.pando.CompactedException;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.mux.ClientShare;
 import dev.pando.mux.ClientShare.Resource;

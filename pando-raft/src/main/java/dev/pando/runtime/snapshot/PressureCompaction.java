@@ -1,8 +1,8 @@
 package dev.pando.runtime.snapshot;
 
 import dev.pando.CompactionPolicy;
-import dev.pando.internal.GroupNames;
-import dev.pando.internal.LogThrottle;
+import dev.pando.internal.argument.GroupNames;
+import dev.pando.internal.loop.LogThrottle;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.DiskBudget;

@@ -1,6 +1,6 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.session.Session;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;

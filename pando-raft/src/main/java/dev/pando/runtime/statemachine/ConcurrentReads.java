@@ -1,7 +1,7 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.ConcurrentQueryable;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.env.MemberLoops;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;

@@ -1,7 +1,7 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.MachineHaltedException;
-import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.command.CommandOutcome;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,7 +2,7 @@ package dev.pando.runtime.statemachine;
 
 import dev.pando.MachineContext;
 import dev.pando.RegisteredMachine;
-import dev.pando.internal.DirectoryFactory;
+import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.runtime.env.Environment;
 import dev.pando.storage.snapshot.LocalFiles;
 import java.io.IOException;

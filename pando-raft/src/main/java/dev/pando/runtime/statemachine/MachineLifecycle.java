@@ -2,7 +2,7 @@ package dev.pando.runtime.statemachine;
 
 import dev.pando.MachineContext;
 import dev.pando.RegisteredMachine;
-import dev.pando.internal.DirectoryFactory;
+import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.storage.snapshot.CheckpointReader;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.Usage;
-import dev.pando.internal.HeapLimit;
+import dev.pando.internal.limit.HeapLimit;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.divergence.ResultChecksums;
 import dev.pando.runtime.env.HeapMonitor;

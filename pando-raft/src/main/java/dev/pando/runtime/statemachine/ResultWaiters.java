@@ -3,7 +3,7 @@ package dev.pando.runtime.statemachine;
 import dev.pando.MachineHaltedException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
-import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.Failures;
 import dev.pando.runtime.append.CommittedCommands;
 import dev.pando.runtime.append.PendingAppend;

@@ -2,7 +2,7 @@ package dev.pando.runtime.statemachine;
 
 import dev.pando.StateMachine;
 import dev.pando.core.SnapshotPoint;
-import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.Failures;
 import dev.pando.runtime.session.ResultCache;
 import dev.pando.runtime.session.SessionTable;

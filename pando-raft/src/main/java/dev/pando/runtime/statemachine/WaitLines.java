@@ -1,6 +1,6 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

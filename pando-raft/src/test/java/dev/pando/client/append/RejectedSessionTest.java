@@ -2,7 +2,7 @@ package dev.pando.client.append;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.internal.InflightWindow;
+import dev.pando.internal.command.InflightWindow;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.util.ArrayDeque;

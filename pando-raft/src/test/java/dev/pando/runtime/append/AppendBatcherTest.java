@@ -2,7 +2,7 @@ package dev.pando.runtime.append;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.internal.AppendBatcher;
+import dev.pando.internal.command.AppendBatcher;
 import dev.pando.runtime.ManualLoop;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.Codec;
 import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
-import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.command.CommandOutcome;
 import dev.pando.runtime.session.ResultCache;
 import java.util.ArrayList;
 import java.util.List;

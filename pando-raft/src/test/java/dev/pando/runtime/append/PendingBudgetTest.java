@@ -3,7 +3,7 @@ package dev.pando.runtime.append;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Raft;
-import dev.pando.internal.BlockingGuard;
+import dev.pando.internal.call.BlockingGuard;
 import dev.pando.runtime.FakeReplica;
 import dev.pando.runtime.ManualLoop;
 import dev.pando.runtime.env.HostBudgets;

@@ -3,8 +3,8 @@ package dev.pando.runtime.env;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Raft;
-import dev.pando.internal.EventLoop;
-import dev.pando.internal.ThreadEventLoop;
+import dev.pando.internal.loop.EventLoop;
+import dev.pando.internal.loop.ThreadEventLoop;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;

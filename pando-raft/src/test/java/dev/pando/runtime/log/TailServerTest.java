@@ -2,7 +2,7 @@ package dev.pando.runtime.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.mux.ClientShare;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;

@@ -8,7 +8,7 @@ import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
-import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.command.CommandOutcome;
 import dev.pando.transport.Packet;
 import java.util.List;
 import org.junit.jupiter.api.Test;

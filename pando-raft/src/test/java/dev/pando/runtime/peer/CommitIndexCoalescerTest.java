@@ -6,7 +6,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message.AppendRequest;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -12,7 +12,7 @@ import dev.pando.core.TermRun;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.mux.Channel;
 import dev.pando.runtime.ManualLoop;
 import dev.pando.runtime.context.NodeConfig;

@@ -3,7 +3,7 @@ package dev.pando.runtime.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.client.VirtualLoop;
-import dev.pando.internal.SharedBudget;
+import dev.pando.internal.limit.SharedBudget;
 import dev.pando.mux.ClientShare;
 import dev.pando.mux.ClientShares;
 import dev.pando.runtime.env.BudgetShare;

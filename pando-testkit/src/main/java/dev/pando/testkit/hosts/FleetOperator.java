@@ -8,7 +8,7 @@ import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.metadata.Goal;
 import dev.pando.fleet.metadata.HostRecord;
 import dev.pando.fleet.metadata.OperationRecord;
-import dev.pando.internal.Async;
+import dev.pando.internal.loop.Async;
 import dev.pando.internal.Failures;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.world.SimulatedMachine;

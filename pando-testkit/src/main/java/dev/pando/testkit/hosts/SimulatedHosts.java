@@ -6,7 +6,7 @@ import dev.pando.HostedGroup;
 import dev.pando.RaftOptions;
 import dev.pando.core.CoreOptions;
 import dev.pando.core.membership.MemberId;
-import dev.pando.internal.GroupNames;
+import dev.pando.internal.argument.GroupNames;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.invariant.Invariants;

@@ -4,7 +4,7 @@ import dev.pando.FileStateMachine;
 import dev.pando.MachineContext;
 import dev.pando.MachineType;
 import dev.pando.StateMachine;
-import dev.pando.internal.DirectoryFactory;
+import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.testkit.Violation;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import dev.pando.HostOptions;
 import dev.pando.RaftOptions;
 import dev.pando.client.ThreadlessClient;
 import dev.pando.client.hosts.HostConnections;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;
 import dev.pando.testkit.hosts.Placement;

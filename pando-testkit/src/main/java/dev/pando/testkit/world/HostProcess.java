@@ -1,7 +1,7 @@
 package dev.pando.testkit.world;
 
 import dev.pando.HostOptions;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.LoopKind;
 import dev.pando.storage.journal.JournalEvent;

@@ -1,6 +1,6 @@
 package dev.pando.testkit.world;
 
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 

@@ -6,7 +6,7 @@ import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.bootstrap.Discovered;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.env.CoreObserver;

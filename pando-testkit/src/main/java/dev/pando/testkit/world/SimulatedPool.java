@@ -1,6 +1,6 @@
 package dev.pando.testkit.world;
 
-import dev.pando.internal.QueueDelay;
+import dev.pando.internal.loop.QueueDelay;
 import dev.pando.transport.testing.ManualScheduler;
 import java.util.ArrayDeque;
 

@@ -1,7 +1,7 @@
 package dev.pando.testkit.world;
 
 import dev.pando.core.CoreOptions;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;

@@ -5,7 +5,7 @@ import dev.pando.Entry;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.client.ThreadlessClient;
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;

@@ -1,6 +1,6 @@
 package dev.pando.testkit.guard;
 
-import dev.pando.internal.EventLoop;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.testing.ManualScheduler;
 import java.util.ArrayDeque;
 

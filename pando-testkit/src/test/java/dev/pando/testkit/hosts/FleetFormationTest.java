@@ -11,7 +11,7 @@ import dev.pando.NotDoneException;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.metadata.Goal;
 import dev.pando.fleet.metadata.Progress;
-import dev.pando.internal.Async;
+import dev.pando.internal.loop.Async;
 import dev.pando.transport.HostPacket;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import dev.pando.HostOptions;
 import dev.pando.MachineContext;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
-import dev.pando.internal.DirectoryFactory;
+import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.testkit.LogUse;
 import dev.pando.testkit.SimulationOptions;
 import dev.pando.testkit.plan.PlanGenerator;

@@ -12,7 +12,7 @@ import dev.pando.Codec;
 import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
 import dev.pando.NotDoneException;
-import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.command.CommandOutcome;
 import dev.pando.transport.Packet;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

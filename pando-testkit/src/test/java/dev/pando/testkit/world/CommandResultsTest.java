@@ -8,7 +8,7 @@ import dev.pando.MachineType;
 import dev.pando.Raft;
 import dev.pando.StateMachine;
 import dev.pando.client.ThreadlessClient;
-import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.command.CommandOutcome;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
 import dev.pando.transport.testing.MemoryOptions;

@@ -9,7 +9,7 @@ import dev.pando.RaftOptions;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
-import dev.pando.internal.CommandOutcome;
+import dev.pando.internal.command.CommandOutcome;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
 import java.util.List;

@@ -1,0 +1,51 @@
+package dev.pando.internal.call;
+
+import dev.pando.RaftException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Blocks a caller's thread on a future, and translates failures into the exceptions that the API documents. */
+public final class Futures {
+    private Futures() {}
+
+    /** @param onInterrupt creates the exception to throw on an interrupt; the interrupt flag stays set */
+    public static <T> T await(
+            CompletableFuture<T> future,
+            long timeoutMs,
+            Supplier<RaftException> onTimeout,
+            Function<InterruptedException, RaftException> onInterrupt) {
+        try {
+            return future.get(timeoutMs, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw onInterrupt.apply(e);
+        } catch (TimeoutException e) {
+            throw onTimeout.get();
+        } catch (ExecutionException e) {
+            throw unwrap(e.getCause());
+        }
+    }
+
+    /** Returns the exception to throw for a failed future, with the waiting thread's stack attached. */
+    private static RuntimeException unwrap(@Nullable Throwable cause) {
+        if (cause instanceof RuntimeException unchecked) {
+            unchecked.addSuppressed(new Waited());
+            return unchecked;
+        }
+        return new IllegalStateException(cause);
+    }
+
+    /** Records the waiting thread's stack, as a suppressed exception. */
+    private static final class Waited extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        Waited() {
+            super("awaited here");
+        }
+    }
+}

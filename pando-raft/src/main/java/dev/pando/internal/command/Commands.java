@@ -1,0 +1,27 @@
+package dev.pando.internal.command;
+
+import dev.pando.MachineType;
+import java.util.Objects;
+
+/** Encodes the application's commands and queries on the calling thread. */
+public final class Commands {
+    private Commands() {}
+
+    /** Encodes a command or query, and rejects null both as the argument and as the codec's result. */
+    public static <C> byte[] encode(MachineType<C, ?> type, C command) {
+        byte[] encoded = type.commands().encode(Objects.requireNonNull(command, "command"));
+        if (encoded == null) {
+            throw new IllegalArgumentException("The command codec of state machine '" + type.name()
+                    + "' returned null for a " + command.getClass().getName()
+                    + ". Make encode() return the encoded bytes.");
+        }
+        return encoded;
+    }
+
+    /** Returns the message for a command that the cluster's protocol level does not allow yet. */
+    public static String levelTooLow(String machine, int required, int level) {
+        return "This command of state machine '" + machine + "' needs protocol level " + required
+                + ", but the cluster is at level " + level
+                + ", so it was not submitted. Upgrade all members, and raise or unset maxProtocolLevel.";
+    }
+}

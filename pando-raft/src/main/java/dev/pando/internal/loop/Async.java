@@ -1,0 +1,113 @@
+package dev.pando.internal.loop;
+
+import dev.pando.internal.Failures;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Combines futures on an event loop. Each method is called on the loop, and its future completes there. */
+public record Async(EventLoop loop) {
+
+    /** Returns a future with the outcome of one that any thread may complete. Any thread may call this method. */
+    public <T extends @Nullable Object> CompletableFuture<T> onLoop(CompletableFuture<T> source) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        source.whenComplete((value, failure) -> loop.execute(() -> forward(() -> source, result)));
+        return result;
+    }
+
+    /** Like {@link #onLoop}, but cancels the source after a timeout. */
+    public <T extends @Nullable Object> CompletableFuture<T> within(
+            long timeoutNanos, CompletableFuture<T> source, Supplier<RuntimeException> onTimeout) {
+        CompletableFuture<T> result = onLoop(source);
+        EventLoop.Timer timer = loop.schedule(timeoutNanos, () -> {
+            if (source.cancel(false)) {
+                result.completeExceptionally(onTimeout.get());
+            }
+        });
+        result.whenComplete((value, failure) -> timer.cancel());
+        return result;
+    }
+
+    public CompletableFuture<Boolean> after(long delayNanos) {
+        CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
+        loop.schedule(delayNanos, () -> elapsed.complete(true));
+        return elapsed;
+    }
+
+    /** Repeats an attempt, with a back-off of 10 to 320 ms, for as long as its failure is accepted. */
+    public <T> CompletableFuture<T> retry(
+            Supplier<CompletableFuture<T>> attempt, Predicate<RuntimeException> mayRetry) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        retry(attempt, mayRetry, 10, result);
+        return result;
+    }
+
+    private <T> void retry(
+            Supplier<CompletableFuture<T>> attempt,
+            Predicate<RuntimeException> mayRetry,
+            long backOffMs,
+            CompletableFuture<T> result) {
+        CompletableFuture<T> tried = start(attempt);
+        tried.whenComplete((value, failure) -> {
+            if (failure != null && !result.isDone() && mayRetry.test(Failures.unchecked(failure))) {
+                loop.schedule(
+                        backOffMs * 1_000_000, () -> retry(attempt, mayRetry, Math.min(2 * backOffMs, 320), result));
+            } else {
+                forward(() -> tried, result);
+            }
+        });
+    }
+
+    /** Completes a future with the outcome of an action, or with the exception that the action throws. */
+    public static <T extends @Nullable Object> void forward(
+            Supplier<? extends CompletableFuture<? extends T>> action, CompletableFuture<T> result) {
+        try {
+            action.get().whenComplete((value, failure) -> {
+                if (failure == null) {
+                    result.complete(value);
+                } else {
+                    result.completeExceptionally(Failures.unchecked(failure));
+                }
+            });
+        } catch (RuntimeException e) {
+            result.completeExceptionally(e);
+        }
+    }
+
+    /** Like {@link #forward}, into a new future. */
+    public static <T extends @Nullable Object> CompletableFuture<T> start(
+            Supplier<? extends CompletableFuture<? extends T>> action) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        forward(action, result);
+        return result;
+    }
+
+    /** Returns whether a future succeeds. */
+    public static CompletableFuture<Boolean> succeeds(CompletableFuture<?> future) {
+        return future.handle((value, failure) -> failure == null);
+    }
+
+    /** Starts an action for each item at once, and completes when all have ended. */
+    public static <I, T> CompletableFuture<List<T>> forAll(
+            Collection<I> items, Function<I, CompletableFuture<T>> action) {
+        List<CompletableFuture<T>> started = items.stream().map(action).toList();
+        return CompletableFuture.allOf(started.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> started.stream().map(CompletableFuture::join).toList());
+    }
+
+    /** Runs an action for one item after another, until one fails. */
+    public static <I> CompletableFuture<Boolean> inOrder(
+            Collection<I> items, Function<I, CompletableFuture<?>> action) {
+        CompletableFuture<Boolean> last = completedFuture(true);
+        for (I item : items) {
+            last = last.thenCompose(done -> action.apply(item)).thenApply(done -> true);
+        }
+        return last;
+    }
+}
