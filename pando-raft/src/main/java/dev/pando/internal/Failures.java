@@ -58,7 +58,7 @@ public final class Failures {
     }
 
     /** Passes a task's failure to its loop's handler. Never throws, because the loop would stall permanently. */
-    static void report(Throwable failure, Consumer<Throwable> onFailure) {
+    public static void report(Throwable failure, Consumer<Throwable> onFailure) {
         try {
             onFailure.accept(failure);
         } catch (Throwable another) {

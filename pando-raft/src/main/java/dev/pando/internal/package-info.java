@@ -1,4 +1,4 @@
-/** Helpers that depend on no other package of this module. Members and clients share them and the subpackages. */
+/** Small helpers that members and clients share, as they do the subpackages. */
 @NullMarked
 package dev.pando.internal;
 

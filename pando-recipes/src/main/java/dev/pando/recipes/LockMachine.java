@@ -36,8 +36,8 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
     private static final int MAX_LISTED_WAITER_CHARS = 64 << 10;
 
     private final ExpiringTable<LockHolder> holders =
-            new ExpiringTable<>(LockHolder.FORMAT, (name, holder) -> LockLines.sizeOf(name, holder.owner()));
-    private final LockLines lines = new LockLines();
+            new ExpiringTable<>(LockHolder.FORMAT, (name, holder) -> LockWaiters.sizeOf(name, holder.owner()));
+    private final LockWaiters lines = new LockWaiters();
 
     /** By lock, the session of a holder that has one. */
     private final SortedMap<String, Long> holderSessions = new TreeMap<>();
@@ -50,7 +50,7 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
     public LockCommand.Result apply(CommandContext context, LockCommand command) {
         onDeadline(context); // results must not depend on whether the runtime has called it
         if (command instanceof LockCommand.Acquire acquire) {
-            return acquire(context, acquire, LockLines.NO_SESSION, 0);
+            return acquire(context, acquire, LockWaiters.NO_SESSION, 0);
         } else if (command instanceof LockCommand.SessionAcquire acquire) {
             return acquire(context, acquire.request(), context.session(), acquire.formerToken());
         } else if (command instanceof LockCommand.Detach detach) {
@@ -66,7 +66,7 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
         }
         LockHolder before = holders.find(command.name());
         if (command instanceof LockCommand.TryLock lock && before == null) {
-            requireCapacity(LockLines.sizeOf(lock.name(), lock.owner()));
+            requireCapacity(LockWaiters.sizeOf(lock.name(), lock.owner()));
             return hold(context, lock.name(), lock.owner(), context.index(), lock.leaseMs());
         }
         if (command instanceof LockCommand.Renew renew && before != null && before.token() == renew.token()) {
@@ -89,15 +89,15 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
         if (holder != null && request.timeoutMs() <= 0) {
             return new LockCommand.Result(false, null);
         }
-        requireCapacity(LockLines.sizeOf(name, request.owner()));
+        requireCapacity(LockWaiters.sizeOf(name, request.owner()));
         boolean isResumed = holder != null
                 && holder.token() < formerToken
                 && formerToken < context.index()
                 && lines.find(name, formerToken) == null;
         long token = isResumed ? formerToken : context.index();
         long givesUpAtMs = Deadlines.after(context.timeMs(), request.timeoutMs());
-        LockLines.Waiter waiter =
-                new LockLines.Waiter(name, request.owner(), token, request.grantMs(), givesUpAtMs, session);
+        LockWaiters.Waiter waiter =
+                new LockWaiters.Waiter(name, request.owner(), token, request.grantMs(), givesUpAtMs, session);
         if (holder == null) {
             return grant(context, waiter);
         }
@@ -109,7 +109,7 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
     /** Grants a free lock to its first waiter that has not given up, if any, and returns the new holder. */
     private @Nullable LockHolder grantToNext(CommandContext context, String name) {
         holderSessions.remove(name);
-        for (LockLines.Waiter next = lines.first(name); next != null; next = lines.first(name)) {
+        for (LockWaiters.Waiter next = lines.first(name); next != null; next = lines.first(name)) {
             leave(context, next);
             if (next.givesUpAtMs() > context.timeMs()) {
                 return grant(context, next).holder();
@@ -118,8 +118,8 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
         return null;
     }
 
-    private LockCommand.Result grant(CommandContext context, LockLines.Waiter waiter) {
-        if (waiter.session() != LockLines.NO_SESSION) {
+    private LockCommand.Result grant(CommandContext context, LockWaiters.Waiter waiter) {
+        if (waiter.session() != LockWaiters.NO_SESSION) {
             holderSessions.put(waiter.lock(), waiter.session());
         }
         return hold(context, waiter.lock(), waiter.owner(), waiter.token(), waiter.grantMs());
@@ -129,7 +129,7 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
         lines.of(session).forEach(waiter -> leave(context, waiter));
     }
 
-    private void leave(CommandContext context, LockLines.Waiter waiter) {
+    private void leave(CommandContext context, LockWaiters.Waiter waiter) {
         lines.remove(waiter);
         context.wake(Long.toString(waiter.token()));
     }
@@ -162,18 +162,18 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
             }
             LockStatus lock = status(name, holder);
             page.add(lock);
-            pageBytes[0] += LockLines.sizeOf(name, holder.owner());
-            lock.waiters().forEach(owner -> pageBytes[0] += LockLines.sizeOf("", owner));
+            pageBytes[0] += LockWaiters.sizeOf(name, holder.owner());
+            lock.waiters().forEach(owner -> pageBytes[0] += LockWaiters.sizeOf("", owner));
             return page.size() < listing.limit() && pageBytes[0] < MAX_PAGE_BYTES;
         });
         return List.copyOf(page);
     }
 
     private LockStatus status(String name, LockHolder holder) {
-        Collection<LockLines.Waiter> line = lines.waitingFor(name);
+        Collection<LockWaiters.Waiter> line = lines.waitingFor(name);
         List<String> owners = new ArrayList<>();
         long chars = 0;
-        for (LockLines.Waiter waiter : line) {
+        for (LockWaiters.Waiter waiter : line) {
             if (owners.size() == MAX_LISTED_WAITERS || chars >= MAX_LISTED_WAITER_CHARS) {
                 break;
             }
@@ -191,11 +191,11 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
     @Override
     public Optional<LockCommand> commandIfAbandoned(LockCommand query) {
         return waiterOf(query)
-                .filter(waiter -> waiter.session() != LockLines.NO_SESSION)
+                .filter(waiter -> waiter.session() != LockWaiters.NO_SESSION)
                 .map(waiter -> new LockCommand.LeaveLines(waiter.session()));
     }
 
-    private Optional<LockLines.Waiter> waiterOf(LockCommand query) {
+    private Optional<LockWaiters.Waiter> waiterOf(LockCommand query) {
         return Optional.ofNullable(
                 query instanceof LockCommand.Turn turn ? lines.find(turn.name(), turn.token()) : null);
     }
@@ -213,7 +213,7 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
     @Override
     public void onDeadline(CommandContext context) {
         holders.expire(context.timeMs(), (name, holder) -> {
-            leaveLines(context, holderSessions.getOrDefault(name, LockLines.NO_SESSION));
+            leaveLines(context, holderSessions.getOrDefault(name, LockWaiters.NO_SESSION));
             grantToNext(context, name);
         });
     }
@@ -226,7 +226,7 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
     @Override
     View contentView() {
         View table = holders.view()::writeTo;
-        List<LockLines.Waiter> waiters = lines.all();
+        List<LockWaiters.Waiter> waiters = lines.all();
         boolean withSessions = needsFormatThree();
         List<Map.Entry<String, Long>> sessions =
                 holderSessions.entrySet().stream().map(Map.Entry::copyOf).toList();
@@ -255,7 +255,7 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
         lines.clear();
         holderSessions.clear();
         if (withSessions || format == FORMAT_WITH_WAITERS) {
-            Wire.readList(data, each -> LockLines.Waiter.read(each, withSessions))
+            Wire.readList(data, each -> LockWaiters.Waiter.read(each, withSessions))
                     .forEach(lines::add);
         } else {
             source.unread(format);

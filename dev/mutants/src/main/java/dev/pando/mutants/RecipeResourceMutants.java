@@ -41,8 +41,8 @@ final class RecipeResourceMutants {
                     "Each waiter of a hung process delays a lock.",
                     RECIPES.edit(
                             "LockMachine",
-                            "holderSessions.getOrDefault(name, LockLines.NO_SESSION)",
-                            "LockLines.NO_SESSION")),
+                            "holderSessions.getOrDefault(name, LockWaiters.NO_SESSION)",
+                            "LockWaiters.NO_SESSION")),
             Mutant.of(
                     "waiters-resume-a-passed-place",
                     "Fencing tokens decrease.",

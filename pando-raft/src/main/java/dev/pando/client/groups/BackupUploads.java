@@ -11,7 +11,7 @@ import dev.pando.fleet.placement.NewReplicas;
 import dev.pando.fleet.placement.Placement;
 import dev.pando.fleet.plan.CreationPlan;
 import dev.pando.fleet.protocol.Request;
-import dev.pando.fleet.survey.Seat;
+import dev.pando.fleet.survey.ReplicaState;
 import dev.pando.fleet.survey.Survey;
 import dev.pando.internal.loop.Async;
 import dev.pando.internal.Failures;
@@ -47,7 +47,7 @@ record BackupUploads(FleetClient client, Survey survey) {
                 survey.groups().stream()
                         .map(group -> new Placement(
                                 group.name(),
-                                group.hosts(Seat::isVoter),
+                                group.hosts(ReplicaState::isVoter),
                                 group.leader(),
                                 List.of(),
                                 List.of(),

@@ -11,7 +11,7 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.plan.Task;
 import dev.pando.fleet.survey.GroupView;
-import dev.pando.fleet.survey.Seat;
+import dev.pando.fleet.survey.ReplicaState;
 import dev.pando.fleet.survey.Survey;
 import dev.pando.transport.HostPacket.Operate;
 import dev.pando.transport.HostPacket.Operation;
@@ -50,7 +50,7 @@ record ReplicaRepair(FleetClient client, String name, String host) {
         }
         String address = survey.census().resolve(host);
         for (GroupView group : survey.named(name)) {
-            for (Seat seat : group.seats()) {
+            for (ReplicaState seat : group.seats()) {
                 if (seat.host().equals(address) && (seat.role() != null || group.leader() == null)) {
                     run(survey, replacement(group, seat));
                     return;
@@ -65,16 +65,16 @@ record ReplicaRepair(FleetClient client, String name, String host) {
         return await(client.survey(List.of(host), Set.of(name)));
     }
 
-    private Task.Step replacement(GroupView group, Seat seat) {
+    private Task.Step replacement(GroupView group, ReplicaState seat) {
         String replica = "The replica of group '" + name + "' on " + seat.host();
         String blocked = "Group '" + name + "' cannot be changed now. " + group.trouble() + " Nothing has changed.";
         if (group.clusters() > 1) {
             throw new NotDoneException(blocked);
-        } else if (seat.state() == Seat.State.UNREACHABLE) {
+        } else if (seat.state() == ReplicaState.State.UNREACHABLE) {
             throw new NoLeaderException("Host " + seat.host()
                     + " did not respond. Nothing has changed. Retry when it is up, or drain it if it"
                     + " is permanently lost.");
-        } else if (!seat.isDown() && seat.state() != Seat.State.MISSING) {
+        } else if (!seat.isDown() && seat.state() != ReplicaState.State.MISSING) {
             throw new NotDoneException(replica + " is " + seat.state().label()
                     + ". Only one that has failed, is stopped or is missing can be replaced.");
         } else if (seat.isUnfinishedMove()) {

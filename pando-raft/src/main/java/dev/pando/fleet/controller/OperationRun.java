@@ -18,7 +18,7 @@ import dev.pando.fleet.plan.RebalancePlan;
 import dev.pando.fleet.plan.Task;
 import dev.pando.fleet.protocol.Hosts;
 import dev.pando.fleet.protocol.Request;
-import dev.pando.fleet.survey.Seat;
+import dev.pando.fleet.survey.ReplicaState;
 import dev.pando.fleet.survey.Survey;
 import dev.pando.fleet.survey.Surveyor;
 import dev.pando.internal.loop.Async;
@@ -273,7 +273,7 @@ final class OperationRun implements TaskRunner.Owner {
         boolean isInterrupted = (hasBegun && !lostHosts(survey, goal).isEmpty())
                 || survey.groups().stream()
                         .anyMatch(group -> group.leader() != null
-                                && group.seats().stream().anyMatch(seat -> seat.state() == Seat.State.STARTING));
+                                && group.seats().stream().anyMatch(seat -> seat.state() == ReplicaState.State.STARTING));
         boolean hasLeftovers = goal.names().stream()
                 .anyMatch(name ->
                         survey.named(name).isEmpty() && !survey.reports(name).isEmpty());

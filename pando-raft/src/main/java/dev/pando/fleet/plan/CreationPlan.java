@@ -11,7 +11,7 @@ import dev.pando.fleet.placement.NewReplicas;
 import dev.pando.fleet.placement.Placement;
 import dev.pando.fleet.placement.Topology;
 import dev.pando.fleet.survey.GroupView;
-import dev.pando.fleet.survey.Seat;
+import dev.pando.fleet.survey.ReplicaState;
 import dev.pando.fleet.survey.Survey;
 import dev.pando.transport.HostPacket.Operate;
 import dev.pando.transport.HostPacket.Operation;
@@ -74,7 +74,7 @@ public final class CreationPlan {
     }
 
     private static boolean isLost(GroupView group) {
-        return group.seats().stream().allMatch(seat -> seat.state() == Seat.State.MISSING);
+        return group.seats().stream().allMatch(seat -> seat.state() == ReplicaState.State.MISSING);
     }
 
     /** @param names the incomplete groups */
@@ -139,7 +139,7 @@ public final class CreationPlan {
                 .orElseGet(() -> {
                     String host = choose(
                                     group.name(),
-                                    group.hosts(Seat::isVoter),
+                                    group.hosts(ReplicaState::isVoter),
                                     group.hosts(seat -> true),
                                     goal.replicas() - group.voters())
                             .get(0);

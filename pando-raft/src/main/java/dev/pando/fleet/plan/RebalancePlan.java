@@ -15,7 +15,7 @@ import dev.pando.fleet.placement.Placement.Mobility;
 import dev.pando.fleet.placement.ReplicaPlanner;
 import dev.pando.fleet.placement.Topology;
 import dev.pando.fleet.survey.GroupView;
-import dev.pando.fleet.survey.Seat;
+import dev.pando.fleet.survey.ReplicaState;
 import dev.pando.fleet.survey.Survey;
 import dev.pando.transport.HostPacket.Operation;
 import java.util.ArrayList;
@@ -174,7 +174,7 @@ public final class RebalancePlan {
                 topology,
                 group.hosts(seat -> drained.contains(seat.host())).size(),
                 barred);
-        group.hosts(Seat::isVoter).forEach(barred::remove);
+        group.hosts(ReplicaState::isVoter).forEach(barred::remove);
         return List.copyOf(barred);
     }
 
@@ -229,7 +229,7 @@ public final class RebalancePlan {
         return survey.groups().stream()
                 .map(group -> new Placement(
                         group.name(),
-                        group.hosts(Seat::isVoter),
+                        group.hosts(ReplicaState::isVoter),
                         group.leader(),
                         group.hosts(this::isPrepared),
                         barred(group),
@@ -247,11 +247,11 @@ public final class RebalancePlan {
         return isHealthy ? Mobility.FREE : Mobility.DRAIN_ONLY;
     }
 
-    private boolean isPrepared(Seat seat) {
+    private boolean isPrepared(ReplicaState seat) {
         return seat.isUnfinishedMove() && seat.isRunning() && seat.problem().isEmpty() && targets.contains(seat.host());
     }
 
-    private boolean isSurplus(GroupView group, Seat seat) {
+    private boolean isSurplus(GroupView group, ReplicaState seat) {
         return seat.isSurplusIn(group.cluster())
                 || (seat.role() != null && !seat.isVoter() && drained.contains(seat.host()));
     }
@@ -259,7 +259,7 @@ public final class RebalancePlan {
     private void addSteps(GroupView group, List<Move> moves, List<Task> steps) {
         List<String> destinations = moves.stream().map(Move::to).toList();
         List<String> sources = moves.stream().map(Move::from).toList();
-        for (Seat seat : group.seats()) {
+        for (ReplicaState seat : group.seats()) {
             boolean isDestination = destinations.contains(seat.host());
             boolean isInScope = !onlyDrains || isDestination || drained.contains(seat.host());
             if ((isInScope || !moves.isEmpty()) && isSurplus(group, seat) && !(isDestination && isPrepared(seat))) {
@@ -274,14 +274,14 @@ public final class RebalancePlan {
     }
 
     /** Whether a voter's host has lost it, and no successor is joining there. */
-    private static boolean isLost(GroupView group, Seat seat) {
+    private static boolean isLost(GroupView group, ReplicaState seat) {
         return seat.isVoter()
-                && seat.state() == Seat.State.MISSING
+                && seat.state() == ReplicaState.State.MISSING
                 && group.hosts(other -> other.host().equals(seat.host())).size() == 1;
     }
 
     /** The files are deleted only after the leader has confirmed that the removal is committed. */
-    static Task removal(GroupView group, Seat seat) {
+    static Task removal(GroupView group, ReplicaState seat) {
         List<Task.Step> requests = new ArrayList<>();
         requests.add(Task.Step.of(group.leaderHost(), Operation.REMOVE_NON_VOTER, group, seat.member()));
         if (seat.isDown()) {
@@ -291,7 +291,7 @@ public final class RebalancePlan {
     }
 
     private Task move(GroupView group, Move move) {
-        Seat source = group.seats().stream()
+        ReplicaState source = group.seats().stream()
                 .filter(seat -> seat.isVoter() && seat.host().equals(move.from()))
                 .findFirst()
                 .orElseThrow();

@@ -4,7 +4,7 @@ import dev.pando.RebalanceReport;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.fleet.survey.GroupView;
-import dev.pando.fleet.survey.Seat;
+import dev.pando.fleet.survey.ReplicaState;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.HostPacket.Operate;
 import dev.pando.transport.HostPacket.Operation;
@@ -43,7 +43,7 @@ public record Task(String group, String purpose, List<Step> steps, RebalanceRepo
                             group.cluster(),
                             member,
                             List.of(),
-                            group.hosts(Seat::isVoter).size()));
+                            group.hosts(ReplicaState::isVoter).size()));
         }
 
         public static Step joining(String host, Operation operation, GroupView group, @Nullable MemberId replaced) {

@@ -35,7 +35,7 @@ public record GroupView(
         @Nullable String leader,
         long term,
         long commitIndex,
-        List<Seat> seats) {
+        List<ReplicaState> seats) {
 
     private static final Comparator<Report> FRESHNESS = Comparator.<Report>comparingLong(
                     report -> report.replica.term())
@@ -106,7 +106,7 @@ public record GroupView(
                 .filter(report -> !report.replica.roster().isEmpty())
                 .max(FRESHNESS);
         List<Report> unlisted = new ArrayList<>(reports);
-        List<Seat> seats = new ArrayList<>();
+        List<ReplicaState> seats = new ArrayList<>();
         for (HostPacket.RosterEntry entry :
                 freshest.map(report -> report.replica.roster()).orElse(record.members())) {
             MemberId id = entry.server().id();
@@ -116,16 +116,16 @@ public record GroupView(
                     .findFirst()
                     .orElse(null);
             if (report == null) {
-                Seat.State state = reachable.contains(address) ? Seat.State.MISSING : Seat.State.UNREACHABLE;
-                seats.add(new Seat(address, id, entry.role(), state, null));
+                ReplicaState.State state = reachable.contains(address) ? ReplicaState.State.MISSING : ReplicaState.State.UNREACHABLE;
+                seats.add(new ReplicaState(address, id, entry.role(), state, null));
             } else {
                 unlisted.remove(report);
-                seats.add(Seat.reported(report.host, id, entry.role(), report.replica));
+                seats.add(ReplicaState.reported(report.host, id, entry.role(), report.replica));
             }
         }
         unlisted.forEach(
-                report -> seats.add(Seat.reported(report.host, report.replica.member(), null, report.replica)));
-        seats.sort(Comparator.comparing(Seat::host));
+                report -> seats.add(ReplicaState.reported(report.host, report.replica.member(), null, report.replica)));
+        seats.sort(Comparator.comparing(ReplicaState::host));
         return new GroupView(
                 record.name(),
                 record.cluster(),
@@ -137,8 +137,8 @@ public record GroupView(
                 List.copyOf(seats));
     }
 
-    public List<String> hosts(Predicate<Seat> which) {
-        return seats.stream().filter(which).map(Seat::host).toList();
+    public List<String> hosts(Predicate<ReplicaState> which) {
+        return seats.stream().filter(which).map(ReplicaState::host).toList();
     }
 
     /** Returns the leader's host, which the caller knows to exist. */
@@ -148,7 +148,7 @@ public record GroupView(
 
     /** Returns the hosts through which to join the group, which has a leader. */
     public List<String> via() {
-        return Stream.concat(Stream.of(leaderHost()), hosts(Seat::isRunning).stream())
+        return Stream.concat(Stream.of(leaderHost()), hosts(ReplicaState::isRunning).stream())
                 .distinct()
                 .limit(HostPacket.Operate.MAX_VIA)
                 .toList();
@@ -163,12 +163,12 @@ public record GroupView(
     /** Whether a majority of the voters runs, so that the group has a leader or can elect one. */
     public boolean hasQuorum() {
         return 2 * hosts(seat -> seat.isVoter() && seat.isRunning()).size()
-                > hosts(Seat::isVoter).size();
+                > hosts(ReplicaState::isVoter).size();
     }
 
     /** Whether an election, a join or a leave is in progress. */
     public boolean isChanging() {
-        return (leader == null && hasQuorum()) || seats.stream().anyMatch(Seat::isChanging);
+        return (leader == null && hasQuorum()) || seats.stream().anyMatch(ReplicaState::isChanging);
     }
 
     public String trouble() {
@@ -178,7 +178,7 @@ public record GroupView(
         String duplicate = "The name was started more than once, and belongs to " + clusters + " clusters.";
         return Stream.concat(
                         Stream.of(clusters > 1 ? duplicate : "", leader == null ? "The group has no leader." : ""),
-                        seats.stream().map(Seat::trouble))
+                        seats.stream().map(ReplicaState::trouble))
                 .filter(sentence -> !sentence.isEmpty())
                 .collect(Collectors.joining(" "));
     }
@@ -195,7 +195,7 @@ public record GroupView(
                 isOrphan);
     }
 
-    private GroupListing.Replica listed(Seat seat) {
+    private GroupListing.Replica listed(ReplicaState seat) {
         return new GroupListing.Replica(
                 seat.host(),
                 Optional.ofNullable(seat.member()),
@@ -205,7 +205,7 @@ public record GroupView(
                 seat.commitIndex());
     }
 
-    private String roleOf(Seat seat) {
+    private String roleOf(ReplicaState seat) {
         HostPacket.Role role = seat.role();
         if (role == null) {
             return "none";

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The lock state machine with waiters. */
-final class LockLinesTest {
+final class LockWaitersTest {
     private static final long NEVER = Deadlines.NEVER;
 
     private final LockMachine machine = new LockMachine();
@@ -112,7 +112,7 @@ final class LockLinesTest {
     @Test
     void aRestoredTwinStaysTheSame() {
         for (long seed = 0; seed < 10; seed++) {
-            new Twins<>(ReplicatedLock.type("l"), LockMachine::new).run(seed, 300, LockLinesTest::random);
+            new Twins<>(ReplicatedLock.type("l"), LockMachine::new).run(seed, 300, LockWaitersTest::random);
         }
     }
 

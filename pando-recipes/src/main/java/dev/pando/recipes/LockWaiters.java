@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The callers that wait for each lock, in the order of their tokens. Part of {@link LockMachine}; not thread-safe. */
-final class LockLines {
+final class LockWaiters {
     static final long NO_SESSION = 0;
 
     /** The waiters by lock and token. No line is empty. */

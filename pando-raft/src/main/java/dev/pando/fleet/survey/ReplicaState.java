@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param role null if the replica is not in the roster, or no roster is known
  * @param report null if the replica is missing or its host did not respond
  */
-public record Seat(
+public record ReplicaState(
         String host, @Nullable MemberId member, @Nullable Role role, State state, HostPacket.@Nullable Replica report) {
 
     public enum State {
@@ -31,8 +31,8 @@ public record Seat(
         }
     }
 
-    static Seat reported(String host, @Nullable MemberId member, @Nullable Role role, HostPacket.Replica report) {
-        return new Seat(host, member, role, State.valueOf(report.state().name()), report);
+    static ReplicaState reported(String host, @Nullable MemberId member, @Nullable Role role, HostPacket.Replica report) {
+        return new ReplicaState(host, member, role, State.valueOf(report.state().name()), report);
     }
 
     public boolean isVoter() {
