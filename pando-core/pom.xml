@@ -13,4 +13,21 @@
 
   <name>Pando core</name>
   <description>The Raft core: a deterministic state machine without threads, clocks, files or sockets.</description>
+
+  <profiles>
+    <profile>
+      <id>packages</id>
+      <build>
+        <plugins>
+          <!-- The published Javadoc omits the packages that are exported only to named modules. -->
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <excludePackageNames>dev.pando.core.feature</excludePackageNames>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -1,4 +1,5 @@
 /** The Raft core: a deterministic state machine without threads, clocks, files or sockets. */
+@SuppressWarnings("module") // the modules named in exports are built later
 module dev.pando.core {
     requires static transitive org.jspecify;
 
@@ -6,4 +7,9 @@ module dev.pando.core {
     exports dev.pando.core.entry;
     exports dev.pando.core.membership;
     exports dev.pando.core.message;
+    exports dev.pando.core.feature to
+            dev.pando,
+            dev.pando.http,
+            dev.pando.storage,
+            dev.pando.testkit;
 }

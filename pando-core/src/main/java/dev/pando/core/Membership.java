@@ -1,11 +1,11 @@
 package dev.pando.core;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.Outcome.Reason;
 import dev.pando.core.StoredLog.ConfigurationAt;
 import dev.pando.core.membership.CatalogLimits;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
@@ -162,7 +162,7 @@ final class Membership {
     /** Replaces the catalog of state machines in a single step, as no voter changes. */
     private @Nullable Obstacle setCatalog(LeaderState leader, Event.SetCatalog event) {
         Configuration current = state.configuration();
-        if (current.level() < ProtocolLevel.MACHINE_CATALOG) {
+        if (current.level() < FeatureLevel.MACHINE_CATALOG) {
             return new Obstacle(
                     Reason.IMPOSSIBLE,
                     "The cluster is at protocol level " + current.level() + ", which has no catalog of state machines."

@@ -1,5 +1,6 @@
 package dev.pando.http;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.Member;
 
 /**
@@ -8,9 +9,6 @@ import dev.pando.Member;
  * reconnects names its cluster. Thread-safe.
  */
 final class LogEventIds {
-    /** A member that supports only a lower protocol level would reject an id that names the cluster. */
-    private static final int NAMED_LEVEL = 2;
-
     private static final int CLUSTER_DIGITS = 8;
     private static final byte[] NOTHING = {};
 
@@ -28,7 +26,7 @@ final class LogEventIds {
 
     /** Checks whether the protocol level has risen. Called for each new stream. */
     void refresh() {
-        if (!namesCluster && member.committedProtocolLevel() >= NAMED_LEVEL) {
+        if (!namesCluster && member.committedProtocolLevel() >= FeatureLevel.CLUSTER_EVENT_IDS) {
             namesCluster = true;
         }
     }

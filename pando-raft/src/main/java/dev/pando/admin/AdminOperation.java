@@ -1,5 +1,6 @@
 package dev.pando.admin;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.Codec;
 import dev.pando.MachineType;
 import dev.pando.core.membership.Change;
@@ -79,7 +80,7 @@ public record AdminOperation(
     /** Returns the protocol level that a connection needs for a request. */
     public static int levelOf(Packet request) {
         return request instanceof Packet.Skip || request instanceof Packet.Retire
-                ? ProtocolLevel.MACHINE_CATALOG
+                ? FeatureLevel.MACHINE_ADMINISTRATION
                 : ProtocolLevel.LOWEST;
     }
 }

@@ -1,5 +1,6 @@
 package dev.pando.mux;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.transport.ConnectionHandler.CloseReason;
@@ -14,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 final class LinkHandshake {
     /** The cluster id in the handshake of every link: "PANDO-HOST-LINK" and a zero byte. */
     static final ClusterId CLUSTER = new ClusterId(0x50414e444f2d484fL, 0x53542d4c494e4b00L);
-
-    private static final int LOWEST_LEVEL = 2;
 
     /** Null for a client. */
     private final @Nullable HostProcess self;
@@ -48,16 +47,16 @@ final class LinkHandshake {
 
     Hello hello() {
         return self == null
-                ? new Hello(LOWEST_LEVEL, Hello.LEVEL, CLUSTER, null, null, 0, 0, 0)
+                ? new Hello(FeatureLevel.HOST_LINKS, Hello.LEVEL, CLUSTER, null, null, 0, 0, 0)
                 : new Hello(
-                        LOWEST_LEVEL, Hello.LEVEL, CLUSTER, self.id(), null, 0, electionTimeoutMs, self.incarnation());
+                        FeatureLevel.HOST_LINKS, Hello.LEVEL, CLUSTER, self.id(), null, 0, electionTimeoutMs, self.incarnation());
     }
 
     Verdict greet(Hello hello) {
         if (self == null || advertised.isEmpty()) {
             return new Verdict.Refusal(Verdict.Code.CLOSED, "The host is still starting. Retry shortly.");
         }
-        if (!hello.cluster().equals(CLUSTER) || hello.maxLevel() < LOWEST_LEVEL) {
+        if (!hello.cluster().equals(CLUSTER) || hello.maxLevel() < FeatureLevel.HOST_LINKS) {
             String remedy = hello.isOfMember()
                     ? "A single-group member cannot join a hosted group: start a host, and join the group from it."
                     : "Select a group, with group(name) in Java or --group in the CLI.";

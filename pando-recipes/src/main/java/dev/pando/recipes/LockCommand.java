@@ -115,13 +115,13 @@ sealed interface LockCommand {
 
         @Override
         public int requiredProtocolLevel(LockCommand command) {
-            if (command instanceof SetQuota
-                    || command instanceof Detach
-                    || command instanceof SessionAcquire
-                    || command instanceof LeaveLines) {
-                return QuotaChange.LEVEL;
+            if (command instanceof SetQuota) {
+                return RecipeLevel.QUOTAS;
             }
-            return command instanceof Acquire || command instanceof Turn ? 2 : 1;
+            if (command instanceof Detach || command instanceof SessionAcquire || command instanceof LeaveLines) {
+                return RecipeLevel.LOCK_SESSIONS;
+            }
+            return command instanceof Acquire || command instanceof Turn ? RecipeLevel.LOCK_WAITERS : 1;
         }
 
         @Override

@@ -177,14 +177,14 @@ sealed interface MapCommand {
         @Override
         public int requiredProtocolLevel(MapCommand command) {
             if (command instanceof SetQuota) {
-                return QuotaChange.LEVEL;
+                return RecipeLevel.QUOTAS;
             }
             return command instanceof Put
                             || command instanceof Remove
                             || command instanceof Lookup
                             || command instanceof Size
                     ? 1
-                    : 2;
+                    : RecipeLevel.MAP_EXTENSIONS;
         }
 
         @Override

@@ -26,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  * @since 0.2
  */
 public final class MapWrite {
-    /** The protocol level that {@link MapCommand.Guarded} needs. */
-    private static final int GUARDED_LEVEL = 2;
-
     private final String key;
 
     /** Null to remove the key. */
@@ -138,12 +135,12 @@ public final class MapWrite {
 
     /** The level must be committed, because the member retries a command with whichever member leads next. */
     private static boolean supportsGuarded(Member member) {
-        return member.committedProtocolLevel() >= GUARDED_LEVEL;
+        return member.committedProtocolLevel() >= RecipeLevel.MAP_EXTENSIONS;
     }
 
     private static NotDoneException needsUpgrade() {
         return new NotDoneException("A condition that accepts several versions of a key needs protocol level "
-                + GUARDED_LEVEL + ". Upgrade all members, or make the write conditional on one version.");
+                + RecipeLevel.MAP_EXTENSIONS + ". Upgrade all members, or make the write conditional on one version.");
     }
 
     /** Returns the equivalent command of protocol level 1, if there is one. */

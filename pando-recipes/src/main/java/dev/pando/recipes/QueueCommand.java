@@ -148,9 +148,9 @@ sealed interface QueueCommand {
         @Override
         public int requiredProtocolLevel(QueueCommand command) {
             if (command instanceof SetQuota) {
-                return QuotaChange.LEVEL;
+                return RecipeLevel.QUOTAS;
             }
-            return command instanceof Level2 ? 2 : 1;
+            return command instanceof Level2 ? RecipeLevel.QUEUE_EXTENSIONS : 1;
         }
 
         @Override

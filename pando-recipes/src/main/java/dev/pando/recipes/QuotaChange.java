@@ -11,7 +11,6 @@ import java.io.IOException;
  * @param bytes the quota, or {@link #UNSET}
  */
 record QuotaChange(boolean isDefault, long bytes) {
-    static final int LEVEL = 3;
     static final long UNSET = -1;
 
     /** The command type in every recipe's format. */

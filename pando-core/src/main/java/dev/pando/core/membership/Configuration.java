@@ -1,5 +1,6 @@
 package dev.pando.core.membership;
 
+import dev.pando.core.feature.FeatureLevel;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -43,7 +44,7 @@ public record Configuration(
             throw new IllegalArgumentException(
                     "The cluster configuration has the invalid protocol level " + level + ".");
         }
-        if (!machines.isEmpty() && level < ProtocolLevel.MACHINE_CATALOG) {
+        if (!machines.isEmpty() && level < FeatureLevel.MACHINE_CATALOG) {
             throw new IllegalArgumentException(
                     "A cluster configuration at protocol level " + level + " cannot list state machines.");
         }

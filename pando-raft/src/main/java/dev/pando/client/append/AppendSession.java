@@ -1,7 +1,7 @@
 package dev.pando.client.append;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.client.connection.FailoverConnection;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Packet;
 import java.util.List;
@@ -88,13 +88,13 @@ final class AppendSession {
 
     /** Asks the cluster once to end the session. Returns false if no request was sent. */
     boolean sendClose() {
-        return isOpen() && isLevelTwo() && link.send(new Packet.CloseSession(id, openedIndex, false));
+        return isOpen() && supports(FeatureLevel.SESSION_CLOSE) && link.send(new Packet.CloseSession(id, openedIndex, false));
     }
 
-    /** Returns whether the member that was connected last understands protocol level 2. */
-    boolean isLevelTwo() {
+    /** Returns whether the member that was connected last supports a {@link FeatureLevel}. */
+    boolean supports(int featureLevel) {
         FailoverConnection.Peer peer = link.peer();
-        return peer != null && peer.level() >= ProtocolLevel.MACHINE_CATALOG;
+        return peer != null && peer.level() >= featureLevel;
     }
 
     /** Ends the session, and runs the task after the response, the loss of the connection or a short timeout. */

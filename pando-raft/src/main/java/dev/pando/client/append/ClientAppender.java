@@ -1,5 +1,6 @@
 package dev.pando.client.append;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.Appended;
 import dev.pando.MachineHaltedException;
 import dev.pando.NotDoneException;
@@ -208,7 +209,7 @@ public final class ClientAppender {
             if (packet == null) {
                 return;
             }
-            if (!link.gather(session.isLevelTwo() ? packet : withoutTarget(packet))) {
+            if (!link.gather(session.supports(FeatureLevel.MACHINE_TARGETS) ? packet : withoutTarget(packet))) {
                 pacer.backOff(QUEUE_FULL_RETRY_NANOS, this::proceed);
                 return;
             }

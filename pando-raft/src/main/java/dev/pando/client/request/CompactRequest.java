@@ -1,12 +1,12 @@
 package dev.pando.client.request;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.Compaction;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.Peer;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
@@ -79,7 +79,7 @@ public final class CompactRequest implements ConnectionHandler {
         if (result.isDone()) {
             return;
         }
-        if (level == ProtocolLevel.LOWEST) {
+        if (level < FeatureLevel.COMPACTION_REQUESTS) {
             finish(new NotDoneException("Member " + member + " is at protocol level 1, which cannot compact on request."
                     + " Upgrade it, and raise or unset its maxProtocolLevel."));
             return;

@@ -1,5 +1,6 @@
 package dev.pando.client.request;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.EntryTooLargeException;
 import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
@@ -9,7 +10,6 @@ import dev.pando.RaftException;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.command.QueryFailures;
 import dev.pando.internal.command.QueryOutcome;
@@ -111,7 +111,7 @@ final class PendingQueries {
 
     private boolean hasLongWaits() {
         FailoverConnection.Peer peer = connection.peer();
-        return peer != null && peer.level() >= ProtocolLevel.LONG_WAITS;
+        return peer != null && peer.level() >= FeatureLevel.LONG_WAITS;
     }
 
     /** Ends the oldest long wait, and one more for each query that needs a place. */
@@ -228,7 +228,7 @@ final class PendingQueries {
                 failHalted(halt); // the failovers have come full circle, so the other members are unreachable
                 return;
             }
-            Packet.MachineRef target = peer.level() >= ProtocolLevel.MACHINE_CATALOG
+            Packet.MachineRef target = peer.level() >= FeatureLevel.MACHINE_TARGETS
                     ? new Packet.MachineRef(machine.name(), machine.kind())
                     : null;
             if (target == null && (call.isTyped() || call.isAwaited())) {

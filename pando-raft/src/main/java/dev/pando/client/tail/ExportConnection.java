@@ -1,5 +1,6 @@
 package dev.pando.client.tail;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.ClosedException;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
@@ -7,7 +8,6 @@ import dev.pando.RaftException;
 import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
@@ -173,7 +173,7 @@ public final class ExportConnection implements FailoverConnection.Owner {
         if (call == null || isSent || !connection.isUp()) {
             return;
         }
-        boolean isSupported = Objects.requireNonNull(connection.peer()).level() > ProtocolLevel.LOWEST;
+        boolean isSupported = Objects.requireNonNull(connection.peer()).level() >= FeatureLevel.SNAPSHOT_EXPORT;
         if ((call.connection() != 0 && call.connection() != connections) || (!isSupported && requestId == 0)) {
             complete(call, null);
         } else if (!isSupported) {

@@ -1,8 +1,8 @@
 package dev.pando.runtime.append;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.SeedWriteGate;
@@ -116,7 +116,7 @@ public final class AppendRouter {
     private void routeForClient(Packet.Append append, Connection client) {
         MemberId leader = node.core().leader();
         Packet.MachineRef target = append.target();
-        if (leader == null || node.isLeader() || peers.level(leader) >= ProtocolLevel.MACHINE_CATALOG) {
+        if (leader == null || node.isLeader() || peers.level(leader) >= FeatureLevel.MACHINE_TARGETS) {
             route(
                     node.isLeader() ? append : forwarded(append, target),
                     null,

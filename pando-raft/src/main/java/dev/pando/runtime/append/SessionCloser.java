@@ -1,7 +1,7 @@
 package dev.pando.runtime.append;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.entry.Proposal;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.session.EvictionPolicy;
 import dev.pando.runtime.session.Session;
@@ -33,7 +33,7 @@ final class SessionCloser {
     }
 
     private boolean isSupported() {
-        return node.configuration().level() >= ProtocolLevel.MACHINE_CATALOG;
+        return node.configuration().level() >= FeatureLevel.SESSION_CLOSE;
     }
 
     /** Returns why the session was not closed, or null if the entry was proposed. */

@@ -1,10 +1,10 @@
 package dev.pando.runtime.catalog;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.argument.MachineIds;
 import dev.pando.runtime.context.MachineRegistry;
@@ -67,7 +67,7 @@ public final class CatalogManager {
     }
 
     private boolean hasCatalog() {
-        return node.configuration().level() >= ProtocolLevel.MACHINE_CATALOG;
+        return node.configuration().level() >= FeatureLevel.MACHINE_CATALOG;
     }
 
     private List<CatalogEntry> wanted(List<CatalogEntry> current) {

@@ -1,5 +1,6 @@
 package dev.pando.runtime.catalog;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.Codec;
 import dev.pando.MachineType;
 import dev.pando.core.membership.CatalogEntry;
@@ -239,7 +240,7 @@ public final class CommandValidator {
         if (haltLimit.rejects(machine)) {
             return HaltLimit.MESSAGE;
         }
-        if (node.committedLevel() >= ProtocolLevel.MACHINE_CATALOG && canReplace(machine, null)) {
+        if (node.committedLevel() >= FeatureLevel.REJECTION_ENTRIES && canReplace(machine, null)) {
             return null;
         }
         Refusal rejection = checkMachine(machine, null, node.self());
@@ -292,7 +293,7 @@ public final class CommandValidator {
     }
 
     private boolean hasCatalog() {
-        return node.configuration().level() >= ProtocolLevel.MACHINE_CATALOG;
+        return node.configuration().level() >= FeatureLevel.MACHINE_CATALOG;
     }
 
     @SuppressWarnings("ReferenceEquality") // the lists are immutable, and this runs for each batch

@@ -1,9 +1,9 @@
 package dev.pando.runtime.catalog;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.RaftOptions;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.argument.MachineIds;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.OperatorEntries;
@@ -59,7 +59,7 @@ public final class StartupCheck {
      */
     public static @Nullable String mismatch(RaftOptions options, Configuration latest, Supplier<Contents> contents) {
         List<Packet.MachineRef> registered = new MachineRegistry(options.machines()).refs();
-        if (latest.level() < ProtocolLevel.MACHINE_CATALOG) {
+        if (latest.level() < FeatureLevel.MACHINE_CATALOG) {
             return withoutCatalog(registered, contents.get(), options.acceptsMixedLog());
         }
         List<CatalogEntry> catalog = latest.machines();

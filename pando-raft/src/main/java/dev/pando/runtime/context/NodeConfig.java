@@ -1,5 +1,6 @@
 package dev.pando.runtime.context;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.RaftOptions;
 import dev.pando.core.CoreOptions;
 import dev.pando.core.membership.ProtocolLevel;
@@ -41,7 +42,7 @@ public record NodeConfig(RaftOptions options, CoreOptions core, int highestLevel
     /** The protocol level that the cluster reaches without a command that needs it. */
     public int automaticLevel() {
         return Math.min(
-                highestLevel, DirectoryFactory.isUsedBy(options) ? ProtocolLevel.CHECKPOINTS : ProtocolLevel.AUTOMATIC);
+                highestLevel, DirectoryFactory.isUsedBy(options) ? FeatureLevel.CHECKPOINTS : ProtocolLevel.AUTOMATIC);
     }
 
     public int maxEntryBytes() {

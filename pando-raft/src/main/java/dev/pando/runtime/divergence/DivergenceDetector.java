@@ -1,10 +1,10 @@
 package dev.pando.runtime.divergence;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.MemberEvent;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.LogThrottle;
@@ -132,7 +132,7 @@ public final class DivergenceDetector {
     public boolean isComparing() {
         Configuration configuration = node.configuration();
         return !isConfirmed
-                && configuration.level() >= ProtocolLevel.MACHINE_CATALOG
+                && configuration.level() >= FeatureLevel.DIVERGENCE_CHECKS
                 && (!configuration.isVoter(node.self())
                         || node.config().options().priority() > 0);
     }
@@ -222,7 +222,7 @@ public final class DivergenceDetector {
         }
         List<MemberId> ready = new ArrayList<>(partners.size());
         for (MemberId member : partners) {
-            if (peers.level(member) >= ProtocolLevel.MACHINE_CATALOG && !peers.isOutboundBusy(member)) {
+            if (peers.level(member) >= FeatureLevel.DIVERGENCE_CHECKS && !peers.isOutboundBusy(member)) {
                 ready.add(member);
             }
         }
@@ -237,7 +237,7 @@ public final class DivergenceDetector {
             return;
         }
         for (Addressed next : output.toSend()) {
-            peers.sendIfSupported(next.member(), next.packet(), ProtocolLevel.MACHINE_CATALOG);
+            peers.sendIfSupported(next.member(), next.packet(), FeatureLevel.DIVERGENCE_CHECKS);
         }
         monitor.metrics().setDivergedMachines(output.divergedMachines());
         for (Divergence divergence : output.divergences()) {

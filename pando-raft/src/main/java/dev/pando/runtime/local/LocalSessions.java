@@ -1,12 +1,12 @@
 package dev.pando.runtime.local;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.ClientSession;
 import dev.pando.EntryTooLargeException;
 import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.call.BlockingGuard;
 import dev.pando.internal.Failures;
 import dev.pando.runtime.context.NodeContext;
@@ -64,7 +64,7 @@ final class LocalSessions {
 
     /** Returns why a command is invalid, if the leader could not replace it by a rejection entry; otherwise null. */
     @Nullable NotDoneException checkCommand(MachineType<?, ?> type, byte[] command) {
-        String problem = components.level.committed() >= ProtocolLevel.MACHINE_CATALOG
+        String problem = components.level.committed() >= FeatureLevel.REJECTION_ENTRIES
                 ? null
                 : components.validator.checkPayload(type.id(), command, components.level.committed());
         return problem == null ? null : new NotDoneException(problem);

@@ -1,9 +1,9 @@
 package dev.pando.runtime.membership;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
 import dev.pando.core.membership.Configuration;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
@@ -90,7 +90,7 @@ public final class ClusterBootstrap {
             members = members.withLearner(other.join.server())
                     .withPromoted(other.join.server().id());
         }
-        return members.level() < ProtocolLevel.MACHINE_CATALOG ? members : members.withMachines(registry.asCatalog());
+        return members.level() < FeatureLevel.MACHINE_CATALOG ? members : members.withMachines(registry.asCatalog());
     }
 
     private int level() {

@@ -1,8 +1,8 @@
 package dev.pando.runtime.membership;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
 import dev.pando.internal.loop.EventLoop;
@@ -269,7 +269,7 @@ final class JoinProcedure {
 
         private void sendJoin(Connection opened, int level) {
             if (!isFinished) {
-                isUnchecked = level < ProtocolLevel.MACHINE_CATALOG;
+                isUnchecked = level < FeatureLevel.MACHINE_REGISTRATIONS;
                 Server self = new Server(node.self(), node.advertised());
                 opened.send(
                         node.group(),

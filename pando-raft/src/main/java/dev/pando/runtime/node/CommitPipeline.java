@@ -1,5 +1,6 @@
 package dev.pando.runtime.node;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.Event;
 import dev.pando.core.RaftCore;
 import dev.pando.core.Ready;
@@ -10,7 +11,6 @@ import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.context.IdentityStore;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
@@ -113,7 +113,7 @@ final class CommitPipeline implements SnapshotListener {
         }
         String problem = describeMismatch("Entry " + entry.index()
                 + (machine == 0 ? " is a raw entry" : " is for the state machine with id " + machine));
-        boolean isRawByCatalog = node.configuration().level() >= ProtocolLevel.MACHINE_CATALOG
+        boolean isRawByCatalog = node.configuration().level() >= FeatureLevel.MACHINE_CATALOG
                 && node.configuration().machines().isEmpty();
         if (!components.lifecycle.failUncheckedJoin(problem) && registry.isRaw() && !isRawByCatalog) {
             components.monitor.failed(problem, null); // state machines report their own halts

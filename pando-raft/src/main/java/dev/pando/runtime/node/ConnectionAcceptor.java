@@ -1,9 +1,9 @@
 package dev.pando.runtime.node;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.Roster;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.mux.ClientShare;
 import dev.pando.mux.ClientShare.Resource;
 import dev.pando.runtime.peer.LoopHandlers;
@@ -178,7 +178,7 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
             inbound.close();
             return new IgnoringHandler();
         }
-        boolean isLevelOne = Math.min(hello.maxLevel(), highestLevel) == ProtocolLevel.LOWEST;
+        boolean isLevelOne = Math.min(hello.maxLevel(), highestLevel) < FeatureLevel.DETAILED_RESPONSES;
         Connection connection = isLevelOne ? new LevelOneConnection(inbound) : inbound;
         RemotePrincipal caller = RemotePrincipal.of(hello);
         if (caller.equals(RemotePrincipal.CLIENT)) {

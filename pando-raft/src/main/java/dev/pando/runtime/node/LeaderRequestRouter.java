@@ -1,7 +1,7 @@
 package dev.pando.runtime.node;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
 import dev.pando.runtime.context.LeaderRequests;
@@ -109,7 +109,7 @@ public final class LeaderRequestRouter implements LeaderRequests {
 
     /** Forwards a join request. If the leader is too old to check the joining member's state machines, this one does. */
     private void forwardJoin(Packet.Join join, Consumer<Packet> reply) {
-        boolean isLeaderOld = isLeaderAtLevelOne();
+        boolean isLeaderOld = leaderLacks(FeatureLevel.MACHINE_REGISTRATIONS);
         Packet.Refusal mismatch = isLeaderOld && join.machines() != null ? components.catalog.checkJoin(join) : null;
         if (mismatch != null) {
             reply.accept(new Packet.Refused(join.requestId(), mismatch));
@@ -131,7 +131,7 @@ public final class LeaderRequestRouter implements LeaderRequests {
     }
 
     private void retire(Packet.Retire retire, Consumer<Packet> reply) {
-        Packet.Refusal tooOld = isLeaderAtLevelOne() ? components.catalog.checkRetirement(retire.machine()) : null;
+        Packet.Refusal tooOld = leaderLacks(FeatureLevel.MACHINE_ADMINISTRATION) ? components.catalog.checkRetirement(retire.machine()) : null;
         if (node.isLeader()) {
             components.configChanges.retire(retire, reply);
         } else if (tooOld != null) {
@@ -146,9 +146,10 @@ public final class LeaderRequestRouter implements LeaderRequests {
         }
     }
 
-    private boolean isLeaderAtLevelOne() {
+    private boolean leaderLacks(int featureLevel) {
         MemberId leader = node.core().leader();
-        return leader != null && components.peers.level(leader) == ProtocolLevel.LOWEST;
+        int level = leader == null ? 0 : components.peers.level(leader); // 0 if unknown
+        return level != 0 && level < featureLevel;
     }
 
     /**

@@ -1,8 +1,8 @@
 package dev.pando.runtime.node;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.Event;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.append.AppendRouter;
 import dev.pando.runtime.append.CommittedCommands;
 import dev.pando.runtime.append.MemberSession;
@@ -240,7 +240,7 @@ public final class NodeComponents {
     }
 
     private void sendRegistrations(MemberId member) {
-        peers.sendIfSupported(member, new Packet.Registered(registry.refs()), ProtocolLevel.MACHINE_CATALOG);
+        peers.sendIfSupported(member, new Packet.Registered(registry.refs()), FeatureLevel.MACHINE_REGISTRATIONS);
     }
 
     private void copySnapshot(long minIndex) {

@@ -1,8 +1,8 @@
 package dev.pando.runtime.node;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.Event;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.message.Message;
 import dev.pando.internal.Failures;
 import dev.pando.mux.ClientShare;
@@ -43,7 +43,7 @@ final class PacketRouter {
         MemberId member = caller.member();
         if (member != null) {
             components.peers.inboundOpened(member, caller.process(), caller.level(), connection);
-            if (caller.level() < ProtocolLevel.MACHINE_CATALOG) {
+            if (caller.level() < FeatureLevel.MACHINE_REGISTRATIONS) {
                 components.registrations.update(member, null);
             }
         } else if (caller.equals(RemotePrincipal.CLIENT)) {

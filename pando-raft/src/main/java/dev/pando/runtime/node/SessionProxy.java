@@ -1,11 +1,11 @@
 package dev.pando.runtime.node;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.ClosedException;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.internal.command.ResultChunks;
@@ -168,7 +168,7 @@ public final class SessionProxy implements Connection {
             fail(append, append.isSent() ? closedInFlight(node.stopCause()) : memberClosed(node.stopCause()));
             return;
         }
-        if (append.isClose() && node.configuration().level() < ProtocolLevel.MACHINE_CATALOG) {
+        if (append.isClose() && node.configuration().level() < FeatureLevel.SESSION_CLOSE) {
             finish(append, append::succeed); // the session is left to expire
             return;
         }

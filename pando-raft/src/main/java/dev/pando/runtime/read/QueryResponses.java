@@ -1,5 +1,6 @@
 package dev.pando.runtime.read;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.MachineHaltedException;
 import dev.pando.internal.command.QueryFailures;
 import dev.pando.internal.command.QueryOutcome;
@@ -19,24 +20,24 @@ final class QueryResponses {
     static List<Packet> of(Packet.Query query, QueryOutcome outcome, int maxEntryBytes) {
         RuntimeException failure = outcome.failure();
         if (failure != null) {
-            return isLevelTwo(query)
+            return hasTarget(query)
                     ? List.of(QueryFailures.toPacket(query.requestId(), failure))
                     : invalid(query, QueryFailures.describe("The query", failure));
         }
         byte[] result = outcome.result();
         if (result == null) {
-            return isLevelTwo(query)
+            return hasTarget(query)
                     ? List.of(new Packet.QueryNull(query.requestId()))
                     : invalid(query, "The state machine returned a null result, which needs protocol level 2.");
         }
-        int maxBytes = isLevelTwo(query) ? Packet.Query.maxBytes(maxEntryBytes) : Packet.QueryReply.MAX_BYTES;
+        int maxBytes = hasTarget(query) ? Packet.Query.maxBytes(maxEntryBytes) : Packet.QueryReply.MAX_BYTES;
         if (result.length > maxBytes) {
             return invalid(
                     query,
                     "The query result is " + result.length + " bytes, which exceeds the limit of " + maxBytes
                             + " bytes for a response. Query less data at a time.");
         }
-        return isLevelTwo(query) && result.length > CHUNK_BYTES
+        return hasTarget(query) && result.length > CHUNK_BYTES
                 ? chunks(query.requestId(), result)
                 : List.of(new Packet.QueryReply(query.requestId(), result));
     }
@@ -45,7 +46,7 @@ final class QueryResponses {
     static List<Packet> notRun(Packet.Query query, Throwable reason) {
         Packet.Refusal rejection = Rejections.of(reason);
         return List.of(
-                isLevelTwo(query) && reason instanceof MachineHaltedException halted
+                hasTarget(query) && reason instanceof MachineHaltedException halted
                         ? new Packet.QueryHalted(query.requestId(), halted.index(), rejection.detail())
                         : new Packet.Refused(query.requestId(), rejection));
     }
@@ -61,8 +62,8 @@ final class QueryResponses {
                 new Packet.Refused(query.requestId(), new Packet.Refusal(Packet.Refusal.Code.INVALID, null, why)));
     }
 
-    /** A client states the target exactly if its connection is at protocol level 2 or higher. */
-    private static boolean isLevelTwo(Packet.Query query) {
+    /** A client states the target exactly if its connection supports {@link FeatureLevel#MACHINE_TARGETS}. */
+    private static boolean hasTarget(Packet.Query query) {
         return query.target() != null;
     }
 

@@ -1,5 +1,6 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.Codec;
 import dev.pando.CommandContext;
 import dev.pando.CommandRejectedException;
@@ -13,7 +14,6 @@ import dev.pando.RegisteredMachine;
 import dev.pando.StateMachine;
 import dev.pando.Usage;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.loop.Async;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.argument.DirectoryFactory;
@@ -100,7 +100,7 @@ final class HostedMachine<C, R> {
     }
 
     boolean takesCheckpointsAt(int level) {
-        return level >= ProtocolLevel.CHECKPOINTS && machine instanceof FileStateMachine;
+        return level >= FeatureLevel.CHECKPOINTS && machine instanceof FileStateMachine;
     }
 
     boolean holdsResources() {

@@ -1,10 +1,10 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.MachinesStatus;
 import dev.pando.RegisteredMachine;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
-import dev.pando.core.membership.ProtocolLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,7 +25,7 @@ final class MachineStatuses {
             List<RegisteredMachine<?, ?>> registered,
             Configuration configuration) {
         Map<String, MachinesStatus.MachineStatus> byName = new TreeMap<>();
-        String unlisted = configuration.level() < ProtocolLevel.MACHINE_CATALOG ? "running" : "pending";
+        String unlisted = configuration.level() < FeatureLevel.MACHINE_CATALOG ? "running" : "pending";
         for (RegisteredMachine<?, ?> machine : registered) {
             put(byName, machine.type().name(), machine.type().kind(), unlisted);
         }

@@ -1,9 +1,9 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.StateMachine;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.Proposal;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.context.NodeContext;
 import java.util.Map;
@@ -73,7 +73,7 @@ public final class TimerScheduler {
     }
 
     private void fire(int machine) {
-        if (node.configuration().level() >= ProtocolLevel.MACHINE_CATALOG && validator.acceptTimer(machine)) {
+        if (node.configuration().level() >= FeatureLevel.TIMER_ENTRIES && validator.acceptTimer(machine)) {
             long index = node.propose(new Proposal(EntryKind.NOOP, 0, 0, machine, new byte[0]));
             if (index != 0) {
                 timerIndex = index;

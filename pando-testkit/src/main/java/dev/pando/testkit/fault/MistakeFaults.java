@@ -1,11 +1,11 @@
 package dev.pando.testkit.fault;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.InvalidDataException;
 import dev.pando.RaftException;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Configuration;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.Cluster;
@@ -172,7 +172,7 @@ public final class MistakeFaults implements Observer {
 
     private static boolean hasCatalog(LogEntry entry) {
         return entry.kind() == EntryKind.CONFIG
-                && Configuration.decode(entry.payload()).level() >= ProtocolLevel.MACHINE_CATALOG;
+                && Configuration.decode(entry.payload()).level() >= FeatureLevel.MACHINE_CATALOG;
     }
 
     /** Below protocol level 2, the leader may be a version that does not check joiners. */

@@ -1,5 +1,6 @@
 package dev.pando.testkit.workload;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.CommandContext;
 import dev.pando.MachineType;
 import dev.pando.StateMachine;
@@ -7,7 +8,6 @@ import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.argument.MachineIds;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.history.MemberHistory;
@@ -109,7 +109,7 @@ final class ExpectedTallies implements Observer {
 
     /** Returns whether a protocol level with a catalog, rejection entries and timer entries is committed. */
     boolean hasCatalog() {
-        return configuration.level() >= ProtocolLevel.MACHINE_CATALOG
+        return configuration.level() >= FeatureLevel.MACHINE_CATALOG
                 && !configuration.machines().isEmpty();
     }
 

@@ -1,12 +1,12 @@
 package dev.pando.testkit.workload;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.Consistency;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
-import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.Violation;
@@ -112,7 +112,7 @@ final class HealthRules implements Observer {
                 .filter(member -> member.isUp() && member.machine() != leader && committed.isVoter(member.id()))
                 .count();
         boolean isDetectable = kind != FaultKind.DIVERGENCE
-                || (2 * others > committed.voters().size() && committed.level() >= ProtocolLevel.MACHINE_CATALOG);
+                || (2 * others > committed.voters().size() && committed.level() >= FeatureLevel.DIVERGENCE_CHECKS);
         if (leader == null || others == 0 || !isDetectable) {
             return;
         }

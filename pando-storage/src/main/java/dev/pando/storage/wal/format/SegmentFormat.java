@@ -1,5 +1,6 @@
 package dev.pando.storage.wal.format;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.membership.ProtocolLevel;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +10,7 @@ public enum SegmentFormat {
     /** Format 1, which stores whole records. */
     PLAIN(1, ProtocolLevel.LOWEST),
     /** Format 2, which stores each record's header as its difference from the previous one. */
-    PACKED(2, ProtocolLevel.MACHINE_CATALOG);
+    PACKED(2, FeatureLevel.PACKED_SEGMENTS);
 
     /** The number of the newest format. */
     public static final int HIGHEST = 2;

@@ -1,0 +1,61 @@
+package dev.pando.core.feature;
+
+/**
+ * The protocol level from which each feature may be used. Code compares a cluster's or connection's level with the
+ * feature's own constant, so that a search finds all its branches. A released value never changes. The recipes use
+ * only the public API, so their constants are in {@code RecipeLevel}.
+ */
+public final class FeatureLevel {
+    /** Configurations list the cluster's state machines. */
+    public static final int MACHINE_CATALOG = 2;
+
+    /** Members report their state machines when they join or connect. */
+    public static final int MACHINE_REGISTRATIONS = 2;
+
+    /** A client's commands and queries name their state machine. Queries may be typed or awaited. */
+    public static final int MACHINE_TARGETS = 2;
+
+    /** Requests to skip an entry or retire a state machine. */
+    public static final int MACHINE_ADMINISTRATION = 2;
+
+    /** Responses report halts, compacted entries, divergence and each state machine's status. */
+    public static final int DETAILED_RESPONSES = 2;
+
+    /** The leader replaces a bad command by a rejection entry. */
+    public static final int REJECTION_ENTRIES = 2;
+
+    /** The leader appends an entry when a state machine's deadline is due. */
+    public static final int TIMER_ENTRIES = 2;
+
+    /** An entry ends a client session. */
+    public static final int SESSION_CLOSE = 2;
+
+    /** Members compare checksums of command results. */
+    public static final int DIVERGENCE_CHECKS = 2;
+
+    /** The leader marks the append requests that cannot grant it a read lease. */
+    public static final int LEASE_FREE_REQUESTS = 2;
+
+    /** Log segments use the packed format. */
+    public static final int PACKED_SEGMENTS = 2;
+
+    /** A client can ask a member to compact its log. */
+    public static final int COMPACTION_REQUESTS = 2;
+
+    /** A client can download a snapshot. */
+    public static final int SNAPSHOT_EXPORT = 2;
+
+    /** One connection to a host carries many groups. */
+    public static final int HOST_LINKS = 2;
+
+    /** The ids of HTTP log events name the cluster. An older member would reject such an id. */
+    public static final int CLUSTER_EVENT_IDS = 2;
+
+    /** A client can withdraw or replace a waiting query. */
+    public static final int LONG_WAITS = 3;
+
+    /** A snapshot may have checkpoint files. */
+    public static final int CHECKPOINTS = 3;
+
+    private FeatureLevel() {}
+}

@@ -1,0 +1,21 @@
+package dev.pando.recipes;
+
+/** The protocol level from which each feature of the recipes may be used. A released value never changes. */
+final class RecipeLevel {
+    /** The map's guarded writes, transactions, listings and watches. */
+    static final int MAP_EXTENSIONS = 2;
+
+    /** The queue's delays, delivery limits, dead letters and waiting takers. */
+    static final int QUEUE_EXTENSIONS = 2;
+
+    /** Callers wait for a lock in order. */
+    static final int LOCK_WAITERS = 2;
+
+    /** A lock's waiters belong to sessions. */
+    static final int LOCK_SESSIONS = 3;
+
+    /** A command changes a recipe's quota. */
+    static final int QUOTAS = 3;
+
+    private RecipeLevel() {}
+}
