@@ -1,5 +1,6 @@
 package dev.pando.storage;
 
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
@@ -18,6 +19,10 @@ class ArchitectureTest {
     private static final String SNAPSHOT = "dev.pando.storage.snapshot";
     private static final String HOST = "dev.pando.storage.host";
     private static final String JOURNAL = "dev.pando.storage.journal";
+
+    @ArchTest
+    static final ArchRule packagesAreFreeOfCycles =
+            slices().matching("dev.pando.(**)").should().beFreeOfCycles();
 
     @ArchTest
     static final ArchRule logPackagesAreLayered = layeredArchitecture()
@@ -103,6 +108,7 @@ class ArchitectureTest {
             .resideInAnyPackage(
                     "dev.pando.storage",
                     "dev.pando.storage.directory",
+                    "dev.pando.storage.files",
                     "dev.pando.storage.internal",
                     WAL + "..",
                     SNAPSHOT + "..")

@@ -3,7 +3,7 @@ package dev.pando.storage.directory;
 import dev.pando.storage.JournalBarrier;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.custom.CustomLogOpener;
-import dev.pando.storage.internal.HostLayout;
+import dev.pando.storage.files.HostLayout;
 import dev.pando.storage.internal.LockFiles;
 import dev.pando.storage.internal.Remedies;
 import dev.pando.storage.snapshot.LocalFiles;

@@ -5,8 +5,8 @@ import static dev.pando.storage.directory.DirectoryContents.IDENTITY;
 
 import dev.pando.storage.Disk;
 import dev.pando.storage.StorageException;
-import dev.pando.storage.internal.ChecksummedText;
-import dev.pando.storage.internal.DurableFiles;
+import dev.pando.storage.files.ChecksummedText;
+import dev.pando.storage.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

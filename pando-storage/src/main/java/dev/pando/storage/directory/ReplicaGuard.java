@@ -3,7 +3,7 @@ package dev.pando.storage.directory;
 import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.StorageException;
-import dev.pando.storage.internal.HostLayout;
+import dev.pando.storage.files.HostLayout;
 import dev.pando.storage.internal.LockFiles;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.pando.storage.host;
 import dev.pando.storage.Disk;
 import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
-import dev.pando.storage.internal.DurableFiles;
+import dev.pando.storage.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

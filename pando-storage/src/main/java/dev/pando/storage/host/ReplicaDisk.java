@@ -3,7 +3,7 @@ package dev.pando.storage.host;
 import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
-import dev.pando.storage.internal.HostLayout;
+import dev.pando.storage.files.HostLayout;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

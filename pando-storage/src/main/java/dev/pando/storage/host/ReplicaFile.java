@@ -2,7 +2,7 @@ package dev.pando.storage.host;
 
 import dev.pando.storage.Disk;
 import dev.pando.storage.StorageException;
-import dev.pando.storage.internal.DirectoryCheck;
+import dev.pando.storage.files.DirectoryCheck;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;

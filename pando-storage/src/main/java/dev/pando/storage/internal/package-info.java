@@ -1,4 +1,4 @@
-/** Helpers that the packages of this module share. */
+/** File names and message texts that the packages of this module share. Depends on none of them. */
 @NullMarked
 package dev.pando.storage.internal;
 

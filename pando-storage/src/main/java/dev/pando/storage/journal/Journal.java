@@ -8,7 +8,7 @@ import dev.pando.storage.StorageException;
 import dev.pando.storage.StorageFullException;
 import dev.pando.storage.host.HostDirectory;
 import dev.pando.storage.host.ReplicaRecord;
-import dev.pando.storage.internal.DirectoryCheck;
+import dev.pando.storage.files.DirectoryCheck;
 import dev.pando.storage.journal.MarkFile.Mark;
 import java.io.IOException;
 import java.nio.file.Path;

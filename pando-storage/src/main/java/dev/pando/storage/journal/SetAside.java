@@ -2,7 +2,7 @@ package dev.pando.storage.journal;
 
 import dev.pando.storage.Disk;
 import dev.pando.storage.StorageException;
-import dev.pando.storage.internal.DurableFiles;
+import dev.pando.storage.files.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -11,7 +11,7 @@ import dev.pando.storage.LogVisitor;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.SurveyedFile;
 import dev.pando.storage.directory.DataDirectory;
-import dev.pando.storage.internal.HostLayout;
+import dev.pando.storage.files.HostLayout;
 import dev.pando.storage.snapshot.SnapshotVerifier;
 import dev.pando.storage.wal.verify.LogVerifier;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.Notices;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.host.ReplicaRecord;
-import dev.pando.storage.internal.HostLayout;
+import dev.pando.storage.files.HostLayout;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

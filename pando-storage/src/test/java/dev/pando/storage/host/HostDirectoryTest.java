@@ -20,7 +20,7 @@ import dev.pando.storage.StorageException;
 import dev.pando.storage.StorageFullException;
 import dev.pando.storage.UnknownFormatException;
 import dev.pando.storage.host.ReplicaRecord.State;
-import dev.pando.storage.internal.ChecksummedText;
+import dev.pando.storage.files.ChecksummedText;
 import dev.pando.storage.testing.MemoryDisk;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
-package dev.pando.storage.internal;
+package dev.pando.storage.files;
 
+import dev.pando.storage.internal.Remedies;
 import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.StorageException;

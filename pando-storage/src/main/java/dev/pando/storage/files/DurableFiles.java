@@ -1,4 +1,4 @@
-package dev.pando.storage.internal;
+package dev.pando.storage.files;
 
 import dev.pando.storage.Disk;
 import dev.pando.storage.DiskFullException;
