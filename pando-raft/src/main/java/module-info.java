@@ -37,6 +37,8 @@ module dev.pando {
             dev.pando.testkit;
     exports dev.pando.internal.command to
             dev.pando.testkit;
+    exports dev.pando.internal.format to
+            dev.pando.testkit;
     exports dev.pando.internal.limit to
             dev.pando.http,
             dev.pando.testkit;

@@ -3,7 +3,6 @@ package dev.pando;
 import dev.pando.backup.BackupException;
 import dev.pando.backup.BackupReader;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.internal.Failures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +43,7 @@ public record Backup(ClusterId cluster, long lastIndex, long lastTerm, long byte
             if (e.isUnknownFormat()) {
                 throw e;
             }
-            throw new InvalidDataException(Failures.messageOf(e), e);
+            throw new InvalidDataException(String.valueOf(e.getMessage()), e);
         }
     }
 }

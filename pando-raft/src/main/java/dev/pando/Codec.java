@@ -2,7 +2,7 @@ package dev.pando;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.pando.internal.Checksums;
+import dev.pando.internal.format.Checksums;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 

@@ -2,7 +2,7 @@ package dev.pando;
 
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.runtime.context.OperatorEntries;
+import dev.pando.internal.format.OperatorEntries;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package dev.pando;
 
-import dev.pando.runtime.bootstrap.PeerList;
+import dev.pando.internal.argument.PeerList;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package dev.pando;
 
-import dev.pando.internal.argument.MachineIds;
+import dev.pando.internal.format.MachineIds;
 import java.util.Objects;
 
 /**
@@ -18,9 +18,6 @@ import java.util.Objects;
  */
 public record MachineType<C, R>(String name, Codec<C> commands, Codec<R> results, String kind) {
     private static final int MAX_NAME = 100;
-
-    /** The id reserved for Pando's built-in state machine. */
-    static final int OPERATOR_ID = MachineIds.of("pando/operator");
 
     public MachineType {
         Objects.requireNonNull(name, "name");

@@ -1,5 +1,6 @@
 package dev.pando;
 
+import dev.pando.internal.format.OperatorEntries;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.CatalogLimits;
 import dev.pando.core.membership.MemberId;
@@ -88,7 +89,7 @@ final class OptionValues implements Cloneable {
                             + "' maps to the same id (" + type.id() + "). Choose another name.");
         }
         require(
-                type.id() != MachineType.OPERATOR_ID,
+                type.id() != OperatorEntries.MACHINE,
                 "The state machine name '" + type.name() + "' maps to a reserved id. Choose another name.");
         List<RegisteredMachine<?, ?>> all = new ArrayList<>(machines);
         all.add(new RegisteredMachine<>(type, factory));

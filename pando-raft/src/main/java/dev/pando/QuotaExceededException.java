@@ -1,6 +1,6 @@
 package dev.pando;
 
-import dev.pando.internal.command.CommandOutcome;
+import dev.pando.internal.format.RejectionMarks;
 
 /**
  * A command was rejected because it would grow a state machine's state beyond its quota. Nothing has changed. Delete
@@ -14,6 +14,6 @@ public final class QuotaExceededException extends CommandRejectedException {
 
     /** @param reason the sizes involved, and the remedy; must be the same on every member */
     public QuotaExceededException(String reason) {
-        super(CommandOutcome.QUOTA_MARK + reason);
+        super(RejectionMarks.QUOTA + reason);
     }
 }

@@ -12,7 +12,7 @@ import dev.pando.runtime.bootstrap.LocalRecovery;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.runtime.bootstrap.PeerLauncher;
-import dev.pando.runtime.bootstrap.PeerList;
+import dev.pando.internal.argument.PeerList;
 import dev.pando.runtime.host.LocalHost;
 import dev.pando.storage.CustomLogStore;
 import dev.pando.storage.Disk;

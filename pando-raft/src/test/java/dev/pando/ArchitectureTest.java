@@ -66,6 +66,40 @@ final class ArchitectureTest {
     }
 
     @Test
+    void onlyEntryPointsOfTheApiUseTheImplementation() {
+        classes()
+                .that()
+                .resideInAPackage("dev.pando")
+                .and()
+                .haveNameNotMatching("dev\\.pando\\.(RaftOptions|PandoClient|Backup|Queries)(\\$.*)?")
+                .should()
+                .onlyDependOnClassesThat()
+                .resideInAnyPackage(
+                        "dev.pando",
+                        "dev.pando.internal.argument",
+                        "dev.pando.internal.format",
+                        "dev.pando.core..",
+                        "dev.pando.storage..",
+                        "dev.pando.transport..",
+                        "java..",
+                        "javax..",
+                        "org.slf4j..",
+                        "org.jspecify..")
+                .check(PANDO);
+    }
+
+    @Test
+    void sharedFormatsDependOnNoOtherPackage() {
+        classes()
+                .that()
+                .resideInAPackage("dev.pando.internal.format")
+                .should()
+                .onlyDependOnClassesThat()
+                .resideInAnyPackage("dev.pando.internal.format", "java..", "org.jspecify..")
+                .check(PANDO);
+    }
+
+    @Test
     void sharedPackagesAreFreeOfCycles() {
         SlicesRuleDefinition.slices()
                 .matching("dev.pando.internal.(*)")

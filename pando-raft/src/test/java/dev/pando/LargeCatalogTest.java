@@ -1,5 +1,6 @@
 package dev.pando;
 
+import dev.pando.internal.format.OperatorEntries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,7 +20,7 @@ class LargeCatalogTest {
     @Test
     @Tag("slow")
     void theStateMachineThatExceedsTheSizeLimitIsRejected() {
-        Set<Integer> ids = new HashSet<>(Set.of(MachineType.OPERATOR_ID));
+        Set<Integer> ids = new HashSet<>(Set.of(OperatorEntries.MACHINE));
         assertThatThrownBy(() -> {
                     RaftOptions options = Raft.options();
                     for (int i = 0; i < 2_000; i++) {

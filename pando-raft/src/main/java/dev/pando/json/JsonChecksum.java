@@ -1,6 +1,6 @@
 package dev.pando.json;
 
-import dev.pando.internal.Checksums;
+import dev.pando.internal.format.Checksums;
 
 /**
  * A 32-bit checksum of JSON text that ignores the order of properties and array elements, because equal maps and sets

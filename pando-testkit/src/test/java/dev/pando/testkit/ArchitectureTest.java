@@ -1,5 +1,6 @@
 package dev.pando.testkit;
 
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameStartingWith;
@@ -84,6 +85,11 @@ final class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.net..", "java.nio.channels..")
                 .check(TESTKIT);
+    }
+
+    @Test
+    void subPackagesAreFreeOfCycles() {
+        slices().matching("dev.pando.testkit.(*)..").should().beFreeOfCycles().check(TESTKIT);
     }
 
     @Test

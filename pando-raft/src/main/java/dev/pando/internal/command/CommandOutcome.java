@@ -1,5 +1,6 @@
 package dev.pando.internal.command;
 
+import dev.pando.internal.format.RejectionMarks;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.Codec;
@@ -22,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  * @param isNotDone whether the cluster rejected the command before it entered the log, rather than the state machine
  */
 public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection, boolean isNotDone) {
-    /** Begins a rejection for a quota. It is part of the format, and is text so that older clients can decode it. */
-    public static final String QUOTA_MARK = "Quota exceeded. ";
-
     private static final byte RESULT = 0;
     private static final byte REJECTED = 1;
 
@@ -148,8 +146,8 @@ public record CommandOutcome<R>(@Nullable R value, @Nullable String rejection, b
         R result = value;
         if (result == null) {
             String reason = String.valueOf(rejection);
-            if (reason.startsWith(QUOTA_MARK)) {
-                throw new QuotaExceededException(reason.substring(QUOTA_MARK.length()));
+            if (reason.startsWith(RejectionMarks.QUOTA)) {
+                throw new QuotaExceededException(reason.substring(RejectionMarks.QUOTA.length()));
             }
             throw isNotDone ? new NotDoneException(reason) : new CommandRejectedException(reason);
         }

@@ -7,7 +7,7 @@ import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.context.NodeContext;
-import dev.pando.runtime.context.OperatorEntries;
+import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.context.SeedWriteGate;
 import dev.pando.runtime.health.HaltLimit;
 import dev.pando.runtime.peer.LoopHandlers;

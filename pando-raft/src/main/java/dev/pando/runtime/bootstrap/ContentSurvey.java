@@ -4,7 +4,7 @@ import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.runtime.catalog.StartupCheck;
-import dev.pando.runtime.context.OperatorEntries;
+import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.snapshot.SnapshotCodec;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;

@@ -5,7 +5,7 @@ import dev.pando.Raft;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.Failures;
-import dev.pando.runtime.context.OperatorEntries;
+import dev.pando.internal.format.OperatorEntries;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.directory.Identity;
 import java.io.IOException;

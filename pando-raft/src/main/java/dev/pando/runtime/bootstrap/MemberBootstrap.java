@@ -1,5 +1,6 @@
 package dev.pando.runtime.bootstrap;
 
+import dev.pando.internal.argument.PeerList;
 import dev.pando.InvalidDataException;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
@@ -158,7 +159,7 @@ public final class MemberBootstrap {
             DataDirectory directory = open(dataDir(listening::port), Intent.JOIN, loop);
             cleanup.push(() -> DataDirectories.close(directory, log));
             if (directory.identity().isPresent()) {
-                decision.complete(new Discovered(Intent.RESUME, PeerList.others(options, address)));
+                decision.complete(new Discovered(Intent.RESUME, PeerList.others(options.peers(), address)));
             } else {
                 loop.execute(discovery::start);
                 FailoverRehearsal.schedule(environment.rehearsalThreads(), loop, decision::isCompletedExceptionally);

@@ -1,5 +1,6 @@
 package dev.pando.runtime.bootstrap;
 
+import dev.pando.internal.argument.PeerList;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.core.membership.ClusterId;
@@ -120,7 +121,7 @@ public final class PeerDiscovery {
         this.address = address;
         this.decision = decision;
         this.incarnation = environment.random();
-        this.others = PeerList.others(config.options(), address);
+        this.others = PeerList.others(config.options().peers(), address);
         this.emptyPeers = new EmptyPeers(others);
         this.acceptor = new EmptyPeerAcceptor(
                 loop,

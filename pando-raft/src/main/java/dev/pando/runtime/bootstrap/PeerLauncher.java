@@ -1,5 +1,6 @@
 package dev.pando.runtime.bootstrap;
 
+import dev.pando.internal.argument.PeerList;
 import dev.pando.InvalidDataException;
 import dev.pando.Member;
 import dev.pando.RaftException;
@@ -86,7 +87,7 @@ public final class PeerLauncher {
 
     private static Member runAt(
             OwnAddress own, RaftOptions options, @Nullable Restore restore, @Nullable Path otherData) {
-        List<String> others = PeerList.others(options, own.advertised());
+        List<String> others = PeerList.others(options.peers(), own.advertised());
         if (options.isReadReplica() && others.size() < options.peers().size()) {
             throw new StartException("The read replica at " + own.advertised() + " is listed among the peers, which"
                     + " are the voters. Remove it from the list, and give its address with advertise() (--advertise).");

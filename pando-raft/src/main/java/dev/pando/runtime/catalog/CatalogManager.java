@@ -6,7 +6,7 @@ import dev.pando.core.Outcome;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
-import dev.pando.internal.argument.MachineIds;
+import dev.pando.internal.format.MachineIds;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.SeedWriteGate;

@@ -3,7 +3,7 @@ package dev.pando.runtime.catalog;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
-import dev.pando.internal.argument.MachineIds;
+import dev.pando.internal.format.MachineIds;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet;

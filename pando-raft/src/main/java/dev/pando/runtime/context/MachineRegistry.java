@@ -1,5 +1,6 @@
 package dev.pando.runtime.context;
 
+import dev.pando.internal.format.OperatorEntries;
 import dev.pando.Codec;
 import dev.pando.MachineType;
 import dev.pando.RegisteredMachine;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class MachineRegistry {
     /** The built-in state machine: see {@link OperatorEntries}. */
     public static final MachineType<Long, String> SKIP_COMMANDS =
-            new MachineType<>("pando/operator", Codec.longs(), Codec.strings());
+            new MachineType<>(OperatorEntries.NAME, Codec.longs(), Codec.strings());
 
     /** Empty if the log is raw. */
     private final List<RegisteredMachine<?, ?>> machines;

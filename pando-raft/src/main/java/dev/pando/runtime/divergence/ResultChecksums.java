@@ -1,6 +1,6 @@
 package dev.pando.runtime.divergence;
 
-import dev.pando.internal.Checksums;
+import dev.pando.internal.format.Checksums;
 import dev.pando.transport.Packet.Checkpoint;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.pando.runtime.health;
 
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.NodeContext;
-import dev.pando.runtime.context.OperatorEntries;
+import dev.pando.internal.format.OperatorEntries;
 
 /**
  * Rejects commands once a halt on all voters has let the log reach its limit. No voter can take a snapshot then, so the

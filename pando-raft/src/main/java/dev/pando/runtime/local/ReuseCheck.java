@@ -5,7 +5,7 @@ import dev.pando.Entry;
 import dev.pando.Log;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.Sync;
-import dev.pando.runtime.context.OperatorEntries;
+import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.node.SessionProxy;
 import dev.pando.runtime.session.Session;
 import java.util.Arrays;

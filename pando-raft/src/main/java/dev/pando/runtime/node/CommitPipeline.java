@@ -15,7 +15,7 @@ import dev.pando.runtime.context.IdentityStore;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
-import dev.pando.runtime.context.OperatorEntries;
+import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.DiskBudget;
 import dev.pando.runtime.snapshot.AppliedState;

@@ -6,7 +6,7 @@ import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.PayloadView;
 import dev.pando.internal.command.CommandOutcome;
-import dev.pando.runtime.context.OperatorEntries;
+import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.snapshot.AppliedState;
 import java.nio.ByteBuffer;

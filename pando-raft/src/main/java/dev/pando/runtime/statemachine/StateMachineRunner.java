@@ -11,7 +11,7 @@ import dev.pando.fleet.metadata.Progress;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.Failures;
-import dev.pando.internal.argument.MachineIds;
+import dev.pando.internal.format.MachineIds;
 import dev.pando.runtime.append.CommandResultSource;
 import dev.pando.runtime.append.CommittedCommands;
 import dev.pando.runtime.catalog.MachineProgress;

@@ -8,7 +8,7 @@ import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
-import dev.pando.internal.argument.MachineIds;
+import dev.pando.internal.format.MachineIds;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.history.Observer;

@@ -2,7 +2,7 @@ package dev.pando.testkit.workload;
 
 import dev.pando.MachinesStatus;
 import dev.pando.MachinesStatus.MachineStatus;
-import dev.pando.internal.argument.MachineIds;
+import dev.pando.internal.format.MachineIds;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.situation.Situation;

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.Codec;
 import dev.pando.Consistency;
 import dev.pando.Readiness;
-import dev.pando.internal.argument.MachineIds;
+import dev.pando.internal.format.MachineIds;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

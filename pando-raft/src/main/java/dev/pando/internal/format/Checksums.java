@@ -1,4 +1,4 @@
-package dev.pando.internal;
+package dev.pando.internal.format;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

@@ -1,4 +1,4 @@
-package dev.pando.internal.argument;
+package dev.pando.internal.format;
 
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;

@@ -1,4 +1,4 @@
-package dev.pando.runtime.context;
+package dev.pando.internal.format;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -10,8 +10,11 @@ import java.nio.ByteBuffer;
  * of a bad command, so that the command's sequence number is used and its session continues.
  */
 public final class OperatorEntries {
+    /** The name of the built-in state machine. */
+    public static final String NAME = "pando/operator";
+
     /** The state machine id of these entries. */
-    public static final int MACHINE = MachineRegistry.SKIP_COMMANDS.id();
+    public static final int MACHINE = MachineIds.of(NAME);
 
     private static final int MAX_REASON_CHARS = 500;
 

@@ -1,6 +1,5 @@
-package dev.pando.runtime.bootstrap;
+package dev.pando.internal.argument;
 
-import dev.pando.RaftOptions;
 import dev.pando.transport.Address;
 import java.util.List;
 import java.util.SortedSet;
@@ -35,8 +34,8 @@ public final class PeerList {
     }
 
     /** Returns the peers other than the member at this address. */
-    public static List<String> others(RaftOptions options, String own) {
-        return options.peers().stream()
+    public static List<String> others(List<String> peers, String own) {
+        return peers.stream()
                 .filter(peer -> !peer.equalsIgnoreCase(own))
                 .toList();
     }
