@@ -50,9 +50,9 @@ record ReplicaRepair(FleetClient client, String name, String host) {
         }
         String address = survey.census().resolve(host);
         for (GroupView group : survey.named(name)) {
-            for (ReplicaState seat : group.seats()) {
-                if (seat.host().equals(address) && (seat.role() != null || group.leader() == null)) {
-                    run(survey, replacement(group, seat));
+            for (ReplicaState replica : group.replicas()) {
+                if (replica.host().equals(address) && (replica.role() != null || group.leader() == null)) {
+                    run(survey, replacement(group, replica));
                     return;
                 }
             }
@@ -65,27 +65,27 @@ record ReplicaRepair(FleetClient client, String name, String host) {
         return await(client.survey(List.of(host), Set.of(name)));
     }
 
-    private Task.Step replacement(GroupView group, ReplicaState seat) {
-        String replica = "The replica of group '" + name + "' on " + seat.host();
+    private Task.Step replacement(GroupView group, ReplicaState replica) {
+        String subject = "The replica of group '" + name + "' on " + replica.host();
         String blocked = "Group '" + name + "' cannot be changed now. " + group.trouble() + " Nothing has changed.";
         if (group.clusters() > 1) {
             throw new NotDoneException(blocked);
-        } else if (seat.state() == ReplicaState.State.UNREACHABLE) {
-            throw new NoLeaderException("Host " + seat.host()
+        } else if (replica.state() == ReplicaState.State.UNREACHABLE) {
+            throw new NoLeaderException("Host " + replica.host()
                     + " did not respond. Nothing has changed. Retry when it is up, or drain it if it"
                     + " is permanently lost.");
-        } else if (!seat.isDown() && seat.state() != ReplicaState.State.MISSING) {
-            throw new NotDoneException(replica + " is " + seat.state().label()
+        } else if (!replica.isDown() && replica.state() != ReplicaState.State.MISSING) {
+            throw new NotDoneException(subject + " is " + replica.state().label()
                     + ". Only one that has failed, is stopped or is missing can be replaced.");
-        } else if (seat.isUnfinishedMove()) {
+        } else if (replica.isUnfinishedMove()) {
             throw new NotDoneException(
-                    replica + " belongs to an unfinished move. Rebalance instead, which removes it.");
+                    subject + " belongs to an unfinished move. Rebalance instead, which removes it.");
         } else if (group.leader() == null) {
             throw new NoLeaderException(blocked);
         }
-        return seat.isDown()
-                ? Task.Step.joining(seat.host(), Operation.REPLACE, group, null)
-                : Task.Step.joining(seat.host(), Operation.JOIN, group, seat.member());
+        return replica.isDown()
+                ? Task.Step.joining(replica.host(), Operation.REPLACE, group, null)
+                : Task.Step.joining(replica.host(), Operation.JOIN, group, replica.member());
     }
 
     private void run(Survey survey, Task.Step step) {

@@ -273,7 +273,7 @@ final class OperationRun implements TaskRunner.Owner {
         boolean isInterrupted = (hasBegun && !lostHosts(survey, goal).isEmpty())
                 || survey.groups().stream()
                         .anyMatch(group -> group.leader() != null
-                                && group.seats().stream().anyMatch(seat -> seat.state() == ReplicaState.State.STARTING));
+                                && group.replicas().stream().anyMatch(replica -> replica.state() == ReplicaState.State.STARTING));
         boolean hasLeftovers = goal.names().stream()
                 .anyMatch(name ->
                         survey.named(name).isEmpty() && !survey.reports(name).isEmpty());

@@ -74,7 +74,7 @@ public final class CreationPlan {
     }
 
     private static boolean isLost(GroupView group) {
-        return group.seats().stream().allMatch(seat -> seat.state() == ReplicaState.State.MISSING);
+        return group.replicas().stream().allMatch(replica -> replica.state() == ReplicaState.State.MISSING);
     }
 
     /** @param names the incomplete groups */
@@ -132,15 +132,15 @@ public final class CreationPlan {
                     + (isLost(group) ? " Delete it, and then create or restore it." : "");
             throw goal.kind() == Goal.Kind.ENSURE ? new NotDoneException(message) : new GroupExistsException(message);
         }
-        List<Task.Step> steps = group.seats().stream()
-                .filter(seat -> seat.isSurplusIn(group.cluster()))
+        List<Task.Step> steps = group.replicas().stream()
+                .filter(replica -> replica.isSurplusIn(group.cluster()))
                 .findFirst()
-                .map(seat -> RebalancePlan.removal(group, seat).steps())
+                .map(replica -> RebalancePlan.removal(group, replica).steps())
                 .orElseGet(() -> {
                     String host = choose(
                                     group.name(),
                                     group.hosts(ReplicaState::isVoter),
-                                    group.hosts(seat -> true),
+                                    group.hosts(replica -> true),
                                     goal.replicas() - group.voters())
                             .get(0);
                     return List.of(

@@ -102,7 +102,7 @@ public final class RebalancePlan {
     private @Nullable RaftException whyNotDrained() {
         for (String host : goal.hosts()) {
             List<GroupView> left = survey.groups().stream()
-                    .filter(group -> group.hosts(seat -> seat.role() != null || group.leader() == null)
+                    .filter(group -> group.hosts(replica -> replica.role() != null || group.leader() == null)
                             .contains(host))
                     .toList();
             if (!left.isEmpty()) {
@@ -163,8 +163,8 @@ public final class RebalancePlan {
 
     /** Returns the hosts that have another replica of the name, which the plan does not remove. */
     private List<String> barred(GroupView group) {
-        Set<String> barred = new TreeSet<>(group.hosts(seat -> !isSurplus(group, seat)));
-        List<String> own = group.hosts(seat -> seat.report() != null);
+        Set<String> barred = new TreeSet<>(group.hosts(replica -> !isSurplus(group, replica)));
+        List<String> own = group.hosts(replica -> replica.report() != null);
         survey.reports(group.name()).stream()
                 .map(GroupView.Report::host)
                 .filter(host -> !own.contains(host))
@@ -172,7 +172,7 @@ public final class RebalancePlan {
         avoid(
                 failedHosts.getOrDefault(group.name(), Set.of()),
                 topology,
-                group.hosts(seat -> drained.contains(seat.host())).size(),
+                group.hosts(replica -> drained.contains(replica.host())).size(),
                 barred);
         group.hosts(ReplicaState::isVoter).forEach(barred::remove);
         return List.copyOf(barred);
@@ -222,7 +222,7 @@ public final class RebalancePlan {
     }
 
     private boolean isOnDrainedHost(GroupView group) {
-        return group.seats().stream().anyMatch(seat -> drained.contains(seat.host()));
+        return group.replicas().stream().anyMatch(replica -> drained.contains(replica.host()));
     }
 
     private List<Placement> placements() {
@@ -242,57 +242,57 @@ public final class RebalancePlan {
         if (group.leader() == null || group.clusters() > 1) {
             return Mobility.FIXED;
         }
-        boolean isHealthy = group.seats().stream()
-                .allMatch(seat -> seat.trouble().isEmpty() || drained.contains(seat.host()) || isSurplus(group, seat));
+        boolean isHealthy = group.replicas().stream()
+                .allMatch(replica -> replica.trouble().isEmpty() || drained.contains(replica.host()) || isSurplus(group, replica));
         return isHealthy ? Mobility.FREE : Mobility.DRAIN_ONLY;
     }
 
-    private boolean isPrepared(ReplicaState seat) {
-        return seat.isUnfinishedMove() && seat.isRunning() && seat.problem().isEmpty() && targets.contains(seat.host());
+    private boolean isPrepared(ReplicaState replica) {
+        return replica.isUnfinishedMove() && replica.isRunning() && replica.problem().isEmpty() && targets.contains(replica.host());
     }
 
-    private boolean isSurplus(GroupView group, ReplicaState seat) {
-        return seat.isSurplusIn(group.cluster())
-                || (seat.role() != null && !seat.isVoter() && drained.contains(seat.host()));
+    private boolean isSurplus(GroupView group, ReplicaState replica) {
+        return replica.isSurplusIn(group.cluster())
+                || (replica.role() != null && !replica.isVoter() && drained.contains(replica.host()));
     }
 
     private void addSteps(GroupView group, List<Move> moves, List<Task> steps) {
         List<String> destinations = moves.stream().map(Move::to).toList();
         List<String> sources = moves.stream().map(Move::from).toList();
-        for (ReplicaState seat : group.seats()) {
-            boolean isDestination = destinations.contains(seat.host());
-            boolean isInScope = !onlyDrains || isDestination || drained.contains(seat.host());
-            if ((isInScope || !moves.isEmpty()) && isSurplus(group, seat) && !(isDestination && isPrepared(seat))) {
-                steps.add(removal(group, seat));
-            } else if (isInScope && isLost(group, seat) && !sources.contains(seat.host())) {
+        for (ReplicaState replica : group.replicas()) {
+            boolean isDestination = destinations.contains(replica.host());
+            boolean isInScope = !onlyDrains || isDestination || drained.contains(replica.host());
+            if ((isInScope || !moves.isEmpty()) && isSurplus(group, replica) && !(isDestination && isPrepared(replica))) {
+                steps.add(removal(group, replica));
+            } else if (isInScope && isLost(group, replica) && !sources.contains(replica.host())) {
                 steps.add(Task.of(
-                        new Step(Action.REPLACE, group.name(), seat.host(), seat.host()),
-                        List.of(Task.Step.joining(seat.host(), Operation.JOIN, group, seat.member()))));
+                        new Step(Action.REPLACE, group.name(), replica.host(), replica.host()),
+                        List.of(Task.Step.joining(replica.host(), Operation.JOIN, group, replica.member()))));
             }
         }
         moves.forEach(move -> steps.add(move(group, move)));
     }
 
     /** Whether a voter's host has lost it, and no successor is joining there. */
-    private static boolean isLost(GroupView group, ReplicaState seat) {
-        return seat.isVoter()
-                && seat.state() == ReplicaState.State.MISSING
-                && group.hosts(other -> other.host().equals(seat.host())).size() == 1;
+    private static boolean isLost(GroupView group, ReplicaState replica) {
+        return replica.isVoter()
+                && replica.state() == ReplicaState.State.MISSING
+                && group.hosts(other -> other.host().equals(replica.host())).size() == 1;
     }
 
     /** The files are deleted only after the leader has confirmed that the removal is committed. */
-    static Task removal(GroupView group, ReplicaState seat) {
+    static Task removal(GroupView group, ReplicaState replica) {
         List<Task.Step> requests = new ArrayList<>();
-        requests.add(Task.Step.of(group.leaderHost(), Operation.REMOVE_NON_VOTER, group, seat.member()));
-        if (seat.isDown()) {
-            requests.add(Task.Step.discarding(seat.host(), Objects.requireNonNull(seat.report())));
+        requests.add(Task.Step.of(group.leaderHost(), Operation.REMOVE_NON_VOTER, group, replica.member()));
+        if (replica.isDown()) {
+            requests.add(Task.Step.discarding(replica.host(), Objects.requireNonNull(replica.report())));
         }
-        return Task.of(new Step(Action.REMOVE, group.name(), seat.host(), ""), requests);
+        return Task.of(new Step(Action.REMOVE, group.name(), replica.host(), ""), requests);
     }
 
     private Task move(GroupView group, Move move) {
-        ReplicaState source = group.seats().stream()
-                .filter(seat -> seat.isVoter() && seat.host().equals(move.from()))
+        ReplicaState source = group.replicas().stream()
+                .filter(replica -> replica.isVoter() && replica.host().equals(move.from()))
                 .findFirst()
                 .orElseThrow();
         List<Task.Step> requests = new ArrayList<>();

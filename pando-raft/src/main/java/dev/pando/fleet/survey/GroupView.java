@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster {@link ClusterId#UNKNOWN} if no replica knows it
  * @param clusters how many clusters have this name, not counting orphans
  * @param leader the host of the leader, if that responded and still leads
- * @param seats sorted by host
+ * @param replicas sorted by host
  */
 public record GroupView(
         String name,
@@ -35,7 +35,7 @@ public record GroupView(
         @Nullable String leader,
         long term,
         long commitIndex,
-        List<ReplicaState> seats) {
+        List<ReplicaState> replicas) {
 
     private static final Comparator<Report> FRESHNESS = Comparator.<Report>comparingLong(
                     report -> report.replica.term())
@@ -106,7 +106,7 @@ public record GroupView(
                 .filter(report -> !report.replica.roster().isEmpty())
                 .max(FRESHNESS);
         List<Report> unlisted = new ArrayList<>(reports);
-        List<ReplicaState> seats = new ArrayList<>();
+        List<ReplicaState> replicas = new ArrayList<>();
         for (HostPacket.RosterEntry entry :
                 freshest.map(report -> report.replica.roster()).orElse(record.members())) {
             MemberId id = entry.server().id();
@@ -117,15 +117,15 @@ public record GroupView(
                     .orElse(null);
             if (report == null) {
                 ReplicaState.State state = reachable.contains(address) ? ReplicaState.State.MISSING : ReplicaState.State.UNREACHABLE;
-                seats.add(new ReplicaState(address, id, entry.role(), state, null));
+                replicas.add(new ReplicaState(address, id, entry.role(), state, null));
             } else {
                 unlisted.remove(report);
-                seats.add(ReplicaState.reported(report.host, id, entry.role(), report.replica));
+                replicas.add(ReplicaState.reported(report.host, id, entry.role(), report.replica));
             }
         }
         unlisted.forEach(
-                report -> seats.add(ReplicaState.reported(report.host, report.replica.member(), null, report.replica)));
-        seats.sort(Comparator.comparing(ReplicaState::host));
+                report -> replicas.add(ReplicaState.reported(report.host, report.replica.member(), null, report.replica)));
+        replicas.sort(Comparator.comparing(ReplicaState::host));
         return new GroupView(
                 record.name(),
                 record.cluster(),
@@ -134,11 +134,11 @@ public record GroupView(
                 freshest.filter(Report::leads).map(Report::host).orElse(null),
                 freshest.map(report -> report.replica.term()).orElse(0L),
                 freshest.map(report -> report.replica.commitIndex()).orElse(0L),
-                List.copyOf(seats));
+                List.copyOf(replicas));
     }
 
     public List<String> hosts(Predicate<ReplicaState> which) {
-        return seats.stream().filter(which).map(ReplicaState::host).toList();
+        return replicas.stream().filter(which).map(ReplicaState::host).toList();
     }
 
     /** Returns the leader's host, which the caller knows to exist. */
@@ -156,19 +156,19 @@ public record GroupView(
 
     /** Returns how many voters the group has, or is about to have. */
     public int voters() {
-        return hosts(seat -> seat.isVoter() || (seat.role() == HostPacket.Role.LEARNER && seat.isChanging()))
+        return hosts(replica -> replica.isVoter() || (replica.role() == HostPacket.Role.LEARNER && replica.isChanging()))
                 .size();
     }
 
     /** Whether a majority of the voters runs, so that the group has a leader or can elect one. */
     public boolean hasQuorum() {
-        return 2 * hosts(seat -> seat.isVoter() && seat.isRunning()).size()
+        return 2 * hosts(replica -> replica.isVoter() && replica.isRunning()).size()
                 > hosts(ReplicaState::isVoter).size();
     }
 
     /** Whether an election, a join or a leave is in progress. */
     public boolean isChanging() {
-        return (leader == null && hasQuorum()) || seats.stream().anyMatch(ReplicaState::isChanging);
+        return (leader == null && hasQuorum()) || replicas.stream().anyMatch(ReplicaState::isChanging);
     }
 
     public String trouble() {
@@ -178,7 +178,7 @@ public record GroupView(
         String duplicate = "The name was started more than once, and belongs to " + clusters + " clusters.";
         return Stream.concat(
                         Stream.of(clusters > 1 ? duplicate : "", leader == null ? "The group has no leader." : ""),
-                        seats.stream().map(ReplicaState::trouble))
+                        replicas.stream().map(ReplicaState::trouble))
                 .filter(sentence -> !sentence.isEmpty())
                 .collect(Collectors.joining(" "));
     }
@@ -190,28 +190,28 @@ public record GroupView(
                 Optional.ofNullable(leader),
                 term,
                 commitIndex,
-                seats.stream().map(this::listed).toList(),
+                replicas.stream().map(this::listed).toList(),
                 trouble(),
                 isOrphan);
     }
 
-    private GroupListing.Replica listed(ReplicaState seat) {
+    private GroupListing.Replica listed(ReplicaState replica) {
         return new GroupListing.Replica(
-                seat.host(),
-                Optional.ofNullable(seat.member()),
-                roleOf(seat),
-                seat.state().label(),
-                seat.problem(),
-                seat.commitIndex());
+                replica.host(),
+                Optional.ofNullable(replica.member()),
+                roleOf(replica),
+                replica.state().label(),
+                replica.problem(),
+                replica.commitIndex());
     }
 
-    private String roleOf(ReplicaState seat) {
-        HostPacket.Role role = seat.role();
+    private String roleOf(ReplicaState replica) {
+        HostPacket.Role role = replica.role();
         if (role == null) {
             return "none";
         }
         return switch (role) {
-            case VOTER -> seat.isRunning() && seat.host().equals(leader) ? "leader" : "voter";
+            case VOTER -> replica.isRunning() && replica.host().equals(leader) ? "leader" : "voter";
             case LEARNER -> "learner";
             case READ_REPLICA -> "replica";
         };

@@ -197,7 +197,7 @@ public final class Survey {
     public List<String> deadHosts() {
         return groups().stream()
                 .flatMap(group ->
-                        group.hosts(seat -> !responds(seat.host()) && !UnknownAddress.is(seat.host())).stream())
+                        group.hosts(replica -> !responds(replica.host()) && !UnknownAddress.is(replica.host())).stream())
                 .distinct()
                 .sorted()
                 .toList();
@@ -208,7 +208,7 @@ public final class Survey {
         Map<String, Integer> replicas = new TreeMap<>();
         Map<String, Integer> leaders = new TreeMap<>();
         for (GroupView group : groups()) {
-            group.seats().forEach(seat -> replicas.merge(seat.host(), 1, Integer::sum));
+            group.replicas().forEach(replica -> replicas.merge(replica.host(), 1, Integer::sum));
             if (group.leader() != null) {
                 leaders.merge(group.leader(), 1, Integer::sum);
             }
