@@ -219,26 +219,33 @@ class RemoteClientTest {
     @Test
     void stalledAppendsCompleteOnceMembersRespondAgain() throws Exception {
         try (PandoClient client = connect()) {
-            CountDownLatch full = new CountDownLatch(1024);
-            a.script((connection, packet) -> packet instanceof Packet.Append);
-            b.script((connection, packet) -> packet instanceof Packet.Append);
-            FutureTask<Integer> sender = inThread(() -> {
-                List<CompletableFuture<Appended>> results = new ArrayList<>();
-                for (int i = 0; i < 2000; i++) {
-                    results.add(client.appendAsync(Integer.toString(i).getBytes(UTF_8)));
-                    full.countDown();
+            CountDownLatch dropped = new CountDownLatch(1);
+            FakeMember.Script dropAppends = (connection, packet) -> {
+                if (packet instanceof Packet.Append) {
+                    dropped.countDown();
+                    return true;
                 }
-                results.forEach(CompletableFuture::join);
-                return results.size();
-            });
-            full.await();
-            assertThat(sender.isDone()).isFalse();
+                return false;
+            };
+            a.script(dropAppends);
+            b.script(dropAppends);
+            List<String> texts = ClientWorld.numbered(0, 2000);
+            int maxPending = 1024; // further appends block their caller
+            List<CompletableFuture<Appended>> results = appendAll(client, texts.subList(0, maxPending));
+            FutureTask<List<CompletableFuture<Appended>>> sender =
+                    inThread(() -> appendAll(client, texts.subList(maxPending, texts.size())));
+            dropped.await();
+            assertThat(results).noneMatch(CompletableFuture::isDone);
+            assertThat(cluster.texts()).isEmpty();
 
             a.clearScript();
             b.clearScript();
 
-            assertThat(sender.get()).isEqualTo(2000);
-            assertThat(cluster.texts()).hasSize(2000).doesNotHaveDuplicates();
+            results.addAll(sender.get());
+            for (int i = 0; i < texts.size(); i++) {
+                assertThat(results.get(i).get().index()).isEqualTo(i + 2L);
+            }
+            assertThat(cluster.texts()).isEqualTo(texts);
         }
     }
 
@@ -369,6 +376,14 @@ class RemoteClientTest {
 
         assertThat(result.join().index()).isEqualTo(2);
         assertThat(failureOf(client::status)).isInstanceOf(ClosedException.class);
+    }
+
+    private static List<CompletableFuture<Appended>> appendAll(PandoClient client, List<String> texts) {
+        List<CompletableFuture<Appended>> results = new ArrayList<>();
+        for (String text : texts) {
+            results.add(client.appendAsync(text.getBytes(UTF_8)));
+        }
+        return results;
     }
 
     /** Runs the task and returns the exception that it throws. */

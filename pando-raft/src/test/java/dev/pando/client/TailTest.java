@@ -13,6 +13,7 @@ import dev.pando.core.entry.Proposal;
 import dev.pando.internal.call.BufferedListener;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal.Code;
+import dev.pando.transport.testing.MemoryOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -84,11 +85,19 @@ class TailTest {
     }
 
     @Test
-    void entriesOfTheMaximumSizeAreAllDelivered() {
-        int large = FakeMember.MAX_ENTRY_BYTES;
-        world.cluster.addData(20, large);
+    void maximumSizeEntriesThatExceedTheBufferAreDeliveredOneAtATime() {
+        int maxEntryBytes = (int) TailStream.BUFFER_BYTES + (1 << 20);
+        ClientWorld large = new ClientWorld(1, MemoryOptions.defaults().withMaxEntryBytes(maxEntryBytes));
+        large.cluster.addData(3, maxEntryBytes);
+        BufferedListener tail = large.connected(large.a).tail(1, true);
 
-        assertThat(readToEnd(client.tail(1, false))).isEqualTo(world.cluster.log());
+        for (LogEntry entry : large.cluster.log()) {
+            large.pass(seconds(5));
+
+            assertThat(large.bytesOfEntriesSent()).isEqualTo(entry.index() * entry.length());
+            assertThat(tail.poll(Duration.ZERO).map(Entry::encoded)).contains(entry);
+            assertThat(tail.poll(Duration.ZERO)).isEmpty();
+        }
     }
 
     @Test

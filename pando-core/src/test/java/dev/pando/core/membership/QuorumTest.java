@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Compares quorums with a naive count, for every configuration of up to five servers. */
@@ -51,15 +52,7 @@ class QuorumTest {
 
     @Test
     void anyTwoQuorumsOverlap() {
-        forEachConfiguration((configuration, voters, outgoing) -> {
-            for (int one = 0; one < SETS; one++) {
-                int complement = ~one & (SETS - 1);
-                int first = one;
-                assertThat(Quorum.isQuorum(configuration, id -> contains(first, id))
-                                && Quorum.isQuorum(configuration, id -> contains(complement, id)))
-                        .isFalse();
-            }
-        });
+        forEachConfiguration((configuration, voters, outgoing) -> assertQuorumsOverlap(configuration, configuration));
     }
 
     /** §4.1: this overlap makes single-server changes safe. */
@@ -68,10 +61,8 @@ class QuorumTest {
         for (int before = 1; before < SETS; before++) {
             for (int changed = 0; changed < SERVERS; changed++) {
                 int after = before ^ (1 << changed);
-                for (int one = 0; one < SETS; one++) {
-                    int complement = ~one & (SETS - 1);
-                    assertThat(oracle(before, 0, one) && oracle(after, 0, complement))
-                            .isFalse();
+                if (after != 0) {
+                    assertQuorumsOverlap(configuration(before, 0), configuration(after, 0));
                 }
             }
         }
@@ -81,12 +72,9 @@ class QuorumTest {
     @Test
     void quorumsOfAJointConfigurationOverlapWithThoseOfBothHalves() {
         forEachConfiguration((configuration, voters, outgoing) -> {
-            for (int one = 0; one < SETS && outgoing != 0; one++) {
-                int members = one;
-                int complement = ~one & (SETS - 1);
-                boolean isQuorum = Quorum.isQuorum(configuration, id -> contains(members, id));
-                assertThat(isQuorum && oracle(voters, 0, complement)).isFalse();
-                assertThat(isQuorum && oracle(outgoing, 0, complement)).isFalse();
+            if (outgoing != 0) {
+                assertQuorumsOverlap(configuration, configuration(voters, 0));
+                assertQuorumsOverlap(configuration, configuration(outgoing, 0));
             }
         });
     }
@@ -104,14 +92,33 @@ class QuorumTest {
     private static void forEachConfiguration(Check check) {
         for (int voters = 1; voters < SETS; voters++) {
             for (int outgoing = 0; outgoing < SETS; outgoing++) {
-                // all other servers are learners, which must not count
-                int learners = ~(voters | outgoing) & (SETS - 1);
-                check.accept(
-                        new Configuration(servers(voters), servers(outgoing), servers(learners), List.of()),
-                        voters,
-                        outgoing);
+                check.accept(configuration(voters, outgoing), voters, outgoing);
             }
         }
+    }
+
+    /** All other servers are learners, which must not count. */
+    private static Configuration configuration(int voters, int outgoing) {
+        int learners = ~(voters | outgoing) & (SETS - 1);
+        return new Configuration(servers(voters), servers(outgoing), servers(learners), List.of());
+    }
+
+    private static void assertQuorumsOverlap(Configuration first, Configuration second) {
+        List<Integer> others = quorums(second);
+        for (int quorum : quorums(first)) {
+            assertThat(others)
+                    .as("quorums of %s, against quorum %d of %s", second, quorum, first)
+                    .allMatch(other -> (quorum & other) != 0);
+        }
+    }
+
+    private static List<Integer> quorums(Configuration configuration) {
+        List<Integer> quorums = IntStream.range(0, SETS)
+                .filter(set -> Quorum.isQuorum(configuration, id -> contains(set, id)))
+                .boxed()
+                .toList();
+        assertThat(quorums).isNotEmpty();
+        return quorums;
     }
 
     /** Counts the majorities naively. */

@@ -3,11 +3,13 @@ package dev.pando.testkit.world;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.InvalidDataException;
+import dev.pando.Raft;
 import dev.pando.RaftException;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.storage.directory.Admission;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -65,16 +67,44 @@ final class RestoredDirectoryTest implements SimulatedMachine.Owner {
                 .contains(SimulatedCluster.member(restored).self());
     }
 
+    /**
+     * Three of four voters acknowledge an entry, but one of them has lost it before the third stores it. The long
+     * election timeout keeps the leader from stepping down meanwhile.
+     */
     @Test
     void rolledBackMemberDoesNotCountTowardsTheQuorum() throws IOException {
-        restore();
-        SimulatedMachine other = cluster.othersThan(leader, restored).get(0);
-        restored.start(MemberBootstrap.Intent.RESUME, List.of());
-        cluster.runUntil(() -> restored.member() == null, 20_000, "the member stops");
-        other.crash();
-        var pending = SimulatedCluster.append(leader, "needs two");
-        cluster.runFor(3_000);
+        SimulatedCluster four =
+                SimulatedCluster.of(4, 1, Raft.options().segmentBytes(64 << 10).electionTimeout(Duration.ofSeconds(10)));
+        four.runFor(30_000); // until the cluster appends no more entries of its own
+        SimulatedMachine leading = four.leader();
+        List<SimulatedMachine> followers = four.othersThan(leading);
+        SimulatedMachine rolledBack = followers.get(0);
+        SavedDirectory saved = SavedDirectory.of(rolledBack);
+        long committed = four.await(SimulatedCluster.append(leading, "committed")).index();
+        followers.get(1).kill();
+        followers.get(2).kill();
+        var pending = SimulatedCluster.append(leading, "needs three");
+        four.runUntil(() -> matchIndex(leading, rolledBack) > committed, 20_000, "a second voter acknowledges");
+
+        rolledBack.kill();
+        saved.putOn(rolledBack);
+        assertThat(rolledBack.start(MemberBootstrap.Intent.RESUME, List.of())).isNull();
+        four.runUntil(() -> rolledBack.member() == null, 20_000, "the member stops");
+        followers.get(1).start(MemberBootstrap.Intent.RESUME, List.of());
+        four.runUntil(() -> matchIndex(leading, followers.get(1)) > committed, 20_000, "a third voter acknowledges");
+
+        assertThat(SimulatedCluster.member(leading).status().commitIndex()).isEqualTo(committed);
         assertThat(pending).isNotDone();
+        followers.get(2).start(MemberBootstrap.Intent.RESUME, List.of());
+        assertThat(four.await(pending).index()).isGreaterThan(committed);
+    }
+
+    private static long matchIndex(SimulatedMachine leader, SimulatedMachine follower) {
+        return SimulatedCluster.member(leader).status().members().stream()
+                .filter(member -> member.address().equals(follower.address()))
+                .findFirst()
+                .orElseThrow()
+                .matchIndex();
     }
 
     @Test
