@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.membership.MemberId;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Members and clients transfer leadership and remove members, on real sockets and files. */
 @Timeout(120)
 final class TransferAndRemovalTest {
+    /** The election timeout is long, so that a stalled host neither starts an election nor aborts a transfer. */
+    private static final RaftOptions OPTIONS =
+            Raft.options().segmentBytes(256 << 10).electionTimeout(Duration.ofSeconds(10));
+
     @TempDir
     Path dir;
 
@@ -28,14 +33,10 @@ final class TransferAndRemovalTest {
 
     @BeforeEach
     void startCluster() {
-        members.add(
-                Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve("0")).start(":0"));
+        members.add(OPTIONS.dataDir(dir.resolve("0")).start(":0"));
         String seed = members.get(0).self().address();
         for (int i = 1; i < 3; i++) {
-            members.add(Raft.options()
-                    .segmentBytes(256 << 10)
-                    .dataDir(dir.resolve("" + i))
-                    .join(":0", List.of(seed)));
+            members.add(OPTIONS.dataDir(dir.resolve("" + i)).join(":0", List.of(seed)));
         }
     }
 
