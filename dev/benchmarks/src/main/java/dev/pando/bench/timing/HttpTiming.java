@@ -4,6 +4,7 @@ import dev.pando.http.HttpServer;
 import dev.pando.Member;
 import dev.pando.Vitals;
 import java.io.BufferedInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -84,8 +85,8 @@ final class HttpTiming {
                     },
                     threads));
         }
-        all.forEach(CompletableFuture::join);
         threads.shutdown();
+        all.forEach(CompletableFuture::join);
         return done.sum() / (NANOS / 1e9);
     }
 
@@ -124,6 +125,9 @@ final class HttpTiming {
                     }
                 }
                 byte[] body = in.readNBytes(length);
+                if (body.length < length) {
+                    throw new EOFException("The response ended after " + body.length + " of " + length + " bytes.");
+                }
                 if (!status.contains("200")) {
                     throw new IllegalStateException(status + " " + new String(body, StandardCharsets.UTF_8));
                 }
@@ -135,6 +139,9 @@ final class HttpTiming {
         private String line() throws IOException {
             StringBuilder line = new StringBuilder();
             for (int c = in.read(); c != '\n'; c = in.read()) {
+                if (c < 0) {
+                    throw new EOFException("The server closed the connection before the end of the response headers.");
+                }
                 line.append((char) c);
             }
             return line.substring(0, line.length() - 1);

@@ -12,7 +12,8 @@ final class SteadyLoad {
     private final Runnable atEnd;
 
     // Guarded by this.
-    private int inFlight;
+    private int inFlight = IN_FLIGHT;
+    private @Nullable Throwable firstFailure;
     private boolean isStopped;
     private long acknowledged;
     private long lastNanos = System.nanoTime();
@@ -27,38 +28,48 @@ final class SteadyLoad {
     }
 
     private void append() {
-        onStarted();
-        CompletableFuture<?> unused = appender.append(new byte[256]).whenComplete((where, failure) -> {
-            if (onCompleted(failure)) {
-                append();
-            }
-        });
+        try {
+            CompletableFuture<?> unused = appender.append(new byte[256]).whenComplete((where, failure) -> {
+                if (failure != null) {
+                    onFailed(failure);
+                } else if (onAcknowledged()) {
+                    append();
+                }
+            });
+        } catch (RuntimeException e) {
+            onFailed(e);
+        }
     }
 
-    private synchronized void onStarted() {
-        inFlight++;
-    }
-
-    /** Records a completed append, and returns whether to start another. */
-    private synchronized boolean onCompleted(@Nullable Throwable failure) {
+    private synchronized void onFailed(Throwable failure) {
+        if (firstFailure == null) {
+            firstFailure = failure;
+        }
+        isStopped = true;
         inFlight--;
         notifyAll();
-        if (failure != null) {
-            throw new AssertionError(failure);
-        }
+    }
+
+    /** Records an acknowledgement, and returns whether to start another append, which already counts as in flight. */
+    private synchronized boolean onAcknowledged() {
         long now = System.nanoTime();
         longestNanos = Math.max(longestNanos, now - lastNanos);
         lastNanos = now;
         acknowledged++;
+        if (isStopped) {
+            inFlight--;
+        }
+        notifyAll();
         return !isStopped;
     }
 
-    /** Waits for this many further acknowledgements. */
+    /** Waits for this many further acknowledgements. Throws if an append has failed. */
     synchronized void awaitAcknowledged(int more) throws InterruptedException {
         long until = acknowledged + more;
-        while (acknowledged < until) {
+        while (acknowledged < until && firstFailure == null) {
             wait();
         }
+        throwIfFailed();
     }
 
     synchronized long longestGapSinceLastCall() {
@@ -73,6 +84,13 @@ final class SteadyLoad {
             wait();
         }
         atEnd.run();
+        throwIfFailed();
+    }
+
+    private synchronized void throwIfFailed() {
+        if (firstFailure != null) {
+            throw new IllegalStateException("An append failed, so the measurement is invalid.", firstFailure);
+        }
     }
 
     /** Appends through a member or a client. */
