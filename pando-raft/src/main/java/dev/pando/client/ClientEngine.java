@@ -186,13 +186,12 @@ final class ClientEngine implements FailoverConnection.Owner {
     }
 
     BufferedListener tail(long from, boolean follow) {
-        return start(new TailStream(loop, transport, random, addresses, from, follow, tails::remove), null);
+        return startTail(from, follow, null);
     }
 
     /** Follows the log after a snapshot, on the member that serves the snapshot. */
     BufferedListener tailAfter(long snapshotIndex, String address) {
-        return start(
-                new TailStream(loop, transport, random, addresses, snapshotIndex + 1, true, tails::remove), address);
+        return startTail(snapshotIndex + 1, true, address);
     }
 
     /** Returns a connection for reading a snapshot or a backup. The caller must close it. */
@@ -207,7 +206,8 @@ final class ClientEngine implements FailoverConnection.Owner {
         return export;
     }
 
-    private BufferedListener start(TailStream tail, @Nullable String address) {
+    private BufferedListener startTail(long from, boolean follow, @Nullable String address) {
+        TailStream tail = new TailStream(loop, transport, random, addresses, from, follow, tails::remove);
         tails.add(tail);
         loop.execute(() -> {
             if (closed == null) {

@@ -293,8 +293,7 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public CompletableFuture<Void> removeAsync(MemberId member) {
-        Objects.requireNonNull(member, "member");
-        return runAdmin(AdminOperation.removal(member));
+        return runAdmin(AdminOperation.removal(Objects.requireNonNull(member, "member")));
     }
 
     @Override
@@ -326,8 +325,7 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public CompletableFuture<Void> reconfigureAsync(Reconfiguration wanted) {
-        Objects.requireNonNull(wanted, "wanted");
-        return runAdmin(AdminOperation.reconfiguration(wanted));
+        return runAdmin(AdminOperation.reconfiguration(Objects.requireNonNull(wanted, "wanted")));
     }
 
     @Override
@@ -347,8 +345,7 @@ public final class RemoteClient implements PandoClient {
 
     @Override
     public CompletableFuture<Void> transferLeadershipAsync(MemberId target) {
-        Objects.requireNonNull(target, "target");
-        return runAdmin(AdminOperation.transfer(target));
+        return runAdmin(AdminOperation.transfer(Objects.requireNonNull(target, "target")));
     }
 
     /** Starts an admin operation. The future completes on the callback thread, because the loop must never block. */

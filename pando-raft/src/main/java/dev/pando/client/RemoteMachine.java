@@ -71,11 +71,6 @@ final class RemoteMachine<C, R> extends RemoteQueries<C, R> implements Machine<C
         return typed(Objects.requireNonNull(queryType, "type"));
     }
 
-    static <E, R> CompletableFuture<R> decoded(
-            CompletableFuture<E> encoded, Function<E, R> decoder, Executor executor) {
-        return decoded(encoded, decoder, executor, BlockingGuard.NONE);
-    }
-
     /**
      * Returns a future of the decoded result. Cancelling it cancels {@code encoded}.
      *

@@ -1,7 +1,6 @@
 package dev.pando.mux;
 
 import dev.pando.transport.Connection;
-import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.MuxMessage;
 
 /**
@@ -76,11 +75,9 @@ final class LinkMonitor {
         unusedNanos = link.takeWasUsed() ? 0 : unusedNanos + tickNanos;
         if (silentTicks >= maxSilentTicks) {
             long silentMs = silentTicks * tickNanos / 1_000_000;
-            link.end(new CloseReason(
-                    CloseReason.Kind.LOST,
-                    "No data was received from " + link.remoteAddress() + " for " + silentMs + " ms."));
+            link.lose("No data was received from " + link.remoteAddress() + " for " + silentMs + " ms.");
         } else if (unusedNanos >= UNUSED_NANOS) {
-            link.end(new CloseReason(CloseReason.Kind.LOST, "The link to " + link.remoteAddress() + " was unused."));
+            link.lose("The link to " + link.remoteAddress() + " was unused.");
         } else if (context.handshake().isHost()) {
             link.outbox().send(new MuxMessage.Heartbeat(context.isDiskStalled().getAsBoolean()));
             link.outbox().mark(false);

@@ -207,7 +207,7 @@ final class CommandFailuresTest {
                 outcome -> {
                     throw error;
                 },
-                Runnable::run);
+                Runnable::run, BlockingGuard.NONE);
 
         assertThat(world.failure(result)).isSameAs(error);
     }

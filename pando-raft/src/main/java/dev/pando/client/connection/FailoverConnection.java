@@ -340,7 +340,7 @@ public final class FailoverConnection {
     private final class Attempt implements ConnectionHandler, MemberMonitor.Listener {
         private final String address;
         private @Nullable Connection connection;
-        private EventLoop.@Nullable Timer connectTimer;
+        private EventLoop.Timer connectTimer = () -> {};
         private final long startNanos = loop.nanoTime();
 
         /** Set when the handshake succeeds. */
@@ -380,9 +380,7 @@ public final class FailoverConnection {
 
         /** Cancels the timers and probes that belong to this connection. */
         void stop() {
-            if (connectTimer != null) {
-                connectTimer.cancel();
-            }
+            connectTimer.cancel();
             if (monitor != null) {
                 monitor.stop();
             }

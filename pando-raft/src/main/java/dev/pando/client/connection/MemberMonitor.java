@@ -6,7 +6,6 @@ import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Verdict;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Pings the member at the other end of one connection, and reports when it is unresponsive or has no leader.
@@ -52,7 +51,7 @@ final class MemberMonitor {
     /** Whether a status has arrived since the client last announced work. */
     private boolean isStatusCurrent;
 
-    private EventLoop.@Nullable Timer timer;
+    private EventLoop.Timer timer = () -> {};
 
     /** Whether the next tick was postponed because the client was idle. */
     private boolean isTickPostponed;
@@ -134,9 +133,7 @@ final class MemberMonitor {
     }
 
     void stop() {
-        if (timer != null) {
-            timer.cancel();
-        }
+        timer.cancel();
     }
 
     /** Returns the election timeout, or a few round trips if those take longer. */

@@ -45,13 +45,7 @@ record BackupUploads(FleetClient client, Survey survey) {
     Goal send(Map<String, Path> backups, int replicas, long advanceIndexBy) {
         NewReplicas placement = new NewReplicas(
                 survey.groups().stream()
-                        .map(group -> new Placement(
-                                group.name(),
-                                group.hosts(ReplicaState::isVoter),
-                                group.leader(),
-                                List.of(),
-                                List.of(),
-                                Placement.Mobility.FIXED))
+                        .map(group -> Placement.fixed(group.name(), group.hosts(ReplicaState::isVoter), group.leader()))
                         .toList(),
                 survey.topology(List.of()));
         Map<String, Goal.Upload> uploads = new LinkedHashMap<>();

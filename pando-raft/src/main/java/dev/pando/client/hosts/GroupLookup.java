@@ -54,7 +54,7 @@ final class GroupLookup {
     private final Map<String, Located> responses = new LinkedHashMap<>();
     private final Map<String, String> errors = new LinkedHashMap<>();
 
-    private EventLoop.@Nullable Timer timer;
+    private EventLoop.Timer timer = () -> {};
     private boolean isAskingAll;
     private boolean isOverdue;
     private boolean isDone;
@@ -194,9 +194,7 @@ final class GroupLookup {
 
     private void finish(List<String> found) {
         isDone = true;
-        if (timer != null) {
-            timer.cancel();
-        }
+        timer.cancel();
         Map<ClusterId, List<String>> clusters = clustersAt(found);
         if (clusters.size() > 1) {
             onResult.accept(failed(new GroupExistsException("Group '" + group + "' was started more than once: "

@@ -36,7 +36,7 @@ final class HostCall<T> implements ConnectionHandler {
     private final CompletableFuture<T> result;
 
     private @Nullable Connection channel;
-    private EventLoop.@Nullable Timer timeout;
+    private EventLoop.Timer timeout = () -> {};
     private int attempts;
 
     /** The handshake of the channel on which the request was last sent; null until then. */
@@ -117,7 +117,7 @@ final class HostCall<T> implements ConnectionHandler {
                 fail("it has restarted");
                 return;
             }
-            cancelTimeout();
+            timeout.cancel();
         }
         HostPacket request = welcome.cluster().equals(ClusterId.UNKNOWN) ? exchange.forOlderHost : exchange.request;
         if (request == null) {
@@ -173,7 +173,7 @@ final class HostCall<T> implements ConnectionHandler {
     }
 
     private void release() {
-        cancelTimeout();
+        timeout.cancel();
         Connection open = channel;
         channel = null;
         if (open != null) {
@@ -182,15 +182,9 @@ final class HostCall<T> implements ConnectionHandler {
     }
 
     private void restartTimeout() {
-        cancelTimeout();
+        timeout.cancel();
         long nanos = ClientTimeout.HOST_RESPONSE.nanos(electionTimeoutMs.get());
         timeout =
                 loop.schedule(nanos, () -> fail("no response within " + TimeUnit.NANOSECONDS.toSeconds(nanos) + " s"));
-    }
-
-    private void cancelTimeout() {
-        if (timeout != null) {
-            timeout.cancel();
-        }
     }
 }

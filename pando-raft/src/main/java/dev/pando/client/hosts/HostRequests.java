@@ -1,5 +1,6 @@
 package dev.pando.client.hosts;
 
+import dev.pando.internal.call.PendingCalls;
 import dev.pando.ClosedException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.client.groups.HostAccess;
@@ -14,11 +15,8 @@ import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.command.QueryFailures;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.Transport;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -34,12 +32,10 @@ public final class HostRequests implements HostAccess {
     private final BlockingGuard guard;
     private final AtomicInteger electionTimeoutMs = new AtomicInteger();
 
-    // Guarded by this.
-    private final Map<Long, CompletableFuture<?>> pending = new TreeMap<>();
-    private long lastNumber;
+    private final PendingCalls calls = new PendingCalls();
 
-    /** Null while open. */
-    private @Nullable String closeMessage;
+    /** Set before the calls are failed. */
+    private volatile String closeMessage = "";
 
     /**
      * What one host knows of a group.
@@ -147,7 +143,8 @@ public final class HostRequests implements HostAccess {
 
     @Override
     public <T extends @Nullable Object> CompletableFuture<T> run(Supplier<CompletableFuture<T>> action) {
-        CompletableFuture<T> result = track();
+        CompletableFuture<T> result = new CompletableFuture<>();
+        calls.add(result, () -> result.completeExceptionally(new ClosedException(closeMessage)));
         loop.execute(() -> {
             if (!result.isDone()) {
                 Async.forward(action, result);
@@ -158,32 +155,13 @@ public final class HostRequests implements HostAccess {
 
     /** Fails all pending and later actions of {@link #run}. The transport and the loop stay open. */
     public void close(String message) {
-        List<CompletableFuture<?>> abandoned;
-        synchronized (this) {
-            closeMessage = message;
-            abandoned = new ArrayList<>(pending.values());
-        }
-        abandoned.forEach(result -> result.completeExceptionally(new ClosedException(message)));
+        closeMessage = message;
+        calls.failAll();
     }
 
     private <T> CompletableFuture<T> send(String address, HostCall.Exchange<T> exchange) {
         CompletableFuture<T> result = new CompletableFuture<>();
         loop.execute(new HostCall<>(transport, loop, electionTimeoutMs, address, exchange, result)::connect);
         return result;
-    }
-
-    private synchronized <T extends @Nullable Object> CompletableFuture<T> track() {
-        if (closeMessage != null) {
-            return CompletableFuture.failedFuture(new ClosedException(closeMessage));
-        }
-        CompletableFuture<T> result = new CompletableFuture<>();
-        long number = ++lastNumber;
-        pending.put(number, result);
-        CompletableFuture<?> unused = result.whenComplete((value, failure) -> forget(number));
-        return result;
-    }
-
-    private synchronized void forget(long number) {
-        pending.remove(number);
     }
 }

@@ -13,30 +13,17 @@ import java.util.function.Function;
  * Finds a group by asking the hosts. It reports the group as unknown only after two rounds in a row: a moving group can
  * elude one, if its new host is asked before the move and its old host after. Runs on the event loop of the group's
  * client.
+ *
+ * @param ask asks one host; its future completes in a later task of the loop
+ * @param onClose closes the channels of the requests in flight
  */
-final class HostsLocator implements GroupLocator {
-    private final String group;
-    private final KnownHosts hosts;
-    private final EventLoop loop;
-    private final Function<String, CompletableFuture<Located>> ask;
-    private final Runnable onClose;
-
-    /**
-     * @param ask asks one host; its future completes in a later task of the loop
-     * @param onClose closes the channels of the requests in flight
-     */
-    HostsLocator(
-            String group,
-            KnownHosts hosts,
-            EventLoop loop,
-            Function<String, CompletableFuture<Located>> ask,
-            Runnable onClose) {
-        this.group = group;
-        this.hosts = hosts;
-        this.loop = loop;
-        this.ask = ask;
-        this.onClose = onClose;
-    }
+record HostsLocator(
+        String group,
+        KnownHosts hosts,
+        EventLoop loop,
+        Function<String, CompletableFuture<Located>> ask,
+        Runnable onClose)
+        implements GroupLocator {
 
     @Override
     public void locate(Request request, Consumer<Placement> onResult) {

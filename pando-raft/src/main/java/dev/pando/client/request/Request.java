@@ -25,7 +25,7 @@ abstract class Request {
     final long id;
     private final Context context;
     private final Consumer<RaftException> onError;
-    private EventLoop.@Nullable Timer timeout;
+    private EventLoop.Timer timeout = () -> {};
     private long retryDelayNanos = MIN_RETRY_DELAY_NANOS;
 
     /**
@@ -116,9 +116,7 @@ abstract class Request {
         if (context.pending().remove(id) == null) {
             return false;
         }
-        if (timeout != null) {
-            timeout.cancel();
-        }
+        timeout.cancel();
         return true;
     }
 }

@@ -18,6 +18,11 @@ public record Placement(
         List<String> prepared,
         List<String> barred,
         Mobility mobility) {
+    /** Describes a group that only counts towards its hosts' loads. */
+    public static Placement fixed(String group, List<String> voters, @Nullable String leader) {
+        return new Placement(group, voters, leader, List.of(), List.of(), Mobility.FIXED);
+    }
+
 
     /** Which changes the planners may make to a group. Its replicas count towards their hosts' loads in any case. */
     public enum Mobility {

@@ -60,8 +60,7 @@ public final class CreationPlan {
     }
 
     private static Placement placed(String name, List<String> hosts, String leader) {
-        return new Placement(
-                name, hosts, hosts.contains(leader) ? leader : null, List.of(), List.of(), Placement.Mobility.FIXED);
+        return Placement.fixed(name, hosts, hosts.contains(leader) ? leader : null);
     }
 
     /** Returns whether a group needs nothing more for a goal. A new group is recorded only once it has all its members. */

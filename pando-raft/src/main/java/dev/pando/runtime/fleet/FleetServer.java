@@ -141,10 +141,7 @@ final class FleetServer {
     private CompletableFuture<Request.Location> find(String name) {
         HostPacket.Located local = host.locate(name);
         ReplicaView replica = host.view(name);
-        return agent.group()
-                .map(MetadataGroup::confirm)
-                .orElseGet(() -> completedFuture(false))
-                .thenApply(isCurrent -> {
+        return confirm().thenApply(isCurrent -> {
                     Metadata state = agent.state();
                     boolean isHidden = replica != null
                             && ((isCurrent && state.isDeleted(name, replica.cluster()))
@@ -164,10 +161,7 @@ final class FleetServer {
     }
 
     private CompletableFuture<Request.Directory> read(Request.Read request) {
-        return agent.group()
-                .map(MetadataGroup::confirm)
-                .orElseGet(() -> completedFuture(false))
-                .thenApply(isCurrent -> new Request.Directory(
+        return confirm().thenApply(isCurrent -> new Request.Directory(
                         agent.describe().orElseGet(() -> agent.metadata().describe()),
                         isCurrent,
                         agent.state().groups().entrySet().stream()
@@ -175,6 +169,10 @@ final class FleetServer {
                                 .limit(request.limit())
                                 .flatMap(name -> name.getValue().stream())
                                 .toList()));
+    }
+
+    private CompletableFuture<Boolean> confirm() {
+        return agent.group().map(MetadataGroup::confirm).orElseGet(() -> completedFuture(false));
     }
 
     private CompletableFuture<Request.Update> follow(Request.Follow request) {

@@ -1,5 +1,6 @@
 package dev.pando.runtime.host;
 
+import dev.pando.internal.loop.Async;
 import dev.pando.ClosedException;
 import dev.pando.Fleet;
 import dev.pando.Host;
@@ -13,7 +14,6 @@ import dev.pando.RaftException;
 import dev.pando.RaftOptions;
 import dev.pando.internal.call.BlockingGuard;
 import dev.pando.internal.loop.EventLoop;
-import dev.pando.internal.Failures;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Interrupts;
 import dev.pando.internal.call.PendingCalls;
@@ -226,13 +226,7 @@ public final class LocalHost implements Host {
 
     private <T> CompletableFuture<T> deliver(CompletableFuture<? extends T> source) {
         CompletableFuture<T> result = guard.newFuture();
-        Runnable settle = () -> source.whenComplete((value, failure) -> {
-            if (failure == null) {
-                result.complete(value);
-            } else {
-                result.completeExceptionally(Failures.unchecked(failure));
-            }
-        });
+        Runnable settle = () -> Async.forward(() -> source, result);
         source.whenComplete((value, failure) -> delivery.execute(settle));
         calls.add(result, () -> {
             if (source.isDone()) {

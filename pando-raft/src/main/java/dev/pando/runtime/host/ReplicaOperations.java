@@ -1,5 +1,7 @@
 package dev.pando.runtime.host;
 
+import dev.pando.transport.HostPacket.Operation;
+import java.util.function.UnaryOperator;
 import dev.pando.NotDoneException;
 import dev.pando.Peer;
 import dev.pando.RaftOptions;
@@ -25,14 +27,7 @@ import org.jspecify.annotations.Nullable;
  * A caller acts on a listing that may be old, so each operation
  * is bound to the cluster or member that it means. Never blocks. Stateless.
  */
-final class ReplicaOperations {
-    private final HostRuntime host;
-    private final Uploads uploads;
-
-    ReplicaOperations(HostRuntime host, Uploads uploads) {
-        this.host = host;
-        this.uploads = uploads;
-    }
+record ReplicaOperations(HostRuntime host, Uploads uploads) {
 
     /** Throws, or returns a failed future, if the request is rejected. */
     CompletableFuture<?> run(Operate request) {
@@ -40,8 +35,7 @@ final class ReplicaOperations {
         MemberId member = request.member();
         return switch (request.operation()) {
             case START -> host.start(group, /* evenIfLeft= */ true); // the client has asked all hosts
-            case JOIN -> host.join(group, via(request), options -> member == null ? options : options.replaces(member));
-            case JOIN_AS_READ_REPLICA -> host.join(group, via(request), RaftOptions::readReplica);
+            case JOIN, JOIN_AS_READ_REPLICA -> host.join(group, via(request), role(request));
             case RESTORE -> host.resources.fleet.start(group, cluster -> restore(request, cluster));
             case RESUME -> host.resume(group);
             case REPLACE -> host.replace(group, via(request));
@@ -65,31 +59,28 @@ final class ReplicaOperations {
     /** Like {@link #run}, for a request that the fleet has decided, which may concern its metadata group. */
     CompletableFuture<?> runForFleet(Operate request) {
         ClusterId cluster = request.cluster();
-        MemberId replaced = request.member();
-        ReplicaTable.Operation<LocalMember> launch;
-        switch (request.operation()) {
-            case START -> launch = (replica, result) -> replica.startWith(request.via(), cluster, result);
-            case JOIN ->
-                launch = (replica, result) -> replica.join(
-                        cluster,
-                        via(request),
-                        options -> replaced == null ? options : options.replaces(replaced),
-                        result);
-            case JOIN_AS_READ_REPLICA ->
-                launch = (replica, result) -> replica.join(cluster, via(request), RaftOptions::readReplica, result);
-            case RESUME -> launch = Replica::resume;
-            case REPLACE -> launch = (replica, result) -> replica.replace(via(request), result);
-            case RESTORE -> {
-                return restore(request, cluster);
-            }
-            case DISCARD -> {
-                return discard(request);
-            }
-            default -> {
-                return run(request);
-            }
+        return switch (request.operation()) {
+            case START -> launch(request, (replica, result) -> replica.startWith(request.via(), cluster, result));
+            case JOIN, JOIN_AS_READ_REPLICA ->
+                launch(request, (replica, result) -> replica.join(cluster, via(request), role(request), result));
+            case RESUME -> launch(request, Replica::resume);
+            case REPLACE -> launch(request, (replica, result) -> replica.replace(via(request), result));
+            case RESTORE -> restore(request, cluster);
+            case DISCARD -> discard(request);
+            default -> run(request);
+        };
+    }
+
+    private CompletableFuture<LocalMember> launch(Operate request, ReplicaTable.Operation<LocalMember> operation) {
+        return host.replicas.submit(request.group(), operation);
+    }
+
+    private static UnaryOperator<RaftOptions> role(Operate join) {
+        MemberId replaced = join.member();
+        if (join.operation() == Operation.JOIN_AS_READ_REPLICA) {
+            return RaftOptions::readReplica;
         }
-        return host.replicas.submit(request.group(), launch);
+        return options -> replaced == null ? options : options.replaces(replaced);
     }
 
     /** Each entry must be a single address, so that the packet's limit on their number holds. */
@@ -128,8 +119,7 @@ final class ReplicaOperations {
         return uploads.use(request.id(), "The backup of group '" + group + "'", source -> {
             MemberLauncher.checkAdvance(request.argument());
             Restoration backup = new Restoration(source, request.argument());
-            return host.replicas.<LocalMember>submit(
-                    group, (replica, result) -> replica.restore(cluster, backup, result));
+            return launch(request, (replica, result) -> replica.restore(cluster, backup, result));
         });
     }
 

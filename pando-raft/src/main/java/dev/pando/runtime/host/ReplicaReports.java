@@ -21,17 +21,9 @@ import java.util.stream.Stream;
  * Describes a host's replicas to clients. It reads only what the members have published, so idle groups stay idle.
  * Thread-safe.
  */
-final class ReplicaReports {
+record ReplicaReports(HostResources host, ReplicaTable replicas) {
     /** Ends a page early, so that large rosters do not make it exceed a frame. */
     private static final int MAX_PAGE_ROSTER_ENTRIES = 2_048;
-
-    private final HostResources host;
-    private final ReplicaTable replicas;
-
-    ReplicaReports(HostResources host, ReplicaTable replicas) {
-        this.host = host;
-        this.replicas = replicas;
-    }
 
     HostPacket.Located locate(String group) {
         ReplicaView view = GroupNames.isValid(group) ? replicas.view(group) : null;
