@@ -251,22 +251,15 @@ public final class FileDisk implements Disk {
      */
     public static void checkPath(Path path) throws StorageException {
         if (path.getFileSystem().equals(FileSystems.getDefault())) {
-            checkName(path.toString(), !path.isAbsolute());
+            FileDiskNames.check(path.toString(), !path.isAbsolute());
         }
     }
 
     /** Converts a command-line argument to a path, with the check of {@link #checkPath}. */
     public static Path parsePath(String text) throws StorageException {
-        checkName(text, false);
+        FileDiskNames.check(text, false);
         Path path = Path.of(text);
         checkPath(path);
         return path;
-    }
-
-    private static void checkName(String path, boolean isRelative) throws StorageException {
-        String problem = FileDiskNames.problem(path, isRelative);
-        if (problem != null) {
-            throw new StorageException(problem);
-        }
     }
 }

@@ -3,7 +3,6 @@ package dev.pando.storage;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds paths that the JVM has garbled. The JVM decodes its arguments and the name of its working directory with the
@@ -15,17 +14,17 @@ final class FileDiskNames {
 
     private FileDiskNames() {}
 
-    /** Returns why the path cannot be used, and what to do; null if it can be used. */
-    static @Nullable String problem(String path, boolean isRelative) {
+    /** Rejects a path that cannot be used, with the reason and the remedy. */
+    static void check(String path, boolean isRelative) throws StorageException {
         if (isGarbled(path)) {
-            return describe("The path " + path, "a path");
+            throw garbled("The path " + path, "a path");
         }
         String workingDirectory = System.getProperty("user.dir", "");
-        return isRelative && isGarbled(workingDirectory)
-                ? describe(
-                        "The path '" + path + "' is relative, and the working directory " + workingDirectory,
-                        "an absolute path")
-                : null;
+        if (isRelative && isGarbled(workingDirectory)) {
+            throw garbled(
+                    "The path '" + path + "' is relative, and the working directory " + workingDirectory,
+                    "an absolute path");
+        }
     }
 
     /** A name that really contains the placeholder is accepted if it exists. */
@@ -42,9 +41,10 @@ final class FileDiskNames {
         }
     }
 
-    private static String describe(String subject, String alternative) {
-        return subject.replace(PLACEHOLDER, '?') + " has characters that the locale's character set ("
+    private static StorageException garbled(String subject, String alternative) {
+        return new StorageException(subject.replace(PLACEHOLDER, '?')
+                + " has characters that the locale's character set ("
                 + System.getProperty("native.encoding") + ") cannot represent. Start the JVM in a locale that matches"
-                + " the name, such as LC_ALL=C.UTF-8, or use " + alternative + " with only ASCII characters.";
+                + " the name, such as LC_ALL=C.UTF-8, or use " + alternative + " with only ASCII characters.");
     }
 }

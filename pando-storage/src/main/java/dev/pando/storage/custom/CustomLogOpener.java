@@ -25,23 +25,12 @@ import java.util.function.Consumer;
 /**
  * Opens a custom log store as a {@link CustomLog}, after checking that the store and the data directory belong
  * together. Writes to the store only to claim an empty one for a new member. Runs on the calling thread.
+ *
+ * @param directory the data directory, which the caller has locked
  */
-public final class CustomLogOpener {
+public record CustomLogOpener(CustomLogStore.Factory factory, Disk disk, Path directory, LogOptions options) {
     /** The folder in the data directory that the store may use. */
     public static final String FOLDER = "log-store";
-
-    private final CustomLogStore.Factory factory;
-    private final Disk disk;
-    private final Path directory;
-    private final LogOptions options;
-
-    /** @param directory the data directory, which the caller has locked */
-    public CustomLogOpener(CustomLogStore.Factory factory, Disk disk, Path directory, LogOptions options) {
-        this.factory = factory;
-        this.disk = disk;
-        this.directory = directory;
-        this.options = options;
-    }
 
     /** Checks that a new member may use the store. Otherwise a lost data directory would bootstrap a second cluster. */
     public void checkEmpty() throws IOException {

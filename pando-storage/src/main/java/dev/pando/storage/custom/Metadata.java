@@ -1,5 +1,6 @@
 package dev.pando.storage.custom;
 
+import dev.pando.storage.checksum.Checksum;
 import dev.pando.core.HardState;
 import dev.pando.core.membership.MemberId;
 import dev.pando.storage.StorageException;
@@ -7,7 +8,6 @@ import dev.pando.storage.UnknownFormatException;
 import dev.pando.storage.internal.Remedies;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 
 /**
  * The metadata value of a custom log store. See {@code docs/reference/storage-format.md}.
@@ -67,8 +67,6 @@ record Metadata(MemberId member, long version, HardState hardState, long baseInd
 
     /** Returns the checksum of all but the last four bytes. */
     static int crcOf(byte[] bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, bytes.length - Integer.BYTES);
-        return (int) crc.getValue();
+        return Checksum.of(ByteBuffer.wrap(bytes), 0, bytes.length - Integer.BYTES);
     }
 }

@@ -1,5 +1,6 @@
 package dev.pando.storage.files;
 
+import java.util.Arrays;
 import dev.pando.storage.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -45,9 +46,7 @@ public record ChecksummedText(String format, List<String> lines) {
         try (Disk.File file = disk.open(path)) {
             ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(Math.min(file.size(), MAX_BYTES)));
             int length = file.read(bytes, 0);
-            byte[] text = new byte[length];
-            bytes.flip().get(text);
-            return text;
+            return Arrays.copyOf(bytes.array(), length);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.pando.storage.host;
 
+import dev.pando.storage.internal.DiskCall;
 import dev.pando.core.membership.MemberId;
 import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Disk;
@@ -274,12 +275,7 @@ public final class HostDirectory implements AutoCloseable {
         }
     }
 
-    /** Changes the directory, and returns the affected record. */
-    private interface Change<T> {
-        T run() throws IOException;
-    }
-
-    private <T> T change(Change<T> change) throws StorageException {
+    private <T> T change(DiskCall<T> change) throws StorageException {
         changes.readLock().lock();
         try {
             if (isClosed) {

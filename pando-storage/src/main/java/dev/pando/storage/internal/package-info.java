@@ -1,4 +1,4 @@
-/** File names and message texts that the packages of this module share. Depends on none of them. */
+/** File names, message texts and helpers that the packages of this module share. Depends on none of them. */
 @NullMarked
 package dev.pando.storage.internal;
 

@@ -1,5 +1,6 @@
 package dev.pando.storage.journal;
 
+import dev.pando.storage.internal.DiskCall;
 import dev.pando.storage.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,21 +12,17 @@ import java.nio.channels.ClosedByInterruptException;
  * bytes are written again before the next fsync. One thread at a time may use it.
  */
 final class SharedFile implements AutoCloseable {
-    private final Opener opener;
+    private final DiskCall<Disk.File> opener;
     private volatile Disk.File file;
-
-    interface Opener {
-        Disk.File open() throws IOException;
-    }
 
     /** I/O that is safe to repeat. */
     interface Step {
         void run() throws IOException;
     }
 
-    SharedFile(Opener opener) throws IOException {
+    SharedFile(DiskCall<Disk.File> opener) throws IOException {
         this.opener = opener;
-        this.file = opener.open();
+        this.file = opener.run();
     }
 
     /** Returns the open file, whose reads survive an interrupt by themselves. */
@@ -49,7 +46,7 @@ final class SharedFile implements AutoCloseable {
 
     private void reopen() throws IOException {
         file.close();
-        file = opener.open();
+        file = opener.run();
     }
 
     /** Repeats a step until no interrupt cuts it short, and then restores the thread's interrupt status. */

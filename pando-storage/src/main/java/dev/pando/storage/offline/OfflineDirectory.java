@@ -1,5 +1,6 @@
 package dev.pando.storage.offline;
 
+import dev.pando.storage.files.DurableFiles;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Disk;
@@ -31,7 +32,6 @@ import java.util.Optional;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class OfflineDirectory implements AutoCloseable {
     private static final String COPY_SUFFIX = ".before-repair";
-    private static final String UNFINISHED = ".new";
 
     private final ReplayedDirectory replayed;
     private final Disk disk;
@@ -205,7 +205,7 @@ public final class OfflineDirectory implements AutoCloseable {
         }
         TrialStart start = verification.start();
         List<Path> deletes = start.deletes().stream()
-                .filter(file -> !file.toString().endsWith(UNFINISHED)) // every member leaves such files
+                .filter(file -> !file.toString().endsWith(DurableFiles.UNFINISHED)) // every member leaves such files
                 .toList();
         return new Repair(truncations, deletes, start.lastIndex(), start.commitIndex(), null);
     }

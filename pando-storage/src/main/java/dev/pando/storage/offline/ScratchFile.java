@@ -1,5 +1,6 @@
 package dev.pando.storage.offline;
 
+import dev.pando.storage.internal.DiskCall;
 import dev.pando.storage.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class ScratchFile {
     private static final int BLOCK_BYTES = Disk.BLOCK_BYTES;
 
-    /** The underlying file; null for a file created in the overlay. */
-    private final @Nullable Opener original;
+    /** Opens the underlying file each time it is needed; null for a file created in the overlay. */
+    private final @Nullable DiskCall<Disk.File> original;
 
     private final TreeMap<Long, byte[]> blocks = new TreeMap<>(); // guarded by this
     private long size; // guarded by this
@@ -23,15 +24,10 @@ final class ScratchFile {
     /** The length of the underlying file that is still visible. Truncation lowers it. */
     private long originalBytes; // guarded by this
 
-    /** Opens the underlying file each time it is needed. */
-    interface Opener {
-        Disk.File open() throws IOException;
-    }
-
-    ScratchFile(@Nullable Opener original) throws IOException {
+    ScratchFile(@Nullable DiskCall<Disk.File> original) throws IOException {
         this.original = original;
         if (original != null) {
-            try (Disk.File file = original.open()) {
+            try (Disk.File file = original.run()) {
                 size = file.size();
             }
         }
@@ -45,7 +41,7 @@ final class ScratchFile {
 
     /** Opens a handle to this file. */
     Disk.File open() throws IOException {
-        return new Handle(original == null ? null : original.open());
+        return new Handle(original == null ? null : original.run());
     }
 
     private synchronized int read(Disk.@Nullable File file, ByteBuffer target, long position) throws IOException {

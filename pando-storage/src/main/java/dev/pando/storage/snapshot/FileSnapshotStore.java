@@ -53,8 +53,8 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
         this.directory = directory;
         this.current = directory.current;
         this.notices = directory.options.notices();
-        this.transfers = new SnapshotTransfers(directory, current);
-        this.quarantine = new SnapshotQuarantine(directory, current, this::makeCurrent);
+        this.transfers = new SnapshotTransfers(directory);
+        this.quarantine = new SnapshotQuarantine(directory, this::makeCurrent);
         @Nullable CorruptSnapshot newestCorrupt = null;
         List<SnapshotNames.Named> names = SnapshotDirectory.list(directory.disk, directory.folder);
         for (int i = names.size() - 1; i >= 0 && current.get() == null; i--) {
@@ -213,7 +213,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
             throw new IllegalArgumentException("A snapshot must cover at least one entry: " + point);
         }
         directory.create();
-        return new FileSnapshotWriter(directory, current, this::makeWrittenCurrent, point, hasFiles);
+        return new FileSnapshotWriter(directory, this::makeWrittenCurrent, point, hasFiles);
     }
 
     private void makeWrittenCurrent(Snapshot snapshot, Manifest manifest) {
@@ -302,7 +302,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
 
     private void deleteStale() throws IOException {
         transfers.discardIfStale();
-        directory.deleteStale(current);
+        directory.deleteStale();
     }
 
     /** Stops all creating, renaming and deleting of files. Open readers keep working. */

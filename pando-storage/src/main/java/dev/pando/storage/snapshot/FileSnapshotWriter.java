@@ -36,13 +36,12 @@ public final class FileSnapshotWriter implements SnapshotStore.Writer {
     /** @param makeCurrent called under the directory lock, once the snapshot is durable under its final name */
     FileSnapshotWriter(
             SnapshotDirectory directory,
-            CurrentSnapshot current,
             BiConsumer<Snapshot, Manifest> makeCurrent,
             SnapshotPoint point,
             boolean hasFiles)
             throws IOException {
         this.directory = directory;
-        this.current = current;
+        this.current = directory.current;
         this.makeCurrent = makeCurrent;
         this.header =
                 new SnapshotHeader(directory.group, directory.options.random().nextLong(), point, hasFiles);

@@ -1,5 +1,6 @@
 package dev.pando.storage.snapshot;
 
+import dev.pando.storage.internal.DiskCall;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.SnapshotStore.Snapshot;
@@ -33,10 +34,6 @@ final class OpenSnapshots {
     OpenSnapshots(Disk disk, long group) {
         this.disk = disk;
         this.group = group;
-    }
-
-    private interface DiskCall<T> {
-        T run() throws IOException;
     }
 
     private <T> T shared(DiskCall<T> call) throws IOException {

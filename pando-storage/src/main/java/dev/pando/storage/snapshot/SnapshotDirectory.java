@@ -134,7 +134,7 @@ final class SnapshotDirectory {
     }
 
     /** Deletes the obsolete snapshots that no reader has open. */
-    synchronized void deleteStale(CurrentSnapshot current) throws IOException {
+    synchronized void deleteStale() throws IOException {
         long index = current.point().index();
         for (SnapshotNames.Named name : list(disk, folder)) {
             Path path = folder.resolve(name.name());

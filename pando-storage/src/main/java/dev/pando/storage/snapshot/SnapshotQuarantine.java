@@ -28,9 +28,9 @@ final class SnapshotQuarantine {
 
     /** @param makeCurrent called under the directory lock, once a replacement is durable under its final name */
     SnapshotQuarantine(
-            SnapshotDirectory directory, CurrentSnapshot current, BiConsumer<Snapshot, Manifest> makeCurrent) {
+            SnapshotDirectory directory, BiConsumer<Snapshot, Manifest> makeCurrent) {
         this.directory = directory;
-        this.current = current;
+        this.current = directory.current;
         this.makeCurrent = makeCurrent;
     }
 

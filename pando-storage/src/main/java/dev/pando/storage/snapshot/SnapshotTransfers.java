@@ -31,9 +31,9 @@ final class SnapshotTransfers {
     /** The only handle that may write to {@link #incoming}. */
     private @Nullable Handle handle;
 
-    SnapshotTransfers(SnapshotDirectory directory, CurrentSnapshot current) {
+    SnapshotTransfers(SnapshotDirectory directory) {
         this.directory = directory;
-        this.current = current;
+        this.current = directory.current;
     }
 
     /** See {@link SnapshotStore#receive}. */
@@ -170,7 +170,7 @@ final class SnapshotTransfers {
                     handle = null;
                     if (!directory.isClosed()) {
                         discardIfStale();
-                        directory.deleteStale(current);
+                        directory.deleteStale();
                     }
                 }
             }

@@ -1,5 +1,8 @@
 package dev.pando.storage.snapshot.format;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import dev.pando.storage.files.DurableFiles;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.storage.StorageException;
 import java.nio.file.Path;
@@ -9,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotNames {
     private static final String SNAPSHOT = ".snapshot";
     private static final String SET_ASIDE = ".damaged";
-    private static final String UNFINISHED = ".new";
-    private static final int DIGITS = 16;
+    private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})-([0-9a-f]{16})\\.(?:snapshot|damaged)");
     private static final String CHECKPOINT = ".file";
     private static final String PARTIAL_CHECKPOINT = ".file-part";
 
@@ -50,7 +52,7 @@ public final class SnapshotNames {
 
     /** Returns a temporary name, used until the file is complete. Start-up deletes such files. */
     public static Path unfinished(Path folder, long index, long term, long number) {
-        return folder.resolve("%016x-%016x-%d".formatted(index, term, number) + UNFINISHED);
+        return folder.resolve("%016x-%016x-%d".formatted(index, term, number) + DurableFiles.UNFINISHED);
     }
 
     public static Path checkpointFile(Path folder, String id) {
@@ -70,7 +72,7 @@ public final class SnapshotNames {
     }
 
     public static boolean isUnfinished(String name) {
-        return name.endsWith(UNFINISHED);
+        return name.endsWith(DurableFiles.UNFINISHED);
     }
 
     public static boolean isIncoming(String name) {
@@ -79,22 +81,12 @@ public final class SnapshotNames {
 
     /** Parses a file name; returns null if it is not the name of a snapshot. */
     public static @Nullable Named parse(String name) {
-        String suffix = name.substring(Math.min(name.length(), 2 * DIGITS + 1));
-        boolean isSetAside = suffix.equals(SET_ASIDE);
-        if ((!isSetAside && !suffix.equals(SNAPSHOT))
-                || name.charAt(DIGITS) != '-'
-                || !isNumber(name, 0)
-                || !isNumber(name, DIGITS + 1)) {
+        Matcher parts = NAME.matcher(name);
+        if (!parts.matches()) {
             return null;
         }
-        return new Named(name, number(name, 0), number(name, DIGITS + 1), isSetAside);
-    }
-
-    private static boolean isNumber(String name, int from) {
-        return name.substring(from, from + DIGITS).chars().allMatch(c -> "0123456789abcdef".indexOf(c) >= 0);
-    }
-
-    private static long number(String name, int from) {
-        return Long.parseUnsignedLong(name.substring(from, from + DIGITS), 16);
+        long index = Long.parseUnsignedLong(parts.group(1), 16);
+        long term = Long.parseUnsignedLong(parts.group(2), 16);
+        return new Named(name, index, term, name.endsWith(SET_ASIDE));
     }
 }

@@ -1,5 +1,6 @@
 package dev.pando.storage.wal.format;
 
+import dev.pando.storage.files.DurableFiles;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
@@ -8,7 +9,6 @@ import java.util.List;
 public final class SegmentNames {
     private static final String LOG = ".log";
     private static final String INDEX_FILE = ".idx";
-    private static final String UNFINISHED = ".new";
     private static final int DIGITS = 16;
 
     private SegmentNames() {}
@@ -24,11 +24,11 @@ public final class SegmentNames {
 
     /** Returns a temporary name, used until the file is complete. Start-up deletes such files. */
     public static Path unfinished(Path directory, String what) {
-        return directory.resolve(what + UNFINISHED);
+        return directory.resolve(what + DurableFiles.UNFINISHED);
     }
 
     public static boolean isUnfinished(String name) {
-        return name.endsWith(UNFINISHED);
+        return name.endsWith(DurableFiles.UNFINISHED);
     }
 
     /** Returns whether a name is that of a segment or of an index file. */

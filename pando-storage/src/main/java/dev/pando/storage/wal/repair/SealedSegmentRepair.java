@@ -1,5 +1,6 @@
 package dev.pando.storage.wal.repair;
 
+import dev.pando.storage.internal.DiskCall;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
@@ -264,7 +265,7 @@ public final class SealedSegmentRepair implements LiveRepair {
     }
 
     private SegmentPatcher patcher(Corruption lost) {
-        SegmentPatcher.Opener opener = () -> SegmentFile.toRepair(disk, path);
+        DiskCall<SegmentFile> opener = () -> SegmentFile.toRepair(disk, path);
         return new SegmentPatcher(disk, path, lost.segment().key(), opener, opener);
     }
 

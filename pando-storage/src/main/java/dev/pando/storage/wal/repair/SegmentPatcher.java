@@ -1,5 +1,6 @@
 package dev.pando.storage.wal.repair;
 
+import dev.pando.storage.internal.DiskCall;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.Disk;
 import dev.pando.storage.wal.format.FrameHeader;
@@ -22,11 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param toRead opens the segment for repair
  * @param toWrite does the same, after anything that must be durable before the segment changes
  */
-record SegmentPatcher(Disk disk, Path path, SegmentKey key, Opener toRead, Opener toWrite) {
-    interface Opener {
-        SegmentFile open() throws IOException;
-    }
-
+record SegmentPatcher(Disk disk, Path path, SegmentKey key, DiskCall<SegmentFile> toRead, DiskCall<SegmentFile> toWrite) {
     interface EntryReader {
         /** Returns an entry; null if it is unreadable. */
         @Nullable LogEntry read(long index) throws IOException;
@@ -77,7 +74,7 @@ record SegmentPatcher(Disk disk, Path path, SegmentKey key, Opener toRead, Opene
             return List.of();
         }
         byte[] bytes = new byte[range.length()];
-        try (SegmentFile file = toRead.open()) {
+        try (SegmentFile file = toRead.run()) {
             file.read(ByteBuffer.wrap(bytes), range.offset());
         }
         List<LogEntry> entries =
@@ -103,7 +100,7 @@ record SegmentPatcher(Disk disk, Path path, SegmentKey key, Opener toRead, Opene
                 return false;
             }
         }
-        try (SegmentFile file = toWrite.open()) {
+        try (SegmentFile file = toWrite.run()) {
             for (int i = 0; i < records.size(); i++) {
                 ByteBuffer body = entries.get(i)
                         .record()
@@ -128,7 +125,7 @@ record SegmentPatcher(Disk disk, Path path, SegmentKey key, Opener toRead, Opene
             return false;
         }
         IndexFile.empty(disk, SegmentNames.indexFileOf(path)); // it would point to replaced frames, even after a crash
-        try (SegmentFile file = toWrite.open()) {
+        try (SegmentFile file = toWrite.run()) {
             file.write(frames, range.offset());
             file.sync();
         }

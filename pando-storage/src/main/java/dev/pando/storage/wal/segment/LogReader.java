@@ -21,25 +21,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Reads log entries by index, with one disk read per about 64 KiB or per larger entry. Thread-safe. */
-public final class LogReader {
+public record LogReader(Disk disk, SegmentChain chain, SealedSegmentCache sealedSegments, TermIndex terms) {
     /** Covers the span between two index points, unless that is one large entry or mostly truncated entries. */
     private static final int WINDOW_BYTES = SegmentIndex.INTERVAL_BYTES + 2 * FrameHeader.MAX_SHARED_BYTES;
 
     /** The size of one direct read. Larger, because direct I/O has no read-ahead, but not humongous for G1. */
     private static final int UNCACHED_WINDOW_BYTES = 508 << 10;
-
-    private final Disk disk;
-    private final SegmentChain chain;
-    private final SealedSegmentCache sealedSegments;
-
-    private final TermIndex terms;
-
-    public LogReader(Disk disk, SegmentChain chain, SealedSegmentCache sealedSegments, TermIndex terms) {
-        this.disk = disk;
-        this.chain = chain;
-        this.sealedSegments = sealedSegments;
-        this.terms = terms;
-    }
 
     /** See {@link dev.pando.storage.LogStore#read}. */
     public List<LogEntry> read(long from, long to, int maxBytes) throws IOException {

@@ -274,11 +274,6 @@ public final class LogVerifier {
         return live.isEmpty() ? 0 : live.get(live.size() - 1).lastIndex();
     }
 
-    /** Returns the highest index known to be committed. Later entries may be committed too. */
-    public long commitIndex() {
-        return live.stream().mapToLong(SegmentVerifier::commitIndex).max().orElse(0);
-    }
-
     /** Re-reads an inclusive range of the log, passing entries and lost ranges to a visitor. */
     public void read(long from, long to, LogVisitor visitor) throws IOException {
         Reading reading = new Reading(visitor, from, to);

@@ -266,10 +266,6 @@ public final class SegmentVerifier {
         return lastTerm;
     }
 
-    long commitIndex() {
-        return commitIndex;
-    }
-
     long end() {
         return end;
     }
