@@ -46,7 +46,7 @@ final class ConnectionMutants {
                             "context-skips-host-and-role",
                             "With an SSLContext, any trusted certificate may act as the dialled member.",
                             TRANSPORT.edit(
-                                    "tcp/TlsLayer", "credentials.checkDialled(TlsStreams.peer(engine), host);", ""))
+                                    "tcp/TlsLayer", "credentials.checkDialled(TlsPeer.of(engine), host);", ""))
                     .ruleTestsAlone(TLS),
             Mutant.of(
                             "every-spiffe-workload-is-a-client",

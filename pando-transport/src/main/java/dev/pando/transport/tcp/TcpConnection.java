@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +46,7 @@ final class TcpConnection implements Connection {
     private final String remoteAddress;
     private final SendQueue queue;
     private final TransferProgress progress;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     /** Changed only under the lock. */
     private volatile State state = State.OPENING;
@@ -80,14 +79,11 @@ final class TcpConnection implements Connection {
      * @throws IOException if the connection has already ended; the socket is then closed
      */
     void attach(Socket attached) throws IOException {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (state != State.ENDED) {
                 socket = attached;
                 return;
             }
-        } finally {
-            lock.unlock();
         }
         attached.close();
         throw new IOException("it was closed locally");
@@ -138,15 +134,12 @@ final class TcpConnection implements Connection {
         Duration interval = context.options().keepaliveInterval().dividedBy(2);
         TransportTimer.Task livenessCheck = context.timer().every(interval, this::checkLiveness);
         open = new Open(driver, maxFrameBytes, livenessCheck);
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (state == State.OPENING) {
                 state = State.OPEN;
                 context.traffic().opened();
                 return;
             }
-        } finally {
-            lock.unlock();
         }
         livenessCheck.cancel();
         driver.close();
@@ -261,8 +254,7 @@ final class TcpConnection implements Connection {
     /** Ends the connection immediately. Thread-safe and idempotent. */
     void end(CloseReason cause) {
         Socket attached;
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (state == State.ENDED) {
                 return;
             }
@@ -274,8 +266,6 @@ final class TcpConnection implements Connection {
                 reason = cause;
             }
             attached = socket;
-        } finally {
-            lock.unlock();
         }
         queue.abort();
         Open opened = open;
@@ -301,11 +291,8 @@ final class TcpConnection implements Connection {
     }
 
     private CloseReason reason() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             return reason == null ? new CloseReason(CloseReason.Kind.LOST, "The connection has not ended.") : reason;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -381,8 +368,7 @@ final class TcpConnection implements Connection {
     @Override
     public void close() {
         boolean wasOpen;
-        lock.lock();
-        try {
+        synchronized (lock) {
             wasOpen = state == State.OPEN;
             if (state.compareTo(State.CLOSING) >= 0) {
                 return;
@@ -391,8 +377,6 @@ final class TcpConnection implements Connection {
                 state = State.CLOSING;
                 reason = CLOSED_LOCALLY;
             }
-        } finally {
-            lock.unlock();
         }
         if (wasOpen) {
             queue.finish();

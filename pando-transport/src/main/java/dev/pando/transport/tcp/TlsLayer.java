@@ -51,8 +51,10 @@ final class TlsLayer {
         Credentials credentials = files.current();
         String host = target.host().isEmpty() ? "127.0.0.1" : target.host();
         SSLEngine engine = credentials.dial(host);
-        TlsStreams streams = tlsHandshake(connection, credentials, engine, in, out);
-        credentials.checkDialled(TlsStreams.peer(engine), host);
+        TlsStreams streams = new TlsStreams(engine, in, out);
+        streams.handshake();
+        register(connection, credentials, engine);
+        credentials.checkDialled(TlsPeer.of(engine), host);
         return streams;
     }
 
@@ -70,17 +72,8 @@ final class TlsLayer {
         register(connection, handshake.used, handshake.engine);
     }
 
-    private TlsStreams tlsHandshake(
-            TcpConnection connection, Credentials used, SSLEngine engine, InputStream in, OutputStream out)
-            throws IOException {
-        TlsStreams streams = new TlsStreams(engine, in, out);
-        streams.handshake();
-        register(connection, used, engine);
-        return streams;
-    }
-
     private void register(TcpConnection connection, Credentials used, SSLEngine engine) throws IOException {
-        TlsPeer peer = TlsStreams.peer(engine);
+        TlsPeer peer = TlsPeer.of(engine);
         // Register first: either this thread sees new files, or their loader sees this peer.
         peers.put(connection, peer);
         Credentials now = files.current();

@@ -1,19 +1,16 @@
 package dev.pando.transport.tcp;
 
-import dev.pando.transport.tls.TlsPeer;
 import dev.pando.transport.tls.TlsTasks;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
  * TLS streams built on an {@code SSLEngine}. Unlike an {@code SSLSocket}, they support non-blocking writes of small
@@ -138,14 +135,6 @@ final class TlsStreams {
     void finish() throws IOException {
         engine.closeOutbound();
         output.sendHandshakeData();
-    }
-
-    /** Returns the peer's identity. Valid after the handshake. */
-    static TlsPeer peer(SSLEngine engine) throws SSLPeerUnverifiedException {
-        X509Certificate[] chain = Arrays.stream(engine.getSession().getPeerCertificates())
-                .map(X509Certificate.class::cast)
-                .toArray(X509Certificate[]::new);
-        return new TlsPeer(chain, engine.getUseClientMode());
     }
 
     private final class Input extends InputStream {

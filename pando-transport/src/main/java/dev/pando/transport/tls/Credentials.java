@@ -2,7 +2,6 @@ package dev.pando.transport.tls;
 
 import dev.pando.transport.TlsOptions;
 import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Arrays;
 import javax.net.ssl.SSLContext;
@@ -102,8 +101,8 @@ public abstract sealed class Credentials permits FileCredentials, ContextCredent
             SSLEngine client = dial(ownHost);
             SSLEngine server = accept();
             SelfHandshake.run(client, server);
-            checkDialled(peerOf(client), ownHost);
-            checkMember(peerOf(server)); // a key manager may choose another certificate for dialling
+            checkDialled(TlsPeer.of(client), ownHost);
+            checkMember(TlsPeer.of(server)); // a key manager may choose another certificate for dialling
         } catch (SSLException e) {
             throw new UnusableFileException(
                     "Other members would not trust this member at " + ownHost + " with " + source + ": "
@@ -118,12 +117,5 @@ public abstract sealed class Credentials permits FileCredentials, ContextCredent
         } catch (CertificateException e) {
             throw new SSLException(e);
         }
-    }
-
-    private static TlsPeer peerOf(SSLEngine engine) throws SSLException {
-        X509Certificate[] chain = Arrays.stream(engine.getSession().getPeerCertificates())
-                .map(X509Certificate.class::cast)
-                .toArray(X509Certificate[]::new);
-        return new TlsPeer(chain, engine.getUseClientMode());
     }
 }

@@ -1,5 +1,8 @@
 package dev.pando.transport.tls;
 
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLEngine;
+import java.util.Arrays;
 import java.security.cert.X509Certificate;
 
 /**
@@ -10,6 +13,14 @@ import java.security.cert.X509Certificate;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record TlsPeer(X509Certificate[] chain, boolean wasDialled) {
+    /** Returns the peer of an engine whose handshake is complete. */
+    public static TlsPeer of(SSLEngine engine) throws SSLPeerUnverifiedException {
+        X509Certificate[] chain = Arrays.stream(engine.getSession().getPeerCertificates())
+                .map(X509Certificate.class::cast)
+                .toArray(X509Certificate[]::new);
+        return new TlsPeer(chain, engine.getUseClientMode());
+    }
+
 
     public X509Certificate certificate() {
         return chain[0];
