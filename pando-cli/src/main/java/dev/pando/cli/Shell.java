@@ -151,11 +151,6 @@ final class Shell implements AutoCloseable {
         return MapAccess.inShell(this::client, map, options.group());
     }
 
-    private void print(Object text) {
-        environment.out().println(text);
-        environment.out().flush();
-    }
-
     @Override
     public void close() {
         if (client != null) {
@@ -173,7 +168,8 @@ final class Shell implements AutoCloseable {
 
         @Override
         public void run() {
-            print(client().append(String.join(" ", text).getBytes(UTF_8)).index());
+            long index = client().append(String.join(" ", text).getBytes(UTF_8)).index();
+            environment.println(Long.toString(index));
         }
     }
 

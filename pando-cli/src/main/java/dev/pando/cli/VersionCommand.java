@@ -44,17 +44,14 @@ final class VersionCommand implements Callable<Integer> {
                     .put("log", SegmentedLog.FORMAT)
                     .put("snapshot", FileSnapshotStore.FORMAT)
                     .put("wire", Hello.LEVEL);
-            environment.out().println(Json.line(node));
+            environment.println(Json.line(node));
         } else {
-            environment.out().println("pando " + version());
-            environment.out().println("commit   " + commit());
-            environment.out().println("Java     " + java + ", " + system);
-            environment
-                    .out()
-                    .println("formats  log " + SegmentedLog.FORMAT + ", snapshot " + FileSnapshotStore.FORMAT
-                            + ", wire " + Hello.LEVEL);
+            environment.println("pando " + version());
+            environment.println("commit   " + commit());
+            environment.println("Java     " + java + ", " + system);
+            environment.println("formats  log " + SegmentedLog.FORMAT + ", snapshot " + FileSnapshotStore.FORMAT
+                    + ", wire " + Hello.LEVEL);
         }
-        environment.out().flush();
         return ExitCode.OK.code();
     }
 

@@ -73,12 +73,7 @@ abstract class GroupsSubcommand implements Callable<Integer> {
 
     /** Prints the result in the chosen format. */
     final void print(JsonNode object, String text) {
-        println(json ? Json.line(object) : TerminalText.escape(text));
-    }
-
-    final void println(String line) {
-        environment.out().println(line);
-        environment.out().flush();
+        environment.println(json ? Json.line(object) : TerminalText.escape(text));
     }
 
     final void warn(String message) {

@@ -37,7 +37,7 @@ final class ListGroupsCommand extends GroupsSubcommand {
     @Override
     void run(PandoClient hosts, Groups groups) {
         GroupListing listing = groups.list();
-        println(json ? Json.line(toJson(listing)) : toText(listing));
+        environment.println(json ? Json.line(toJson(listing)) : toText(listing));
         List<String> down = listing.groups().stream()
                 .filter(group -> !group.isOrphan() && !group.canServe())
                 .map(GroupListing.Group::name)

@@ -57,7 +57,7 @@ abstract class MoveCommand extends GroupsSubcommand {
         if (!json) {
             report.warnings().forEach(warning -> environment.err().println(TerminalText.escape(warning)));
             if (isDryRun) {
-                report.steps().forEach(step -> println(TerminalText.escape(step.toString())));
+                report.steps().forEach(step -> environment.println(TerminalText.escape(step.toString())));
             }
         }
         print(toJson(report), summary(report));

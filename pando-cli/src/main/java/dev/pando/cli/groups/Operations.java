@@ -62,7 +62,7 @@ final class Operations {
             List<Operation> operations = groups.operations();
             ObjectNode result = Json.object();
             operations.stream().map(Operations::toJson).forEach(result.putArray("operations")::add);
-            println(json ? Json.line(result) : operations.isEmpty() ? "no operations" : table(operations));
+            environment.println(json ? Json.line(result) : operations.isEmpty() ? "no operations" : table(operations));
         }
 
         private static String table(List<Operation> operations) {

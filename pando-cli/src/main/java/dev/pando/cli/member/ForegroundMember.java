@@ -13,7 +13,6 @@ import dev.pando.cli.support.ShutdownHook;
 import dev.pando.http.HttpServer;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -66,14 +65,7 @@ final class ForegroundMember {
     }
 
     private void printEvent(String event) {
-        print(options.json() ? json(event) : text(event));
-    }
-
-    /** Prints one line and flushes it, because scripts wait for it. */
-    private void print(String line) {
-        PrintStream out = environment.out();
-        out.println(line);
-        out.flush();
+        environment.println(options.json() ? json(event) : text(event));
     }
 
     private String text(String event) {
@@ -128,7 +120,7 @@ final class ForegroundMember {
             for (int count = in.read(bytes); count >= 0; count = in.read(bytes)) {
                 for (int i = 0; i < count; i++) {
                     if (bytes[i] == '\n') {
-                        print(usage());
+                        environment.println(usage());
                     }
                 }
             }

@@ -96,8 +96,7 @@ public final class HostCommand implements Callable<Integer> {
         if (http != null) {
             line.put("http", http.toString());
         }
-        environment.out().println(json ? Json.line(line) : text);
-        environment.out().flush();
+        environment.println(json ? Json.line(line) : text);
     }
 
     private String data() {

@@ -103,7 +103,7 @@ public final class RecoverCommand implements Callable<Integer> {
             throw new CommandException(ExitCode.FAILED, Failures.messageOf(e), e);
         }
         if (json) {
-            environment.out().println(Json.line(HostRecoveryReport.json(host)));
+            environment.println(Json.line(HostRecoveryReport.json(host)));
         } else {
             HostRecoveryReport.print(host, environment.out());
         }
@@ -126,12 +126,11 @@ public final class RecoverCommand implements Callable<Integer> {
         try (Recovery recovery = environment.library().recovery(replica.resolve(data))) {
             Recovered done = isConfirmed ? recovery.run() : null;
             if (json) {
-                environment.out().println(Json.line(json(recovery, done)));
+                environment.println(Json.line(json(recovery, done)));
             } else {
                 print(recovery, done);
             }
         }
-        environment.out().flush();
     }
 
     private static ObjectNode json(Recovery recovery, @Nullable Recovered done) {
@@ -149,30 +148,22 @@ public final class RecoverCommand implements Callable<Integer> {
 
     private void print(Recovery recovery, @Nullable Recovered done) {
         long last = recovery.lastIndex();
-        environment
-                .out()
-                .println("member " + recovery.member() + " of cluster " + recovery.cluster() + " has entries up to "
-                        + last + " of term " + recovery.lastTerm());
-        environment
-                .out()
-                .println(
-                        recovery.commitIndex() < last
-                                ? "entries up to " + recovery.commitIndex()
-                                        + " are known to be committed; later entries may be uncommitted,"
-                                        + " but the new cluster includes them"
-                                : "all of these entries are known to be committed");
-        environment
-                .out()
-                .println("any entries that the lost members committed after " + last
-                        + " are lost: recover from the member with the highest last term, then the"
-                        + " highest last index");
+        environment.println("member " + recovery.member() + " of cluster " + recovery.cluster() + " has entries up to "
+                + last + " of term " + recovery.lastTerm());
+        environment.println(
+                recovery.commitIndex() < last
+                        ? "entries up to " + recovery.commitIndex()
+                                + " are known to be committed; later entries may be uncommitted,"
+                                + " but the new cluster includes them"
+                        : "all of these entries are known to be committed");
+        environment.println("any entries that the lost members committed after " + last
+                + " are lost: recover from the member with the highest last term, then the"
+                + " highest last index");
         if (done == null) {
-            environment.out().println("nothing was changed; add --yes to create a new cluster from this data");
+            environment.println("nothing was changed; add --yes to create a new cluster from this data");
         } else {
-            environment.out().println("the old data was saved in " + done.aside());
-            environment
-                    .out()
-                    .println("this is now the only member of the new cluster " + done.cluster() + ": " + nextSteps());
+            environment.println("the old data was saved in " + done.aside());
+            environment.println("this is now the only member of the new cluster " + done.cluster() + ": " + nextSteps());
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.pando.cli.options;
 
+import dev.pando.cli.support.PandoFacade;
 import dev.pando.Host;
 import dev.pando.HostOptions;
 import dev.pando.PandoClient;
@@ -163,9 +164,6 @@ public final class HostProcessOptions {
 
     /** Connects to this process's host, through which the client finds the others. */
     private static PandoClient connect(Host host, @Nullable TlsOptions tls) {
-        TlsOptions ofClient = TlsFileOptions.asClient(tls);
-        return ofClient == null
-                ? PandoClient.connect(List.of(host.address()), CONNECT_TIMEOUT)
-                : PandoClient.connect(List.of(host.address()), CONNECT_TIMEOUT, ofClient);
+        return PandoFacade.PANDO.connect(List.of(host.address()), CONNECT_TIMEOUT, TlsFileOptions.asClient(tls));
     }
 }

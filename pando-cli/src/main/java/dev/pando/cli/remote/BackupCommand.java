@@ -3,16 +3,12 @@ package dev.pando.cli.remote;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Backup;
 import dev.pando.PandoClient;
-import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.output.BackupFile;
 import dev.pando.cli.output.BackupText;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
-import dev.pando.cli.support.ExitCode;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -27,12 +23,7 @@ import picocli.CommandLine.Parameters;
             "With --json: one object with file, cluster, lastIndex, lastTerm, bytes and snapshotIndex (absent without"
                     + " a snapshot)."
         })
-public final class BackupCommand implements Callable<Integer> {
-    private final CliContext environment;
-
-    @Mixin
-    private ClientOptions client = new ClientOptions();
-
+public final class BackupCommand extends RemoteCommand {
     @Parameters(paramLabel = "FILE", description = "The backup file; must not exist yet.")
     private Path file = Path.of("");
 
@@ -40,17 +31,15 @@ public final class BackupCommand implements Callable<Integer> {
     private boolean json;
 
     public BackupCommand(CliContext environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
-    public Integer call() {
+    void run() {
         BackupFile target = new BackupFile(environment, file);
-        try (PandoClient connected = client.connect(environment.library())) {
+        try (PandoClient connected = connect()) {
             print(target.save(connected));
         }
-        environment.out().flush();
-        return ExitCode.OK.code();
     }
 
     private void print(Backup backup) {
@@ -64,14 +53,12 @@ public final class BackupCommand implements Callable<Integer> {
             if (backup.snapshotIndex() > 0) {
                 node.put("snapshotIndex", backup.snapshotIndex());
             }
-            environment.out().println(Json.line(node));
+            environment.println(Json.line(node));
         } else {
-            environment
-                    .out()
-                    .println(BackupText.contents(backup)
-                            + (backup.snapshotIndex() == backup.lastIndex() ? " was" : " were")
-                            + " written to " + file
-                            + " (" + backup.bytes() + " bytes); " + howToRestore());
+            environment.println(BackupText.contents(backup)
+                    + (backup.snapshotIndex() == backup.lastIndex() ? " was" : " were")
+                    + " written to " + file
+                    + " (" + backup.bytes() + " bytes); " + howToRestore());
         }
     }
 

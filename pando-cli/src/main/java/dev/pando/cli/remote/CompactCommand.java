@@ -6,7 +6,6 @@ import dev.pando.Members;
 import dev.pando.PandoClient;
 import dev.pando.Peer;
 import dev.pando.RaftException;
-import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.options.MemberSelector;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
@@ -16,10 +15,8 @@ import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.TerminalText;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -33,12 +30,7 @@ import picocli.CommandLine.Option;
             "With --json: one object per member with member, address, and either firstIndex, snapshotIndex and"
                     + " logBytes, or error."
         })
-public final class CompactCommand implements Callable<Integer> {
-    private final CliContext environment;
-
-    @Mixin
-    private ClientOptions client = new ClientOptions();
-
+public final class CompactCommand extends RemoteCommand {
     @Option(names = "--up-to", paramLabel = "N", description = "The last index to delete from a raw log.")
     private @Nullable Long upTo;
 
@@ -52,15 +44,15 @@ public final class CompactCommand implements Callable<Integer> {
     private boolean json;
 
     public CompactCommand(CliContext environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
-    public Integer call() {
+    void run() {
         if (upTo != null && upTo < 1) {
             throw new CommandException(ExitCode.USAGE, "--up-to must be at least 1, not " + upTo);
         }
-        try (PandoClient connected = client.connect(environment.library())) {
+        try (PandoClient connected = connect()) {
             Members members = connected.members();
             checkIndex(members);
             List<Peer> targets = targets(members);
@@ -81,7 +73,6 @@ public final class CompactCommand implements Callable<Integer> {
                                 + failures.get(0).message());
             }
         }
-        return ExitCode.OK.code();
     }
 
     private void checkIndex(Members members) {
@@ -134,8 +125,7 @@ public final class CompactCommand implements Callable<Integer> {
     }
 
     private void print(Peer member, ObjectNode object, String text) {
-        environment.out().println(json ? Json.line(object) : TerminalText.escape(member.toString()) + ": " + text);
-        environment.out().flush();
+        environment.println(json ? Json.line(object) : TerminalText.escape(member.toString()) + ": " + text);
     }
 
     private static ObjectNode identify(Peer member) {

@@ -2,15 +2,11 @@ package dev.pando.cli.remote;
 
 import dev.pando.Members;
 import dev.pando.PandoClient;
-import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.output.Colours;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.MembersReport;
 import dev.pando.cli.support.CliContext;
-import dev.pando.cli.support.ExitCode;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -21,22 +17,17 @@ import picocli.CommandLine.Option;
                     + " current membership), and members with id, address, role, state and lag (entries behind"
                     + " the leader). Unknown values are null."
         })
-public final class MembersCommand implements Callable<Integer> {
-    private final CliContext environment;
-
-    @Mixin
-    private ClientOptions client = new ClientOptions();
-
+public final class MembersCommand extends RemoteCommand {
     @Option(names = "--json", description = "Print one JSON object.")
     private boolean json;
 
     public MembersCommand(CliContext environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
-    public Integer call() {
-        try (PandoClient connected = client.connect(environment.library())) {
+    void run() {
+        try (PandoClient connected = connect()) {
             Members members = connected.members();
             if (json) {
                 environment.out().println(Json.line(MembersReport.json(members)));
@@ -44,7 +35,5 @@ public final class MembersCommand implements Callable<Integer> {
                 Colours.print(environment, MembersReport.text(members));
             }
         }
-        environment.out().flush();
-        return ExitCode.OK.code();
     }
 }

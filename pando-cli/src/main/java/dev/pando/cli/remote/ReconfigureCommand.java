@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Members;
 import dev.pando.PandoClient;
-import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.options.MemberSelector;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.MembersReport;
@@ -16,11 +15,9 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -31,12 +28,7 @@ import picocli.CommandLine.Option;
             "With --json: one object with promoted, demoted and removed (ids), and the resulting"
                     + " rosterIndex and members."
         })
-public final class ReconfigureCommand implements Callable<Integer> {
-    private final CliContext environment;
-
-    @Mixin
-    private ClientOptions client = new ClientOptions();
-
+public final class ReconfigureCommand extends RemoteCommand {
     @Option(
             names = "--promote",
             paramLabel = MemberSelector.LABEL,
@@ -74,11 +66,11 @@ public final class ReconfigureCommand implements Callable<Integer> {
     private boolean json;
 
     public ReconfigureCommand(CliContext environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
-    public Integer call() {
+    void run() {
         if (ifRoster < 0) {
             throw new CommandException(ExitCode.USAGE, "--if-roster must be at least 1, not " + ifRoster);
         }
@@ -90,7 +82,7 @@ public final class ReconfigureCommand implements Callable<Integer> {
         List<MemberSelector> demoted;
         List<MemberSelector> removed;
         @Nullable Members updated;
-        try (PandoClient connected = client.connect(environment.library())) {
+        try (PandoClient connected = connect()) {
             Members members = connected.members();
             promoted = find(promote, members);
             demoted = find(demote, members);
@@ -99,8 +91,7 @@ public final class ReconfigureCommand implements Callable<Integer> {
             add(changes, promoted, Change.Promote::new);
             add(changes, demoted, Change.Demote::new);
             add(changes, removed, Change.Remove::new);
-            RetryAdvice.runWithAdvice(
-                    client, () -> connected.reconfigure(new Reconfiguration(ifRoster, changes, isForced)));
+            runOnMembers(() -> connected.reconfigure(new Reconfiguration(ifRoster, changes, isForced)));
             updated = json ? connected.members() : null;
         }
         if (updated != null) {
@@ -116,8 +107,6 @@ public final class ReconfigureCommand implements Callable<Integer> {
             print(demoted, " is a read replica");
             print(removed, " is removed");
         }
-        environment.out().flush();
-        return ExitCode.OK.code();
     }
 
     private static List<MemberSelector> find(List<String> names, Members members) {

@@ -2,15 +2,11 @@ package dev.pando.cli.remote;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.PandoClient;
-import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.options.MemberSelector;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
-import dev.pando.cli.support.ExitCode;
 import dev.pando.core.membership.MemberId;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -22,12 +18,7 @@ import picocli.CommandLine.Parameters;
                     + " it is reachable.",
             "With --json: one object with removed (the id) and address (null if no member had that id)."
         })
-public final class RemoveCommand implements Callable<Integer> {
-    private final CliContext environment;
-
-    @Mixin
-    private ClientOptions client = new ClientOptions();
-
+public final class RemoveCommand extends RemoteCommand {
     @Option(names = "--json", description = "Print one JSON object.")
     private boolean json;
 
@@ -35,16 +26,16 @@ public final class RemoveCommand implements Callable<Integer> {
     private String name = "";
 
     public RemoveCommand(CliContext environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
-    public Integer call() {
+    void run() {
         MemberSelector member;
-        try (PandoClient connected = client.connect(environment.library())) {
+        try (PandoClient connected = connect()) {
             member = MemberSelector.find(name, connected.members());
             MemberId id = member.id();
-            RetryAdvice.runWithAdvice(client, () -> connected.remove(id));
+            runOnMembers(() -> connected.remove(id));
         }
         if (json) {
             ObjectNode node = Json.object();
@@ -54,7 +45,5 @@ public final class RemoveCommand implements Callable<Integer> {
         } else {
             environment.out().println("member " + member + " is removed");
         }
-        environment.out().flush();
-        return ExitCode.OK.code();
     }
 }

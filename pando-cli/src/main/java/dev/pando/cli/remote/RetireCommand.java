@@ -2,15 +2,11 @@ package dev.pando.cli.remote;
 
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.PandoClient;
-import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
-import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.TerminalText;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -21,12 +17,7 @@ import picocli.CommandLine.Parameters;
                     + " again. Without --yes, changes nothing.",
             "With --json: one object with machine (the name) and retired (true or false)."
         })
-public final class RetireCommand implements Callable<Integer> {
-    private final CliContext environment;
-
-    @Mixin
-    private ClientOptions client = new ClientOptions();
-
+public final class RetireCommand extends RemoteCommand {
     @Option(names = "--yes", description = "Perform the retirement.")
     private boolean isConfirmed;
 
@@ -37,21 +28,19 @@ public final class RetireCommand implements Callable<Integer> {
     private String name = "";
 
     public RetireCommand(CliContext environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
-    public Integer call() {
+    void run() {
         boolean isRetired;
-        try (PandoClient connected = client.connect(environment.library())) {
+        try (PandoClient connected = connect()) {
             if (isConfirmed) {
-                RetryAdvice.runOnMachine(client, () -> connected.retire(name));
+                runOnMachine(() -> connected.retire(name));
             }
             isRetired = isConfirmed || find(connected).state().equals("retired");
         }
         environment.out().println(json ? json(isRetired) : text(isRetired));
-        environment.out().flush();
-        return ExitCode.OK.code();
     }
 
     private MachineStatus find(PandoClient connected) {

@@ -1,18 +1,11 @@
 package dev.pando.cli.remote;
 
 import dev.pando.PandoClient;
-import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
-import dev.pando.cli.support.ExitCode;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "skip",
@@ -21,16 +14,7 @@ import picocli.CommandLine.Spec;
                     + " must both be halted at it.",
             "With --json: one object with skipped (the index)."
         })
-public final class SkipCommand implements Callable<Integer> {
-    private final CliContext environment;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
-    @Mixin
-    private ClientOptions client = new ClientOptions();
-
+public final class SkipCommand extends RemoteCommand {
     @Option(names = "--json", description = "Print one JSON object.")
     private boolean json;
 
@@ -38,21 +22,17 @@ public final class SkipCommand implements Callable<Integer> {
     private long index;
 
     public SkipCommand(CliContext environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
-    public Integer call() {
+    void run() {
         if (index < 1) {
-            throw new ParameterException(spec.commandLine(), "INDEX must be at least 1, not " + index);
+            throw usageError("INDEX must be at least 1, not " + index);
         }
-        try (PandoClient connected = client.connect(environment.library())) {
-            RetryAdvice.runOnMachine(client, () -> connected.skip(index));
+        try (PandoClient connected = connect()) {
+            runOnMachine(() -> connected.skip(index));
         }
-        environment
-                .out()
-                .println(json ? Json.line(Json.object().put("skipped", index)) : "entry " + index + " is skipped");
-        environment.out().flush();
-        return ExitCode.OK.code();
+        environment.println(json ? Json.line(Json.object().put("skipped", index)) : "entry " + index + " is skipped");
     }
 }

@@ -2,21 +2,17 @@ package dev.pando.cli.remote;
 
 import dev.pando.PandoClient;
 import dev.pando.Status;
-import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.options.DurationConverter;
 import dev.pando.cli.options.MemberSelector;
 import dev.pando.cli.output.Colours;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.StatusReport;
 import dev.pando.cli.support.CliContext;
-import dev.pando.cli.support.ExitCode;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -32,17 +28,12 @@ import picocli.CommandLine.Option;
                     + " percent (of the log replicated), lastContactMs, roundTripMicros and protocolLevel"
                     + " (highest supported). Unknown values are null. See docs/operations/monitoring.md."
         })
-public final class StatusCommand implements Callable<Integer> {
+public final class StatusCommand extends RemoteCommand {
     /** Moves the cursor to the top left. Overwriting each line instead of clearing the screen avoids flicker. */
     private static final String HOME = "\u001b[H";
 
     private static final String REST_OF_LINE = "\u001b[K";
     private static final String REST_OF_SCREEN = "\u001b[J";
-
-    private final CliContext environment;
-
-    @Mixin
-    private ClientOptions client = new ClientOptions();
 
     @Option(names = "--json", description = "Print one JSON object.")
     private boolean json;
@@ -64,12 +55,12 @@ public final class StatusCommand implements Callable<Integer> {
     private @Nullable String stopping;
 
     public StatusCommand(CliContext environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
-    public Integer call() throws InterruptedException {
-        try (PandoClient connected = client.connect(environment.library())) {
+    void run() throws InterruptedException {
+        try (PandoClient connected = connect()) {
             Status status = stopping == null
                     ? connected.status()
                     : SafeStop.await(connected, stopping, client.timeout(), environment.err());
@@ -85,7 +76,6 @@ public final class StatusCommand implements Callable<Integer> {
                 status = next;
             }
         }
-        return ExitCode.OK.code();
     }
 
     private void print(Status status, @Nullable Status before) {

@@ -2,23 +2,16 @@ package dev.pando.cli.remote;
 
 import dev.pando.Entry;
 import dev.pando.PandoClient;
-import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.options.Counts;
 import dev.pando.cli.output.EntryPrinter;
 import dev.pando.cli.support.CliContext;
-import dev.pando.cli.support.ExitCode;
 import java.io.PrintStream;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "tail",
@@ -31,18 +24,9 @@ import picocli.CommandLine.Spec;
                     + " (data, config, noop, session) and payload (payloadBase64 if not UTF-8)."
                     + " Timers, skips and rejected commands have a note."
         })
-public final class TailCommand implements Callable<Integer> {
+public final class TailCommand extends RemoteCommand {
     /** How many entries {@code --follow} prints at most between checks of standard output. */
     private static final int CHECK_INTERVAL = 1_024;
-
-    private final CliContext environment;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
-    @Mixin
-    private ClientOptions client = new ClientOptions();
 
     @Option(
             names = "--from",
@@ -67,19 +51,17 @@ public final class TailCommand implements Callable<Integer> {
     private boolean json;
 
     public TailCommand(CliContext environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
-    public Integer call() {
+    void run() {
         if (from < 0) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "--from must be at least 0, not " + from);
+            throw usageError("--from must be at least 0, not " + from);
         }
-        try (PandoClient connected = client.connect(environment.library())) {
+        try (PandoClient connected = connect()) {
             print(new LogReader(connected, from));
         }
-        environment.out().flush();
-        return ExitCode.OK.code();
     }
 
     /** Returns early once standard output is closed. */

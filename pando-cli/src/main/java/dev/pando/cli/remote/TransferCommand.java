@@ -3,17 +3,13 @@ package dev.pando.cli.remote;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.PandoClient;
 import dev.pando.Status;
-import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.options.MemberSelector;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.MembersReport;
 import dev.pando.cli.support.CliContext;
-import dev.pando.cli.support.ExitCode;
 import dev.pando.core.membership.MemberId;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -24,12 +20,7 @@ import picocli.CommandLine.Parameters;
                     + " until it is the leader. Appends continue under the new leader without duplicates.",
             "With --json: one object with the resulting term and leader (an id)."
         })
-public final class TransferCommand implements Callable<Integer> {
-    private final CliContext environment;
-
-    @Mixin
-    private ClientOptions client = new ClientOptions();
-
+public final class TransferCommand extends RemoteCommand {
     @Option(names = "--json", description = "Print one JSON object.")
     private boolean json;
 
@@ -40,19 +31,19 @@ public final class TransferCommand implements Callable<Integer> {
     private @Nullable String name;
 
     public TransferCommand(CliContext environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
-    public Integer call() {
+    void run() {
         Status updated;
-        try (PandoClient connected = client.connect(environment.library())) {
+        try (PandoClient connected = connect()) {
             Runnable operation = connected::transferLeadership;
             if (name != null) {
                 MemberId target = MemberSelector.find(name, connected.members()).id();
                 operation = () -> connected.transferLeadership(target);
             }
-            RetryAdvice.runWithAdvice(client, operation);
+            runOnMembers(operation);
             updated = connected.status();
         }
         if (json) {
@@ -63,7 +54,5 @@ public final class TransferCommand implements Callable<Integer> {
         } else {
             environment.out().println(MembersReport.leader(updated));
         }
-        environment.out().flush();
-        return ExitCode.OK.code();
     }
 }

@@ -80,6 +80,12 @@ public record CliContext(
         errorStream().error(message, cause);
     }
 
+    /** Prints a line to standard output and flushes it, because a script may be waiting for it. */
+    public void println(String line) {
+        out.println(line);
+        out.flush();
+    }
+
     /** Returns whether standard output itself is a terminal, whatever the other streams are. */
     public boolean outIsTerminal() {
         return out instanceof TerminalStream;

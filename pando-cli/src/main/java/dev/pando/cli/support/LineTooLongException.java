@@ -7,19 +7,13 @@ public final class LineTooLongException extends IOException {
     private static final long serialVersionUID = 1L;
 
     private final long lineNumber;
-    private final int maxLineBytes;
 
     public LineTooLongException(long lineNumber, int maxLineBytes) {
         super("line %,d exceeds the maximum entry size of %,d bytes".formatted(lineNumber, maxLineBytes));
         this.lineNumber = lineNumber;
-        this.maxLineBytes = maxLineBytes;
     }
 
     public long lineNumber() {
         return lineNumber;
-    }
-
-    public int maxLineBytes() {
-        return maxLineBytes;
     }
 }

@@ -1,0 +1,79 @@
+package dev.pando.cli.remote;
+
+import dev.pando.PandoClient;
+import dev.pando.RaftException;
+import dev.pando.cli.options.ClientOptions;
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.ErrorReport;
+import dev.pando.cli.support.ExitCode;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** A command that works on a running cluster, or on one group of hosts, through a client. */
+abstract class RemoteCommand implements Callable<Integer> {
+    final CliContext environment;
+
+    @Mixin
+    ClientOptions client = new ClientOptions();
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    RemoteCommand(CliContext environment) {
+        this.environment = environment;
+    }
+
+    /** Runs the command. A failure is thrown, and determines the exit code. */
+    abstract void run() throws IOException, InterruptedException;
+
+    @Override
+    public final Integer call() throws IOException, InterruptedException {
+        run();
+        environment.out().flush();
+        return ExitCode.OK.code();
+    }
+
+    final PandoClient connect() {
+        return client.connect(environment.library());
+    }
+
+    final ParameterException usageError(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
+
+    /** Runs a membership change or a leadership transfer; see {@link #runWithAdvice}. */
+    final void runOnMembers(Runnable operation) {
+        runWithAdvice("members", "the current members and their states", operation);
+    }
+
+    /** Runs an operation on a state machine; see {@link #runWithAdvice}. */
+    final void runOnMachine(Runnable operation) {
+        runWithAdvice("status", "the state machines and their states", operation);
+    }
+
+    /**
+     * Extends the error of a failed admin operation with whether it may have taken effect, and what to do next.
+     *
+     * @param command the command that shows the operation's effect
+     * @param shown what that command shows
+     */
+    private void runWithAdvice(String command, String shown, Runnable operation) {
+        try {
+            operation.run();
+        } catch (RaftException e) {
+            ErrorReport failure = ErrorReport.of(e);
+            String show = "`pando " + command + " " + client.asFlags() + "` shows ";
+            String advice = e.mayHaveTakenEffect()
+                    ? "The operation may have taken effect, or may still do so: " + show
+                            + "whether it did; if not, retry."
+                    : "The operation did not take effect: " + show + shown + ".";
+            throw new CommandException(failure.exitCode(), failure.message() + " " + advice, e);
+        }
+    }
+}
