@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
-/** Tracks all streams and waiting requests, limits their number, and sends keep-alives on the idle ones. */
-final class ActiveStreams implements StreamRegistry {
+/** Tracks all streams and waiting requests, limits their number, and sends keep-alives on idle ones. Thread-safe. */
+final class ActiveStreams {
     /** An eighth of the possible connections, up to this many, is kept for probes, renewals and releases. */
     private static final int MAX_RESERVED_CONNECTIONS = 256;
 
@@ -28,8 +28,8 @@ final class ActiveStreams implements StreamRegistry {
         this.keepAliveNanos = TimeUnit.MILLISECONDS.toNanos(keepAliveMs);
     }
 
-    @Override
-    public void add(LongRequest stream) {
+    /** @throws ProblemException if the stream may not begin */
+    void add(LongRequest stream) {
         long connections = maxConnections.getAsLong();
         long limit = Math.min(max, connections - Math.min(connections / 8, MAX_RESERVED_CONNECTIONS));
         if (count.incrementAndGet() > limit) {
@@ -43,8 +43,7 @@ final class ActiveStreams implements StreamRegistry {
         all.add(stream);
     }
 
-    @Override
-    public void remove(LongRequest stream) {
+    void remove(LongRequest stream) {
         if (all.remove(stream)) {
             count.decrementAndGet();
         }

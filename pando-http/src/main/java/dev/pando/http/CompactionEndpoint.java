@@ -32,7 +32,7 @@ final class CompactionEndpoint {
         if (upTo.isMissingNode()) {
             return member.compactAsync();
         }
-        if (!(upTo.canConvertToExactIntegral() && upTo.canConvertToLong() && upTo.longValue() >= 1)) {
+        if (!Json.isLongAtLeast(upTo, 1)) {
             throw ProblemException.invalid("'upTo' must be an integer from 1 to 2^63 - 1: the last index to delete.");
         }
         return member.compactAsync(upTo.longValue());

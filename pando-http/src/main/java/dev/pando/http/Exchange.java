@@ -356,7 +356,7 @@ final class Exchange {
     }
 
     /** Creates a streaming response that sends whatever the source produces. */
-    StreamingResponse stream(Format format, StreamingResponse.Source source, StreamRegistry followers) {
+    StreamingResponse stream(Format format, StreamingResponse.Source source, MemberStreams followers) {
         response.setStatus(200);
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, format.contentType());
         return new StreamingResponse(this, response, callback, format, source, followers);

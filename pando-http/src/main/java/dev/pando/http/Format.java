@@ -13,16 +13,6 @@ enum Format {
             out.writeBytes(json);
             out.write('\n');
         }
-
-        @Override
-        byte[] preamble() {
-            return new byte[0];
-        }
-
-        @Override
-        byte[] keepAlive() {
-            return BLANK_LINE;
-        }
     },
 
     /** Server-Sent Events. JSON without line breaks needs no escaping. */
@@ -36,16 +26,6 @@ enum Format {
             out.writeBytes(json);
             out.write('\n');
             out.write('\n');
-        }
-
-        @Override
-        byte[] preamble() {
-            return COMMENT;
-        }
-
-        @Override
-        byte[] keepAlive() {
-            return COMMENT;
         }
     };
 
@@ -84,8 +64,12 @@ enum Format {
     abstract void write(ByteArrayOutputStream out, long id, byte[] json);
 
     /** Returns the bytes that open a stream with no data yet. If they are empty, only the headers are sent. */
-    abstract byte[] preamble();
+    byte[] preamble() {
+        return this == EVENTS ? COMMENT : new byte[0];
+    }
 
     /** Returns the keep-alive bytes, which clients ignore. */
-    abstract byte[] keepAlive();
+    byte[] keepAlive() {
+        return this == EVENTS ? COMMENT : BLANK_LINE;
+    }
 }

@@ -37,6 +37,10 @@ final class Json {
         return MAPPER.createObjectNode();
     }
 
+    static boolean isLongAtLeast(JsonNode number, long min) {
+        return number.canConvertToExactIntegral() && number.canConvertToLong() && number.longValue() >= min;
+    }
+
     static byte[] bytes(JsonNode node) {
         try {
             return MAPPER.writeValueAsBytes(node);

@@ -28,7 +28,7 @@ final class MachineEndpoints {
     }
 
     private CompletableFuture<Void> skip(JsonNode index) {
-        if (!(index.canConvertToExactIntegral() && index.canConvertToLong() && index.longValue() >= 1)) {
+        if (!Json.isLongAtLeast(index, 1)) {
             throw ProblemException.invalid("'index' must be an integer from 1 to 2^63 - 1; see `machines` in /status.");
         }
         try {

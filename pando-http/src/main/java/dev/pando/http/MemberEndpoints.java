@@ -45,7 +45,7 @@ final class MemberEndpoints {
         if (exchange.wantsEvents()) {
             long everyMs =
                     exchange.queryNumber("everyMs", MIN_EVERY_MS, MAX_EVERY_MS).orElse(1_000L);
-            StatusCache.Watch watch = statuses.new Watch(Format.EVENTS, everyMs);
+            StatusCache.Watch watch = statuses.new Watch(everyMs);
             watch.begin(exchange.stream(Format.EVENTS, watch, service.followers()));
         } else if (exchange.queryFlag("local")) {
             exchange.respond(StatusJson.status(member.status(), service));
@@ -112,8 +112,7 @@ final class MemberEndpoints {
         }
         Reconfiguration wanted = Reconfiguration.of(changes.toArray(Change[]::new));
         JsonNode index = body.get("ifRosterIndex");
-        if (index != null
-                && !(index.canConvertToExactIntegral() && index.canConvertToLong() && index.longValue() >= 0)) {
+        if (index != null && !Json.isLongAtLeast(index, 0)) {
             throw ProblemException.invalid("'ifRosterIndex' must be an integer from 0 to 2^63 - 1.");
         }
         JsonNode force = body.get("force");

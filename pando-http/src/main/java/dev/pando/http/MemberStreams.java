@@ -6,7 +6,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The streams of one member, which can be ended without those of a host's other replicas. Thread-safe. */
-final class MemberStreams implements StreamRegistry {
+final class MemberStreams {
     private final ActiveStreams ofServer;
 
     // Guarded by this.
@@ -17,8 +17,8 @@ final class MemberStreams implements StreamRegistry {
         this.ofServer = ofServer;
     }
 
-    @Override
-    public synchronized void add(LongRequest stream) {
+    /** @throws ProblemException if the stream may not begin */
+    synchronized void add(LongRequest stream) {
         if (endedBy != null) {
             throw endedBy;
         }
@@ -26,8 +26,7 @@ final class MemberStreams implements StreamRegistry {
         streams.add(stream);
     }
 
-    @Override
-    public synchronized void remove(LongRequest stream) {
+    synchronized void remove(LongRequest stream) {
         streams.remove(stream);
         ofServer.remove(stream);
     }

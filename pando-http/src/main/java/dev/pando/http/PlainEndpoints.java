@@ -1,5 +1,6 @@
 package dev.pando.http;
 
+import java.nio.charset.StandardCharsets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -68,7 +69,7 @@ final class PlainEndpoints {
         exchange.respond(
                 200,
                 "text/plain; version=0.0.4; charset=utf-8",
-                text.getBytes(java.nio.charset.StandardCharsets.UTF_8));
+                text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static void problem(Exchange exchange) {

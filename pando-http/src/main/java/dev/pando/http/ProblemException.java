@@ -1,5 +1,6 @@
 package dev.pando.http;
 
+import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -40,7 +41,7 @@ final class ProblemException extends RuntimeException {
             Problem problem,
             String detail,
             boolean mayHaveTakenEffect,
-            @org.jspecify.annotations.Nullable Throwable cause) {
+            @Nullable Throwable cause) {
         super(detail, cause);
         this.problem = problem;
         this.mayHaveTakenEffect = mayHaveTakenEffect;

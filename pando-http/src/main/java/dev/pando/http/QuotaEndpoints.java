@@ -37,7 +37,7 @@ final class QuotaEndpoints {
         if (limit.isNull()) {
             return Usage.UNLIMITED;
         }
-        if (!(limit.canConvertToExactIntegral() && limit.canConvertToLong() && limit.longValue() >= 1)) {
+        if (!Json.isLongAtLeast(limit, 1)) {
             throw ProblemException.invalid("'quotaBytes' must be an integer from 1 to 2^63 - 1, or null for no limit.");
         }
         return limit.longValue();

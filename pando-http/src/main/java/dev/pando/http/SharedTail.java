@@ -1,5 +1,6 @@
 package dev.pando.http;
 
+import dev.pando.CompactedException;
 import dev.pando.Entry;
 import dev.pando.Log;
 import dev.pando.internal.limit.HeapLimit;
@@ -110,7 +111,7 @@ final class SharedTail {
 
         @Override
         public void onError(Throwable cause) {
-            if (cause instanceof dev.pando.CompactedException) {
+            if (cause instanceof CompactedException) {
                 restart(this);
             }
             // Any other error means that the member has stopped, and the server ends all streams.

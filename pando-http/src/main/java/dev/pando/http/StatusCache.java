@@ -1,5 +1,7 @@
 package dev.pando.http;
 
+import java.io.ByteArrayOutputStream;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.util.thread.Scheduler;
@@ -11,12 +13,10 @@ final class StatusCache {
     private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ServerContext service;
-    private final Scheduler scheduler;
     private final CoalescedRequest<byte[]> recentJson;
 
     StatusCache(ServerContext service) {
         this.service = service;
-        this.scheduler = service.scheduler();
         this.recentJson = new CoalescedRequest<>(this::fetchJson, FRESH_NANOS, service.nanoTime());
     }
 
@@ -27,7 +27,6 @@ final class StatusCache {
 
     /** Streams the cluster status to one client at a fixed interval. A slow client receives only the latest status. */
     final class Watch implements StreamingResponse.Source {
-        private final Format format;
         private final long everyMs;
         private @Nullable StreamingResponse outflow;
 
@@ -36,8 +35,7 @@ final class StatusCache {
         private Scheduler.@Nullable Task timer;
         private boolean isEnded;
 
-        Watch(Format format, long everyMs) {
-            this.format = format;
+        Watch(long everyMs) {
             this.everyMs = everyMs;
         }
 
@@ -54,9 +52,9 @@ final class StatusCache {
                         return;
                     }
                     ready = status;
-                    timer = scheduler.schedule(this::poll, everyMs, TimeUnit.MILLISECONDS);
+                    timer = service.scheduler().schedule(this::poll, everyMs, TimeUnit.MILLISECONDS);
                 }
-                java.util.Objects.requireNonNull(outflow).iterate();
+                Objects.requireNonNull(outflow).iterate();
             });
         }
 
@@ -67,8 +65,8 @@ final class StatusCache {
                 return null;
             }
             ready = null;
-            java.io.ByteArrayOutputStream out = new java.io.ByteArrayOutputStream();
-            format.write(out, 0, status);
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            Format.EVENTS.write(out, 0, status);
             return StreamingResponse.Chunk.of(out.toByteArray());
         }
 

@@ -18,7 +18,7 @@ final class StreamingResponse extends IteratingCallback implements LongRequest {
     private final Callback callback;
     private final Format format;
     private final Source source;
-    private final StreamRegistry followers;
+    private final MemberStreams followers;
 
     private volatile long lastWriteNanos = System.nanoTime();
     private volatile boolean isKeepAliveDue;
@@ -54,7 +54,7 @@ final class StreamingResponse extends IteratingCallback implements LongRequest {
             Callback callback,
             Format format,
             Source source,
-            StreamRegistry followers) {
+            MemberStreams followers) {
         this.exchange = exchange;
         this.response = response;
         this.callback = callback;

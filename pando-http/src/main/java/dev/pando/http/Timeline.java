@@ -1,5 +1,6 @@
 package dev.pando.http;
 
+import java.util.Objects;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Member;
 import dev.pando.MemberEvent;
@@ -170,7 +171,7 @@ final class Timeline implements AutoCloseable {
         }
 
         private StreamingResponse outflow() {
-            return java.util.Objects.requireNonNull(outflow);
+            return Objects.requireNonNull(outflow);
         }
 
         @Override

@@ -69,6 +69,6 @@ class MapWatcherTest {
                 Callback.NOOP,
                 Format.EVENTS,
                 watcher,
-                new ActiveStreams(1, 1_000, () -> Long.MAX_VALUE));
+                new MemberStreams(new ActiveStreams(1, 1_000, () -> Long.MAX_VALUE)));
     }
 }
