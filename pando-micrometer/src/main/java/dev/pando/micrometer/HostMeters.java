@@ -6,15 +6,8 @@ import dev.pando.HostStatus.Conditions;
 import dev.pando.HostStatus.Replicas;
 import dev.pando.HostStatus.Totals;
 import dev.pando.Usage;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.FunctionTimer;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
-import io.micrometer.core.instrument.TimeGauge;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -29,8 +22,7 @@ final class HostMeters {
 
     private final MeterRegistry registry;
     private final Host host;
-    private final Tags tags;
-    private final List<Meter> meters = new ArrayList<>();
+    private final MeterSet<HostMeters> meters;
 
     // Guarded by this.
     private @Nullable HostStatus status;
@@ -39,7 +31,7 @@ final class HostMeters {
     HostMeters(MeterRegistry registry, Host host, Tags tags) {
         this.registry = registry;
         this.host = host;
-        this.tags = tags;
+        this.meters = new MeterSet<>(registry, this, tags);
     }
 
     void register() {
@@ -53,7 +45,7 @@ final class HostMeters {
     }
 
     void remove() {
-        meters.forEach(registry::remove);
+        meters.remove();
     }
 
     private synchronized HostStatus status() {
@@ -157,21 +149,22 @@ final class HostMeters {
     }
 
     private void quotas() {
-        meters.add(Gauge.builder(name("state.size"), this, m -> m.usages()
+        meters.gauge(
+                name("state.size"),
+                BYTES,
+                "Estimated heap size of the running replicas' state machines.",
+                m -> m.usages()
                         .mapToDouble(usage -> (double) usage.bytes())
-                        .sum())
-                .description("Estimated heap size of the running replicas' state machines.")
-                .baseUnit(BYTES)
-                .tags(tags)
-                .register(registry));
-        meters.add(Gauge.builder(name("worst.quota.used"), this, m -> m.usages()
+                        .sum());
+        meters.gauge(
+                name("worst.quota.used"),
+                null,
+                "Highest ratio of size to quota among the state machines.",
+                m -> m.usages()
                         .filter(usage -> usage.quotaBytes() != Usage.UNLIMITED)
                         .mapToDouble(usage -> (double) usage.bytes() / Math.max(1, usage.quotaBytes()))
                         .max()
-                        .orElse(0))
-                .description("Highest ratio of size to quota among the state machines.")
-                .tags(tags)
-                .register(registry));
+                        .orElse(0));
     }
 
     private Stream<Usage> usages() {
@@ -192,22 +185,17 @@ final class HostMeters {
     }
 
     private void fleet(FleetGauge gauge) {
-        meters.add(Gauge.builder(name("fleet." + gauge.name()), this, m -> m.host.fleet()
+        meters.gauge(name("fleet." + gauge.name()), null, gauge.description(), m -> m.host.fleet()
                         .map(gauge.value()::applyAsLong)
-                        .orElse(0L))
-                .description(gauge.description())
-                .tags(tags)
-                .register(registry));
+                        .orElse(0L));
     }
 
     private void state(String state, ToLongFunction<Replicas> value) {
-        meters.add(Gauge.builder(
-                        name("replicas"),
-                        this,
-                        m -> value.applyAsLong(m.status().replicas()))
-                .description("Replicas by their state tag: starting, running, stopped or failed.")
-                .tags(tags.and("state", state))
-                .register(registry));
+        meters.tagged("state", state).gauge(
+                name("replicas"),
+                null,
+                "Replicas by their state tag: starting, running, stopped or failed.",
+                m -> value.applyAsLong(m.status().replicas()));
     }
 
     private void condition(String name, String description, ToLongFunction<Conditions> value) {
@@ -215,11 +203,7 @@ final class HostMeters {
     }
 
     private void gauge(String name, @Nullable String unit, String description, ToLongFunction<HostStatus> value) {
-        meters.add(Gauge.builder(name(name), this, m -> value.applyAsLong(m.status()))
-                .description(description)
-                .baseUnit(unit)
-                .tags(tags)
-                .register(registry));
+        meters.gauge(name(name), unit, description, m -> value.applyAsLong(m.status()));
     }
 
     private void total(String name, @Nullable String unit, String description, ToLongFunction<Totals> value) {
@@ -227,30 +211,23 @@ final class HostMeters {
     }
 
     private void counter(String name, @Nullable String unit, String description, ToLongFunction<HostStatus> value) {
-        meters.add(FunctionCounter.builder(name(name), this, m -> value.applyAsLong(m.status()))
-                .description(description)
-                .baseUnit(unit)
-                .tags(tags)
-                .register(registry));
+        meters.counter(name(name), unit, description, m -> value.applyAsLong(m.status()));
     }
 
     private void timer(String name, String description, ToLongFunction<Totals> count, ToLongFunction<Totals> micros) {
-        meters.add(FunctionTimer.builder(
-                        name(name),
-                        this,
-                        m -> count.applyAsLong(m.status().totals()),
-                        m -> micros.applyAsLong(m.status().totals()),
-                        TimeUnit.MICROSECONDS)
-                .description(description)
-                .tags(tags)
-                .register(registry));
+        meters.timer(
+                name(name),
+                description,
+                m -> count.applyAsLong(m.status().totals()),
+                m -> micros.applyAsLong(m.status().totals()));
     }
 
     private void slowest(String name, ToLongFunction<HostStatus> micros) {
-        meters.add(TimeGauge.builder(name(name), this, TimeUnit.MICROSECONDS, m -> micros.applyAsLong(m.status()))
-                .description("The slowest group's 99th percentile over the last minute.")
-                .tags(tags)
-                .register(registry));
+        meters.timeGauge(
+                name(name),
+                TimeUnit.MICROSECONDS,
+                "The slowest group's 99th percentile over the last minute.",
+                m -> micros.applyAsLong(m.status()));
     }
 
     private static String name(String suffix) {

@@ -4,17 +4,10 @@ import dev.pando.Member;
 import dev.pando.Status;
 import dev.pando.Usage;
 import dev.pando.Vitals;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.FunctionTimer;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
-import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -70,7 +63,7 @@ public final class PandoMetrics implements MeterBinder {
 
     /** Registers the meters, and returns what removes them. */
     Runnable register(MeterRegistry registry) {
-        Binding binding = new Binding(registry, member, tags);
+        Binding binding = new Binding(new MeterSet<>(registry, member, tags));
         binding.consensus();
         binding.log();
         member.options().ifPresent(options -> options.machines()
@@ -83,16 +76,12 @@ public final class PandoMetrics implements MeterBinder {
         return () -> {
             following.close();
             peers.remove();
-            binding.meters.forEach(registry::remove);
+            binding.meters.remove();
         };
     }
 
     /** The meters registered with one registry. */
-    private record Binding(MeterRegistry registry, Member member, Tags tags, List<Meter> meters) {
-        Binding(MeterRegistry registry, Member member, Tags tags) {
-            this(registry, member, tags, new ArrayList<>());
-        }
-
+    private record Binding(MeterSet<Member> meters) {
         void consensus() {
             gauge("pando.term", "The latest term that the member has seen.", Status::term);
             gauge("pando.leading", "1 if the member is the leader, otherwise 0.", PandoMetrics::isLeading);
@@ -100,15 +89,12 @@ public final class PandoMetrics implements MeterBinder {
                     "pando.available",
                     "1 if, as far as the member knows, the cluster can commit appends, otherwise 0.",
                     status -> status.canCommit() ? 1 : 0);
-            meters.add(Gauge.builder("pando.ready", member, m -> m.readiness().isReady() ? 1 : 0)
-                    .description("1 if the member can serve commands and reads, otherwise 0.")
-                    .tags(tags)
-                    .register(registry));
-            meters.add(Gauge.builder(
-                            "pando.voters", member, m -> m.roster().voters().size())
-                    .description("Number of voters in the cluster.")
-                    .tags(tags)
-                    .register(registry));
+            meters.gauge(
+                    "pando.ready",
+                    null,
+                    "1 if the member can serve commands and reads, otherwise 0.",
+                    m -> m.readiness().isReady() ? 1 : 0);
+            meters.gauge("pando.voters", null, "Number of voters in the cluster.", m -> m.roster().voters().size());
             gauge(
                     "pando.spare.voters",
                     "Number of voters that can fail without losing the quorum.",
@@ -166,14 +152,10 @@ public final class PandoMetrics implements MeterBinder {
 
         /** The value is NaN if the state machine does not report its usage. */
         private void usage(String name, String description, String machine, ToDoubleFunction<Usage> value) {
-            meters.add(Gauge.builder(name, member, m -> {
+            meters.tagged("machine", machine).gauge(name, "bytes", description, m -> {
                         Usage usage = m.usage().get(machine);
                         return usage == null ? Double.NaN : value.applyAsDouble(usage);
-                    })
-                    .description(description)
-                    .baseUnit("bytes")
-                    .tags(tags.and("machine", machine))
-                    .register(registry));
+                    });
         }
 
         void latencies() {
@@ -208,35 +190,19 @@ public final class PandoMetrics implements MeterBinder {
         }
 
         private void gauge(String name, String description, ToLongFunction<Status> value) {
-            meters.add(Gauge.builder(name, member, m -> value.applyAsLong(m.status()))
-                    .description(description)
-                    .tags(tags)
-                    .register(registry));
+            meters.gauge(name, null, description, m -> value.applyAsLong(m.status()));
         }
 
         private void bytes(String name, String description, ToLongFunction<Status> value) {
-            meters.add(Gauge.builder(name, member, m -> value.applyAsLong(m.status()))
-                    .description(description)
-                    .baseUnit("bytes")
-                    .tags(tags)
-                    .register(registry));
+            meters.gauge(name, "bytes", description, m -> value.applyAsLong(m.status()));
         }
 
         private void counter(String name, String description, ToLongFunction<Vitals> value) {
-            meters.add(FunctionCounter.builder(
-                            name, member, m -> value.applyAsLong(m.status().vitals()))
-                    .description(description)
-                    .tags(tags)
-                    .register(registry));
+            meters.counter(name, null, description, m -> value.applyAsLong(m.status().vitals()));
         }
 
         private void counterOfBytes(String name, String description, ToLongFunction<Vitals> value) {
-            meters.add(FunctionCounter.builder(
-                            name, member, m -> value.applyAsLong(m.status().vitals()))
-                    .description(description)
-                    .baseUnit("bytes")
-                    .tags(tags)
-                    .register(registry));
+            meters.counter(name, "bytes", description, m -> value.applyAsLong(m.status().vitals()));
         }
 
         /**
@@ -244,15 +210,11 @@ public final class PandoMetrics implements MeterBinder {
          * registry could not derive from those totals.
          */
         private void timer(String name, String description, Function<Vitals, Vitals.Latency> latency) {
-            meters.add(FunctionTimer.builder(
-                            name,
-                            member,
-                            m -> latency.apply(m.status().vitals()).count(),
-                            m -> latency.apply(m.status().vitals()).totalMicros(),
-                            TimeUnit.MICROSECONDS)
-                    .description(description)
-                    .tags(tags)
-                    .register(registry));
+            meters.timer(
+                    name,
+                    description,
+                    m -> latency.apply(m.status().vitals()).count(),
+                    m -> latency.apply(m.status().vitals()).totalMicros());
             percentile(name, "0.5", latency, Vitals.Latency::p50Micros);
             percentile(name, "0.99", latency, Vitals.Latency::p99Micros);
             percentile(name, "1", latency, Vitals.Latency::maxMicros);
@@ -263,14 +225,11 @@ public final class PandoMetrics implements MeterBinder {
                 String phi,
                 Function<Vitals, Vitals.Latency> latency,
                 ToLongFunction<Vitals.Latency> value) {
-            meters.add(TimeGauge.builder(
-                            name + ".recent",
-                            member,
-                            TimeUnit.MICROSECONDS,
-                            m -> value.applyAsLong(latency.apply(m.status().vitals())))
-                    .description("Latency over the last minute, at the quantile given by the phi tag.")
-                    .tags(tags.and("phi", phi))
-                    .register(registry));
+            meters.tagged("phi", phi).timeGauge(
+                    name + ".recent",
+                    TimeUnit.MICROSECONDS,
+                    "Latency over the last minute, at the quantile given by the phi tag.",
+                    m -> value.applyAsLong(latency.apply(m.status().vitals())));
         }
     }
 

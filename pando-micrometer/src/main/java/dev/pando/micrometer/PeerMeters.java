@@ -5,11 +5,8 @@ import dev.pando.Peer;
 import dev.pando.Roster;
 import dev.pando.Status;
 import dev.pando.core.membership.MemberId;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
-import io.micrometer.core.instrument.TimeGauge;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +23,7 @@ final class PeerMeters {
     private final Member member;
     private final Tags tags;
 
-    private final Map<MemberId, List<Meter>> meters = new HashMap<>(); // guarded by this
+    private final Map<MemberId, MeterSet<Member>> meters = new HashMap<>(); // guarded by this
     private boolean isRemoved; // guarded by this
 
     PeerMeters(MeterRegistry registry, Member member, Tags tags) {
@@ -47,7 +44,7 @@ final class PeerMeters {
         meters.entrySet().removeIf(entry -> {
             boolean isGone = !others.contains(entry.getKey());
             if (isGone) {
-                entry.getValue().forEach(registry::remove);
+                entry.getValue().remove();
             }
             return isGone;
         });
@@ -56,38 +53,33 @@ final class PeerMeters {
 
     synchronized void remove() {
         isRemoved = true;
-        meters.values().forEach(of -> of.forEach(registry::remove));
+        meters.values().forEach(MeterSet::remove);
         meters.clear();
     }
 
-    private List<Meter> register(MemberId peer) {
-        Tags of = tags.and("peer", peer.brief());
-        return List.of(
-                Gauge.builder("pando.peer.responding", member, m -> read(m, peer, PeerMeters::isResponding))
-                        .description(
-                                "0 if the peer has not responded to this leader for an election timeout, otherwise 1.")
-                        .tags(of)
-                        .register(registry),
-                Gauge.builder("pando.peer.lag", member, m -> read(m, peer, Status.MemberStatus::lag))
-                        .description("Number of entries by which the peer lags behind this leader.")
-                        .tags(of)
-                        .register(registry),
-                TimeGauge.builder(
-                                "pando.peer.silence",
-                                member,
-                                TimeUnit.MILLISECONDS,
-                                m -> read(m, peer, Status.MemberStatus::lastContactMs))
-                        .description("Time since this leader last received a message from the peer.")
-                        .tags(of)
-                        .register(registry),
-                TimeGauge.builder(
-                                "pando.peer.round.trip",
-                                member,
-                                TimeUnit.MICROSECONDS,
-                                m -> read(m, peer, Status.MemberStatus::roundTripMicros))
-                        .description("Round-trip time of requests from this leader to the peer.")
-                        .tags(of)
-                        .register(registry));
+    private MeterSet<Member> register(MemberId peer) {
+        MeterSet<Member> ofPeer = new MeterSet<>(registry, member, tags.and("peer", peer.brief()));
+        ofPeer.gauge(
+                "pando.peer.responding",
+                null,
+                "0 if the peer has not responded to this leader for an election timeout, otherwise 1.",
+                m -> read(m, peer, PeerMeters::isResponding));
+        ofPeer.gauge(
+                "pando.peer.lag",
+                null,
+                "Number of entries by which the peer lags behind this leader.",
+                m -> read(m, peer, Status.MemberStatus::lag));
+        ofPeer.timeGauge(
+                "pando.peer.silence",
+                TimeUnit.MILLISECONDS,
+                "Time since this leader last received a message from the peer.",
+                m -> read(m, peer, Status.MemberStatus::lastContactMs));
+        ofPeer.timeGauge(
+                "pando.peer.round.trip",
+                TimeUnit.MICROSECONDS,
+                "Round-trip time of requests from this leader to the peer.",
+                m -> read(m, peer, Status.MemberStatus::roundTripMicros));
+        return ofPeer;
     }
 
     /** Unlike the silence, this is also known of a peer that has never responded to this leader. */
