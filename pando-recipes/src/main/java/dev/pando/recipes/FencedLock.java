@@ -42,7 +42,7 @@ public final class FencedLock implements Lock {
         this.name = name;
     }
 
-    /** Waits for the lock. An interrupted thread keeps its place in line, and its interrupt status. */
+    /** Waits for the lock. An interrupted thread keeps its place in the queue, and its interrupt status. */
     @Override
     public void lock() {
         acquire(FOREVER, LockAcquisition::awaitUninterruptibly);

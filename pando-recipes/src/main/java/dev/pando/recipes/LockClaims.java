@@ -63,7 +63,7 @@ final class LockClaims {
         unsettled.remove(claim);
     }
 
-    /** One attempt, and the lock or the place in line that it obtains. */
+    /** One attempt, and the lock or the place in the queue that it obtains. */
     final class Claim {
         private static final long NO_TOKEN = 0;
 

@@ -21,7 +21,7 @@ sealed interface LockCommand {
 
     record Renew(String name, long token, long leaseMs) implements LockCommand {}
 
-    /** Releases a lock, or gives up a place in its line. */
+    /** Releases a lock, or gives up a place in its queue. */
     record Unlock(String name, long token) implements LockCommand {}
 
     /** Queries a lock's holder. */
@@ -31,11 +31,11 @@ sealed interface LockCommand {
     record Listing(String prefix, String first, int limit) implements LockCommand {}
 
     /**
-     * Acquires a lock if it is free, and otherwise joins its line, unless the timeout is 0. The result's holder is the
+     * Acquires a lock if it is free, and otherwise joins its queue, unless the timeout is 0. The result's holder is the
      * caller as if the lock had been free, or null if the caller did not join. Needs protocol level 2.
      */
     record Acquire(String name, String owner, long leaseMs, long timeoutMs) implements LockCommand {
-        /** Limits how long a caller that has died, or never learned its token, blocks the line. Part of the format. */
+        /** Limits how long a caller that has died, or never learned its token, blocks the queue. Part of the format. */
         static final long MAX_GRANT_MS = 5_000;
 
         /** Returns the lease with which the lock is granted. The holder extends it to the whole lease. */
@@ -55,10 +55,10 @@ sealed interface LockCommand {
     record Detach(Renew renewal) implements LockCommand {}
 
     /** Gives up all places of a session, but none of its locks. Needs protocol level 3. */
-    record LeaveLines(long session) implements LockCommand {}
+    record LeaveQueues(long session) implements LockCommand {}
 
     /**
-     * Queries a waiter's turn. The result is null while the waiter is in line, and has a holder only if that is the
+     * Queries a waiter's turn. The result is null while the waiter is queued, and has a holder only if that is the
      * waiter. Needs protocol level 2.
      */
     record Turn(String name, long token) implements LockCommand {}
@@ -118,7 +118,7 @@ sealed interface LockCommand {
             if (command instanceof SetQuota) {
                 return RecipeLevel.QUOTAS;
             }
-            if (command instanceof Detach || command instanceof SessionAcquire || command instanceof LeaveLines) {
+            if (command instanceof Detach || command instanceof SessionAcquire || command instanceof LeaveQueues) {
                 return RecipeLevel.LOCK_SESSIONS;
             }
             return command instanceof Acquire || command instanceof Turn ? RecipeLevel.LOCK_WAITERS : 1;
@@ -150,7 +150,7 @@ sealed interface LockCommand {
                 out.writeByte('A');
                 writeFields(acquire.request(), out);
                 Wire.writeNumber(out, acquire.formerToken());
-            } else if (command instanceof LeaveLines leave) {
+            } else if (command instanceof LeaveQueues leave) {
                 out.writeByte('x');
                 out.writeLong(leave.session());
             } else if (command instanceof Listing listing) {
@@ -198,7 +198,7 @@ sealed interface LockCommand {
                 case 'p' -> new Listing(Wire.readText(in), Wire.readText(in), in.readInt());
                 case 'a' -> readAcquire(in);
                 case 'A' -> new SessionAcquire(readAcquire(in), Wire.readNumber(in));
-                case 'x' -> new LeaveLines(in.readLong());
+                case 'x' -> new LeaveQueues(in.readLong());
                 case 'w' -> new Turn(Wire.readText(in), Wire.readNumber(in));
                 default -> throw new IOException("Unknown lock command type " + kind + ".");
             };

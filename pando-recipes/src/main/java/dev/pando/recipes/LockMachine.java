@@ -37,7 +37,7 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
 
     private final ExpiringTable<LockHolder> holders =
             new ExpiringTable<>(LockHolder.FORMAT, (name, holder) -> LockWaiters.sizeOf(name, holder.owner()));
-    private final LockWaiters lines = new LockWaiters();
+    private final LockWaiters waiters = new LockWaiters();
 
     /** By lock, the session of a holder that has one. */
     private final SortedMap<String, Long> holderSessions = new TreeMap<>();
@@ -59,8 +59,8 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
                 holderSessions.remove(detach.renewal().name());
             }
             return renewed;
-        } else if (command instanceof LockCommand.LeaveLines leave) {
-            leaveLines(context, leave.session());
+        } else if (command instanceof LockCommand.LeaveQueues leave) {
+            leaveQueues(context, leave.session());
         } else if (command instanceof LockCommand.SetQuota quota) {
             change(quota.change());
         }
@@ -77,7 +77,7 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
                 holders.remove(unlock.name());
                 return new LockCommand.Result(true, grantToNext(context, unlock.name()));
             }
-            Optional.ofNullable(lines.find(unlock.name(), unlock.token())).ifPresent(waiter -> leave(context, waiter));
+            Optional.ofNullable(waiters.find(unlock.name(), unlock.token())).ifPresent(waiter -> leave(context, waiter));
         }
         return new LockCommand.Result(false, before);
     }
@@ -93,7 +93,7 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
         boolean isResumed = holder != null
                 && holder.token() < formerToken
                 && formerToken < context.index()
-                && lines.find(name, formerToken) == null;
+                && waiters.find(name, formerToken) == null;
         long token = isResumed ? formerToken : context.index();
         long givesUpAtMs = Deadlines.after(context.timeMs(), request.timeoutMs());
         LockWaiters.Waiter waiter =
@@ -101,7 +101,7 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
         if (holder == null) {
             return grant(context, waiter);
         }
-        lines.add(waiter);
+        waiters.add(waiter);
         long expiresAtMs = Deadlines.after(context.timeMs(), request.grantMs());
         return new LockCommand.Result(false, new LockHolder(request.owner(), token, expiresAtMs));
     }
@@ -109,7 +109,7 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
     /** Grants a free lock to its first waiter that has not given up, if any, and returns the new holder. */
     private @Nullable LockHolder grantToNext(CommandContext context, String name) {
         holderSessions.remove(name);
-        for (LockWaiters.Waiter next = lines.first(name); next != null; next = lines.first(name)) {
+        for (LockWaiters.Waiter next = waiters.first(name); next != null; next = waiters.first(name)) {
             leave(context, next);
             if (next.givesUpAtMs() > context.timeMs()) {
                 return grant(context, next).holder();
@@ -125,12 +125,12 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
         return hold(context, waiter.lock(), waiter.owner(), waiter.token(), waiter.grantMs());
     }
 
-    private void leaveLines(CommandContext context, long session) {
-        lines.of(session).forEach(waiter -> leave(context, waiter));
+    private void leaveQueues(CommandContext context, long session) {
+        waiters.of(session).forEach(waiter -> leave(context, waiter));
     }
 
     private void leave(CommandContext context, LockWaiters.Waiter waiter) {
-        lines.remove(waiter);
+        waiters.remove(waiter);
         context.wake(Long.toString(waiter.token()));
     }
 
@@ -148,7 +148,7 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
         }
         LockHolder holder = holders.find(query.name());
         if (query instanceof LockCommand.Turn turn && (holder == null || holder.token() != turn.token())) {
-            return lines.find(turn.name(), turn.token()) != null ? null : new LockCommand.Result(false, null);
+            return waiters.find(turn.name(), turn.token()) != null ? null : new LockCommand.Result(false, null);
         }
         return new LockCommand.Result(holder != null, holder);
     }
@@ -170,17 +170,17 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
     }
 
     private LockStatus status(String name, LockHolder holder) {
-        Collection<LockWaiters.Waiter> line = lines.waitingFor(name);
+        Collection<LockWaiters.Waiter> queue = waiters.waitingFor(name);
         List<String> owners = new ArrayList<>();
         long chars = 0;
-        for (LockWaiters.Waiter waiter : line) {
+        for (LockWaiters.Waiter waiter : queue) {
             if (owners.size() == MAX_LISTED_WAITERS || chars >= MAX_LISTED_WAITER_CHARS) {
                 break;
             }
             owners.add(waiter.owner());
             chars += waiter.owner().length();
         }
-        return new LockStatus(name, holder, line.size(), owners);
+        return new LockStatus(name, holder, queue.size(), owners);
     }
 
     @Override
@@ -192,17 +192,17 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
     public Optional<LockCommand> commandIfAbandoned(LockCommand query) {
         return waiterOf(query)
                 .filter(waiter -> waiter.session() != LockWaiters.NO_SESSION)
-                .map(waiter -> new LockCommand.LeaveLines(waiter.session()));
+                .map(waiter -> new LockCommand.LeaveQueues(waiter.session()));
     }
 
     private Optional<LockWaiters.Waiter> waiterOf(LockCommand query) {
         return Optional.ofNullable(
-                query instanceof LockCommand.Turn turn ? lines.find(turn.name(), turn.token()) : null);
+                query instanceof LockCommand.Turn turn ? waiters.find(turn.name(), turn.token()) : null);
     }
 
     @Override
     long bytes() {
-        return holders.bytes() + lines.bytes();
+        return holders.bytes() + waiters.bytes();
     }
 
     @Override
@@ -213,28 +213,28 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
     @Override
     public void onDeadline(CommandContext context) {
         holders.expire(context.timeMs(), (name, holder) -> {
-            leaveLines(context, holderSessions.getOrDefault(name, LockWaiters.NO_SESSION));
+            leaveQueues(context, holderSessions.getOrDefault(name, LockWaiters.NO_SESSION));
             grantToNext(context, name);
         });
     }
 
     @Override
     boolean needsFormatThree() {
-        return lines.hasSessions() || !holderSessions.isEmpty();
+        return waiters.hasSessions() || !holderSessions.isEmpty();
     }
 
     @Override
     View contentView() {
         View table = holders.view()::writeTo;
-        List<LockWaiters.Waiter> waiters = lines.all();
+        List<LockWaiters.Waiter> queued = waiters.all();
         boolean withSessions = needsFormatThree();
         List<Map.Entry<String, Long>> sessions =
                 holderSessions.entrySet().stream().map(Map.Entry::copyOf).toList();
         return out -> {
             DataOutputStream data = new DataOutputStream(out);
-            if (withSessions || !waiters.isEmpty()) {
+            if (withSessions || !queued.isEmpty()) {
                 data.write(withSessions ? WITH_SESSIONS : FORMAT_WITH_WAITERS);
-                Wire.writeList(data, waiters, (waiter, target) -> waiter.write(target, withSessions));
+                Wire.writeList(data, queued, (waiter, target) -> waiter.write(target, withSessions));
             }
             if (withSessions) {
                 Wire.writeList(data, sessions, (holder, target) -> {
@@ -252,11 +252,11 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
         DataInputStream data = new DataInputStream(source);
         int format = data.readUnsignedByte();
         boolean withSessions = format == WITH_SESSIONS;
-        lines.clear();
+        waiters.clear();
         holderSessions.clear();
         if (withSessions || format == FORMAT_WITH_WAITERS) {
             Wire.readList(data, each -> LockWaiters.Waiter.read(each, withSessions))
-                    .forEach(lines::add);
+                    .forEach(waiters::add);
         } else {
             source.unread(format);
         }

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * A held lock and the callers that wait for it.
  *
- * @param waiting the number of callers in line
+ * @param waiting the number of queued callers
  * @param waiters the owners of the first of them, in the order in which they will be served. At most 100, and fewer
  *     if their labels are very long
  * @apiNote Application API.

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One call that waits for a lock. It joins the lock's line with one command and waits for its turn with a
+ * One call that waits for a lock. It joins the lock's queue with one command and waits for its turn with a
  * query. The command that frees the lock also grants it to the next waiter, so that waiter usually needs no further
  * commit. However the call ends without a result, its place or lock is released.
  *
@@ -32,7 +32,7 @@ abstract class LockWait<T> {
     private final CompletableFuture<Optional<T>> result;
 
     /**
-     * A command that was sent to join the line.
+     * A command that was sent to join the queue.
      *
      * @param sentNanos a time before the command was sent, on the timer's clock
      */
@@ -73,7 +73,7 @@ abstract class LockWait<T> {
         return result;
     }
 
-    /** Waits for the result. After an interrupt, also waits until the caller has left the line. */
+    /** Waits for the result. After an interrupt, also waits until the caller has left the queue. */
     Optional<T> await() {
         try {
             return Calls.await(result, "lock '" + request.name() + "'");
@@ -83,7 +83,7 @@ abstract class LockWait<T> {
         }
     }
 
-    /** Returns the lease to request when joining the line. */
+    /** Returns the lease to request when joining the queue. */
     long firstLeaseMs() {
         return request.leaseMs();
     }
@@ -150,7 +150,7 @@ abstract class LockWait<T> {
     /** @param place the holder that the caller would have been had the lock been free when it joined */
     abstract void onGranted(Attempt attempt, LockHolder place, LockHolder granted);
 
-    /** Joins the line again after losing a place or missing a turn, for example during a pause. */
+    /** Joins the queue again after losing a place or missing a turn, for example during a pause. */
     void rejoin(long formerToken) {
         long remainingMs = TimeUnit.NANOSECONDS.toMillis(remainingNanos());
         LockClaims.Claim claim = remainingMs > 0 ? claims.open() : null;

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class LockWaiters {
     static final long NO_SESSION = 0;
 
-    /** The waiters by lock and token. No line is empty. */
-    private final Map<String, NavigableMap<Long, Waiter>> lines = new TreeMap<>();
+    /** The waiters by lock and token. No queue is empty. */
+    private final Map<String, NavigableMap<Long, Waiter>> queues = new TreeMap<>();
 
     /** The waiters that have a session. No set is empty, and its order affects no result. */
     private final Map<Long, Set<Waiter>> bySession = new TreeMap<>();
@@ -63,7 +63,7 @@ final class LockWaiters {
     }
 
     void add(Waiter waiter) {
-        lines.computeIfAbsent(waiter.lock, lock -> new TreeMap<>()).put(waiter.token, waiter);
+        queues.computeIfAbsent(waiter.lock, lock -> new TreeMap<>()).put(waiter.token, waiter);
         bytes += sizeOf(waiter.lock, waiter.owner);
         if (waiter.session != NO_SESSION) {
             bySession
@@ -73,19 +73,19 @@ final class LockWaiters {
     }
 
     @Nullable Waiter find(String lock, long token) {
-        NavigableMap<Long, Waiter> line = lines.get(lock);
-        return line == null ? null : line.get(token);
+        NavigableMap<Long, Waiter> queue = queues.get(lock);
+        return queue == null ? null : queue.get(token);
     }
 
     @Nullable Waiter first(String lock) {
-        NavigableMap<Long, Waiter> line = lines.get(lock);
-        return line == null ? null : line.firstEntry().getValue();
+        NavigableMap<Long, Waiter> queue = queues.get(lock);
+        return queue == null ? null : queue.firstEntry().getValue();
     }
 
-    /** Returns a view of a lock's line. */
+    /** Returns a view of a lock's queue. */
     Collection<Waiter> waitingFor(String lock) {
-        NavigableMap<Long, Waiter> line = lines.get(lock);
-        return line == null ? List.of() : line.values();
+        NavigableMap<Long, Waiter> queue = queues.get(lock);
+        return queue == null ? List.of() : queue.values();
     }
 
     List<Waiter> of(long session) {
@@ -96,21 +96,21 @@ final class LockWaiters {
         return !bySession.isEmpty();
     }
 
-    /** Removes a waiter that is in line. */
+    /** Removes a waiter that is queued. */
     void remove(Waiter waiter) {
         bytes -= sizeOf(waiter.lock, waiter.owner);
-        lines.computeIfPresent(
-                waiter.lock, (lock, line) -> line.remove(waiter.token, waiter) && line.isEmpty() ? null : line);
+        queues.computeIfPresent(
+                waiter.lock, (lock, queue) -> queue.remove(waiter.token, waiter) && queue.isEmpty() ? null : queue);
         bySession.computeIfPresent(waiter.session, (session, own) -> own.remove(waiter) && own.isEmpty() ? null : own);
     }
 
     /** Returns a copy of all waiters, ordered by lock and token. */
     List<Waiter> all() {
-        return lines.values().stream().flatMap(line -> line.values().stream()).toList();
+        return queues.values().stream().flatMap(queue -> queue.values().stream()).toList();
     }
 
     void clear() {
-        lines.clear();
+        queues.clear();
         bySession.clear();
         bytes = 0;
     }

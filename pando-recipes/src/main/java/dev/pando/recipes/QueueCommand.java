@@ -3,7 +3,6 @@ package dev.pando.recipes;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -86,10 +85,7 @@ sealed interface QueueCommand {
                     out.writeByte(NO_ITEM);
                 } else {
                     out.writeByte(PAGE);
-                    Wire.writeNumber(out, result.page.size());
-                    for (QueueItem letter : result.page) {
-                        writeItem(letter, out);
-                    }
+                    Wire.writeList(out, result.page, Result::writeItem);
                 }
             }
 
@@ -104,11 +100,7 @@ sealed interface QueueCommand {
                 if (content != PAGE) {
                     return new Result(done, number, content == NO_ITEM ? null : readItem(in));
                 }
-                List<QueueItem> page = new ArrayList<>();
-                for (long left = Wire.readNumber(in); left > 0; left--) {
-                    page.add(readItem(in));
-                }
-                return new Result(done, number, null, List.copyOf(page));
+                return new Result(done, number, null, List.copyOf(Wire.readList(in, Result::readItem)));
             }
         };
 

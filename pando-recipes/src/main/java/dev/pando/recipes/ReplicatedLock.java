@@ -77,12 +77,12 @@ public final class ReplicatedLock {
     /**
      * Waits for a lock, and returns a handle that renews it until it is closed. Callers receive the lock in the order
      * in which their requests were committed. Locks are not reentrant: each call waits for all others, even on the same
-     * thread. Joining and leaving the line are one command each; waiting writes nothing to the log.
+     * thread. Joining and leaving the queue are one command each; waiting writes nothing to the log.
      *
-     * <p>A call that times out, is interrupted or fails leaves the line. All waiters of a client or member leave at once
-     * when it closes, or when the client's process dies. Those of a member that crashes or a process that hangs together
-     * delay the next one by one lease or 5 s, whichever is shorter; below protocol level 3, each does. A waiter that
-     * misses its turn goes to the end of the line.
+     * <p>A call that times out, is interrupted or fails leaves the queue. All waiters of a client or member leave at
+     * once when it closes, or when the client's process dies. Those of a member that crashes or a process that hangs
+     * together delay the next one by one lease or 5 s, whichever is shorter; below protocol level 3, each does. A
+     * waiter that misses its turn goes to the end of the queue.
      *
      * @param owner a label for the caller, reported in {@link LockHolder}; it is never compared
      * @param lease how long others wait after the holder disappears. Must be at least 100 ms, and should be at least
@@ -98,7 +98,7 @@ public final class ReplicatedLock {
                 .await();
     }
 
-    /** Asynchronous form of {@link #acquire}. Cancelling the future leaves the line, or releases the lock. */
+    /** Asynchronous form of {@link #acquire}. Cancelling the future leaves the queue, or releases the lock. */
     public CompletableFuture<Optional<LockHandle>> acquireAsync(
             String name, String owner, Duration lease, Duration timeout) {
         return acquisition(name, owner, lease, timeout, new DaemonTimer("pando-lock " + name))

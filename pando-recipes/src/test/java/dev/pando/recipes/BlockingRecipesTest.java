@@ -145,7 +145,7 @@ final class BlockingRecipesTest {
     void waitersForALockHaveNoThreads() {
         ReplicatedLock locks = locks(Route.CLIENT);
         long token = locks.tryLock("crowded", "ann", LONG).holder().token();
-        List<CompletableFuture<Optional<LockHandle>>> line = Stream.generate(
+        List<CompletableFuture<Optional<LockHandle>>> queued = Stream.generate(
                         () -> locks.acquireAsync("crowded", "bob", LONG, LONG))
                 .limit(1_000)
                 .toList();
@@ -154,9 +154,9 @@ final class BlockingRecipesTest {
                 .extracting(Thread::getName)
                 .doesNotContain("pando-lock crowded");
 
-        line.subList(1, line.size()).forEach(waiter -> waiter.cancel(false));
+        queued.subList(1, queued.size()).forEach(waiter -> waiter.cancel(false));
         locks.unlock("crowded", token);
-        try (LockHandle handle = line.get(0).join().orElseThrow()) {
+        try (LockHandle handle = queued.get(0).join().orElseThrow()) {
             assertThat(handle.token()).isGreaterThan(token);
         }
     }

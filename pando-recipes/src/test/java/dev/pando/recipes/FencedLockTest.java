@@ -40,7 +40,7 @@ final class FencedLockTest {
             ReplicatedLock.register(Raft.options().ephemeral(), "locks").start("127.0.0.1:0");
     private final ReplicatedLock table = ReplicatedLock.of(member, "locks");
 
-    /** Gains a permit whenever a caller has joined a line. */
+    /** Gains a permit whenever a caller has joined a queue. */
     private final Semaphore waiters = new Semaphore(0);
 
     /** While incomplete, withholds the responses to new commands. */

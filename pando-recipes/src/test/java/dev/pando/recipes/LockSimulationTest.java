@@ -39,7 +39,7 @@ final class LockSimulationTest {
                 .result();
     }
 
-    /** Starts to wait, and returns once the caller is in line. */
+    /** Starts to wait, and returns once the caller is queued. */
     private CompletableFuture<Optional<LockHandle>> join(ReplicatedLock locks, Duration lease, Duration timeout) {
         CompletableFuture<Optional<LockHandle>> waiting = acquire(locks, lease, timeout);
         members.runFor(200);
@@ -59,19 +59,19 @@ final class LockSimulationTest {
     void waitersWriteNothingAndAreServedInOrderByTheReleaseAlone(Route route) {
         ReplicatedLock locks = locks(route, 1);
         long token = block(locks);
-        List<CompletableFuture<Optional<LockHandle>>> line = new ArrayList<>();
+        List<CompletableFuture<Optional<LockHandle>>> queued = new ArrayList<>();
         for (int member : new int[] {2, 0, 1}) {
-            line.add(join(locks(route, member), LEASE, HOUR));
+            queued.add(join(locks(route, member), LEASE, HOUR));
         }
         long lastIndex = members.lastIndex();
         members.runFor(2_000);
         assertThat(members.lastIndex()).isEqualTo(lastIndex);
 
         CompletableFuture<?> unused = locks.unlockAsync("lock", token);
-        for (int i = 0; i < line.size(); i++) {
-            LockHandle handle = members.await(line.get(i)).orElseThrow();
+        for (int i = 0; i < queued.size(); i++) {
+            LockHandle handle = members.await(queued.get(i)).orElseThrow();
             assertThat(members.lastIndex()).isEqualTo(lastIndex + i + 1);
-            assertThat(line.subList(i + 1, line.size())).noneMatch(CompletableFuture::isDone);
+            assertThat(queued.subList(i + 1, queued.size())).noneMatch(CompletableFuture::isDone);
             assertThat(handle.token()).isGreaterThan(token);
             token = handle.token();
             unused = handle.closeAsync();
@@ -134,7 +134,7 @@ final class LockSimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    void waitersThatTimeOutOrCancelLeaveTheLine(Route route) {
+    void waitersThatTimeOutOrCancelLeaveTheQueue(Route route) {
         ReplicatedLock locks = locks(route, 1);
         long token = block(locks);
         assertThat(members.await(acquire(locks, LEASE, Duration.ZERO))).isEmpty();

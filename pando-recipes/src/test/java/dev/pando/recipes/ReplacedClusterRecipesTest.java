@@ -53,7 +53,7 @@ final class ReplacedClusterRecipesTest {
                 locks.acquireAsync("lock", "waiter", HOUR, HOUR),
                 ReplicatedQueue.of(client, "queue").takeAsync(HOUR, HOUR),
                 ReplicatedMap.of(client, "map").watch("key", 0).nextAsync());
-        // Commands complete in order, so the waiter is in line after this one.
+        // Commands complete in order, so the waiter is queued after this one.
         assertThat(locks.tryLock("lock", "other", HOUR).acquired()).isFalse();
         return calls;
     }

@@ -35,7 +35,7 @@ final class RecipeMutants {
             Mutant.of(
                     "recipe-lock-restore-keeps-the-waiters",
                     "A member that installs a snapshot grants a lock to a waiter that has left.",
-                    RECIPES.edit("LockMachine", "lines.clear();", "")),
+                    RECIPES.edit("LockMachine", "waiters.clear();", "")),
             Mutant.of(
                     "recipe-queue-delivers-once-too-often",
                     "An item is delivered again after it has reached the delivery limit.",
