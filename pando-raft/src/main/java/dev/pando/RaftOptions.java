@@ -2,7 +2,6 @@ package dev.pando;
 
 import static dev.pando.OptionValues.require;
 
-import dev.pando.backup.BackupReader;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
@@ -198,8 +197,7 @@ public final class RaftOptions {
      *     after its snapshot, because a log cannot have a gap
      */
     public Member restore(String listen, Path backup, long advanceIndexBy) {
-        Objects.requireNonNull(backup, "backup");
-        return MemberLauncher.restore(this, listen, BackupReader.Source.of(backup), advanceIndexBy);
+        return MemberLauncher.restore(this, listen, Objects.requireNonNull(backup, "backup"), advanceIndexBy);
     }
 
     /**
@@ -211,11 +209,7 @@ public final class RaftOptions {
      *     removed, is running or has a corrupt log
      */
     public Recovery recovery() {
-        Path directory = current.dataDir;
-        if (directory == null) {
-            throw new IllegalStateException("To recover a member, set its data directory with dataDir().");
-        }
-        return LocalRecovery.open(directory, this);
+        return LocalRecovery.open(this);
     }
 
     // Setters. Each checks its own argument, and OptionValues checks the combination.

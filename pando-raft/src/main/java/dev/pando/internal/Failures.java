@@ -33,7 +33,7 @@ public final class Failures {
             return message;
         }
         String text = cause instanceof RaftException ? messageOf(cause) : cause.toString();
-        return message + " Cause: " + text + (text.endsWith(".") ? "" : ".");
+        return message + " Cause: " + sentence(text);
     }
 
     /** Returns the exception for a call that a stopped member rejects; see {@link #withStopCause}. */

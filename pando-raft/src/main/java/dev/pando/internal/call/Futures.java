@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Blocks a caller's thread on a future, and translates failures into the exceptions that the API documents. */
+/** Completes and awaits futures. A failed wait throws the exceptions that the API documents. */
 public final class Futures {
     private Futures() {}
 
@@ -28,6 +28,16 @@ public final class Futures {
             throw onTimeout.get();
         } catch (ExecutionException e) {
             throw unwrap(e.getCause());
+        }
+    }
+
+    /** Completes a future with the failure, or with the value if there is no failure. */
+    public static <T extends @Nullable Object> void complete(
+            CompletableFuture<T> future, @Nullable T value, @Nullable Throwable failure) {
+        if (failure == null) {
+            future.complete(value);
+        } else {
+            future.completeExceptionally(failure);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.pando.internal.command;
 
+import dev.pando.internal.Failures;
 import dev.pando.ClosedException;
 import dev.pando.ClusterReplacedException;
 import dev.pando.CommandRejectedException;
@@ -129,8 +130,7 @@ public final class QueryFailures {
     }
 
     private static String describe(String operation, String className, @Nullable String message) {
-        String sentence = operation + " threw " + className + (message == null ? "" : ": " + message);
-        return sentence.endsWith(".") ? sentence : sentence + ".";
+        return Failures.sentence(operation + " threw " + className + (message == null ? "" : ": " + message));
     }
 
     private static String queryOf(MachineType<?, ?> type) {

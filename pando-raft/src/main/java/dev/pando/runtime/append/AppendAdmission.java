@@ -1,5 +1,7 @@
 package dev.pando.runtime.append;
 
+import static dev.pando.runtime.context.Rejections.busy;
+import static dev.pando.runtime.context.Rejections.invalid;
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
 import dev.pando.core.entry.EntryKind;
@@ -362,14 +364,6 @@ final class AppendAdmission {
         for (Runnable next = waiting.poll(); next != null; next = waiting.poll()) {
             next.run();
         }
-    }
-
-    static Refusal busy(String detail) {
-        return new Refusal(Refusal.Code.BUSY, null, detail);
-    }
-
-    static Refusal invalid(String detail) {
-        return new Refusal(Refusal.Code.INVALID, null, detail);
     }
 
     static AppendRefused rejection(Append append, Refusal reason, long expectedSequence) {

@@ -1,5 +1,6 @@
 package dev.pando.runtime.append;
 
+import dev.pando.runtime.context.Rejections;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
@@ -128,7 +129,7 @@ public final class AppendRouter {
         if (problem != null) {
             node.respond(
                     client,
-                    AppendAdmission.rejection(append, AppendAdmission.invalid(problem), append.firstSequence()));
+                    AppendAdmission.rejection(append, Rejections.invalid(problem), append.firstSequence()));
         } else {
             route(forwarded(append, null), null, rejection -> node.respond(client, rejection));
         }
@@ -217,7 +218,7 @@ public final class AppendRouter {
         admission.leaderChanged();
         awaitedIndexes.clear();
         inTransit.clear();
-        Packet.Refusal reason = AppendAdmission.busy("The leader has changed; retry all unacknowledged appends.");
+        Packet.Refusal reason = Rejections.busy("The leader has changed; retry all unacknowledged appends.");
         clients.rejectAll(reason);
         opener.rejectAll(reason);
     }

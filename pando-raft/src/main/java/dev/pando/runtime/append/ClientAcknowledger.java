@@ -1,5 +1,6 @@
 package dev.pando.runtime.append;
 
+import dev.pando.runtime.context.Rejections;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.EntryRun;
@@ -24,7 +25,7 @@ final class ClientAcknowledger {
             Packet.Refusal.Code.NO_SESSION, null, "The session was closed or evicted (limit: 4,096).");
 
     private static final Packet.Refusal BACKLOG =
-            AppendAdmission.busy("The client has not yet received the results of earlier commands; retry.");
+            Rejections.busy("The client has not yet received the results of earlier commands; retry.");
 
     private final NodeContext node;
     private final ResultOutbox outbox;

@@ -1,5 +1,6 @@
 package dev.pando.runtime.append;
 
+import dev.pando.runtime.context.Rejections;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.entry.Proposal;
 import dev.pando.runtime.context.NodeContext;
@@ -16,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionCloser {
     static final Refusal UNSUPPORTED =
-            AppendAdmission.busy("The cluster cannot close sessions below protocol level 2; the session will expire.");
+            Rejections.busy("The cluster cannot close sessions below protocol level 2; the session will expire.");
 
-    private static final Refusal ALL_LIVE = AppendAdmission.invalid("The cluster has reached its limit of 4,096 client"
+    private static final Refusal ALL_LIVE = Rejections.invalid("The cluster has reached its limit of 4,096 client"
             + " sessions, and all are in use. Close unused clients and sessions, or share them, then retry.");
 
     private static final long CLOCK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);

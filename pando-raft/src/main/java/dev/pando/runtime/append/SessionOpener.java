@@ -1,5 +1,6 @@
 package dev.pando.runtime.append;
 
+import dev.pando.runtime.context.Rejections;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.NodeContext;
@@ -54,7 +55,7 @@ final class SessionOpener {
                 reason -> node.respond(connection, new Packet.Refused(open.requestId(), reason));
         MemberId owner = open.owner();
         if (owner != null && !owner.equals(sender)) {
-            reject.accept(AppendAdmission.invalid("A member may open sessions only for itself and for its clients."));
+            reject.accept(Rejections.invalid("A member may open sessions only for itself and for its clients."));
         } else {
             admission.proposeSession(open.session(), owner, open.ttlMs(), reject);
         }

@@ -1,5 +1,6 @@
 package dev.pando.runtime.bootstrap;
 
+import dev.pando.runtime.context.Rejections;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.loop.EventLoop;
@@ -131,8 +132,8 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
             String detail = plan.describe(address);
             from.send(
                     group,
-                    new Packet.Refused(
-                            status.requestId(), new Packet.Refusal(Packet.Refusal.Code.NO_LEADER, null, detail)));
+                    Rejections.response(
+                            status.requestId(), Packet.Refusal.Code.NO_LEADER, detail));
         } else {
             from.close();
         }

@@ -113,7 +113,11 @@ public final class LocalRecovery implements Recovery {
     }
 
     /** Opens a member's data directory, with the disk and log store of its options, and reads its whole log. */
-    public static Recovery open(Path path, RaftOptions options) {
+    public static Recovery open(RaftOptions options) {
+        Path path = options.dataDir();
+        if (path == null) {
+            throw new IllegalStateException("To recover a member, set its data directory with dataDir().");
+        }
         Interrupts.check("the data directory was opened");
         return open(options.disk(), options.logStore(), new SecureRandom(), path, ProtocolLevel.HIGHEST);
     }

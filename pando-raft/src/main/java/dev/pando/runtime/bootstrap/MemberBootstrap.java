@@ -1,5 +1,6 @@
 package dev.pando.runtime.bootstrap;
 
+import dev.pando.runtime.env.Cleanup;
 import dev.pando.internal.argument.PeerList;
 import dev.pando.InvalidDataException;
 import dev.pando.RaftException;
@@ -15,7 +16,6 @@ import dev.pando.internal.Failures;
 import dev.pando.internal.call.Interrupts;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.catalog.StartupCheck;
-import dev.pando.runtime.context.DataDirectories;
 import dev.pando.runtime.context.IdentityStore;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.NodeResources;
@@ -124,7 +124,7 @@ public final class MemberBootstrap {
             cleanup.push(loop::close);
             Path path = dataDir(() -> ListenAddresses.parse(listen).port());
             DataDirectory directory = open(path, Intent.RESUME, loop);
-            cleanup.push(() -> DataDirectories.close(directory, log));
+            cleanup.push(() -> Cleanup.closeDirectory(directory, log));
             return StartupRepairFactory.create(environment, config, log, loop, directory, listen, via);
         });
     }
@@ -157,7 +157,7 @@ public final class MemberBootstrap {
             Transport.Listening listening = bind(listen, discovery.acceptor());
             cleanup.push(listening::close);
             DataDirectory directory = open(dataDir(listening::port), Intent.JOIN, loop);
-            cleanup.push(() -> DataDirectories.close(directory, log));
+            cleanup.push(() -> Cleanup.closeDirectory(directory, log));
             if (directory.identity().isPresent()) {
                 decision.complete(new Discovered(Intent.RESUME, PeerList.others(options.peers(), address)));
             } else {
@@ -210,7 +210,7 @@ public final class MemberBootstrap {
                 restoreInto(path, advertised, backup, advanceBy, loops);
             }
             DataDirectory directory = open(path, intent, loops.preallocator);
-            cleanup.push(() -> DataDirectories.close(directory, log));
+            cleanup.push(() -> Cleanup.closeDirectory(directory, log));
             Identity resolved =
                     new IdentityResolver(environment, options, log).identify(directory, intent, advertised, via);
             Identity identity = EntryLimitCheck.withLimit(resolved, config.maxEntryBytes());
@@ -387,10 +387,6 @@ public final class MemberBootstrap {
             task.run();
             return;
         }
-        resources.loops().machines.execute(() -> node.loop().execute(() -> {
-            if (!node.isStopped()) {
-                task.run();
-            }
-        }));
+        resources.loops().machines.execute(() -> node.executeUnlessStopped(task));
     }
 }

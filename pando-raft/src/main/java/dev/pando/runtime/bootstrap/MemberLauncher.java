@@ -1,5 +1,7 @@
 package dev.pando.runtime.bootstrap;
 
+import java.nio.file.Path;
+import dev.pando.runtime.env.Cleanup;
 import dev.pando.HostOptions;
 import dev.pando.InterruptedOperationException;
 import dev.pando.InvalidDataException;
@@ -19,7 +21,6 @@ import dev.pando.runtime.env.InMemoryDisk;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.PooledEnvironment;
 import dev.pando.runtime.env.SystemEnvironment;
-import dev.pando.runtime.env.TransportCleanup;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.repair.StartupRepair;
 import dev.pando.storage.Disk;
@@ -96,18 +97,18 @@ public final class MemberLauncher implements AutoCloseable {
     }
 
     /** Starts the first member of a new cluster from a backup. */
-    public static Member restore(RaftOptions options, String listen, BackupReader.Source backup, long advanceBy) {
+    public static Member restore(RaftOptions options, String listen, Path backup, long advanceBy) {
         checkAdvance(advanceBy);
         try (MemberLauncher launcher = new MemberLauncher(options, listen)) {
             return launcher.restore(backup, advanceBy);
         }
     }
 
-    Member restore(BackupReader.Source backup, long advanceBy) {
+    Member restore(Path backup, long advanceBy) {
         return launch(
                 MemberBootstrap.Intent.START,
                 Timeouts.toMillis(options.joinTimeout()),
-                startup -> startup.restore(listen, backup, advanceBy));
+                startup -> startup.restore(listen, BackupReader.Source.of(backup), advanceBy));
     }
 
     public static void checkAdvance(long advanceBy) {
@@ -184,7 +185,7 @@ public final class MemberLauncher implements AutoCloseable {
         StartupTransport last = transport;
         transport = null;
         if (last != null) {
-            TransportCleanup.run(() -> Interrupts.runUninterruptibly(last::unpin), new MemberLogger(NodeConfig.GROUP));
+            Cleanup.closeTransport(() -> Interrupts.runUninterruptibly(last::unpin), new MemberLogger(NodeConfig.GROUP));
         }
     }
 

@@ -1,10 +1,10 @@
 package dev.pando.runtime.bootstrap;
 
+import dev.pando.internal.call.Futures;
+import dev.pando.runtime.env.Cleanup;
 import dev.pando.RaftException;
-import dev.pando.runtime.context.DataDirectories;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.MemberLoops;
-import dev.pando.runtime.env.TransportCleanup;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.node.NodeComponents;
 import dev.pando.runtime.node.RaftNode;
@@ -37,9 +37,9 @@ record MemberShutdown(
         }
         resources.loops().abandonLongTasks(reason);
         resources.voting().completeExceptionally(reason);
-        TransportCleanup.run(listening::close, resources.log());
+        Cleanup.closeTransport(listening::close, resources.log());
         components.dispatcher.end(cause);
-        TransportCleanup.run(resources.environment()::close, resources.log());
+        Cleanup.closeTransport(resources.environment()::close, resources.log());
         MemberLoops loops = resources.loops();
         // Pass through each loop that uses the disk, so that its queued work finishes before the data is closed.
         Executor afterMachines = components.machines == null ? loops.machines : components.machines::closeInstances;
@@ -48,11 +48,7 @@ record MemberShutdown(
                     closeData();
                     loops.callbacks.execute(() -> {
                         loops.close();
-                        if (cause == null) {
-                            closed.complete(null);
-                        } else {
-                            closed.completeExceptionally(cause);
-                        }
+                        Futures.complete(closed, null, cause);
                     });
                 }))));
     }
@@ -63,7 +59,7 @@ record MemberShutdown(
         } catch (IOException e) {
             resources.log().log(Level.WARN, e, "The log in {} could not be closed cleanly.", directory.path());
         } finally {
-            DataDirectories.close(directory, resources.log());
+            Cleanup.closeDirectory(directory, resources.log());
         }
     }
 }

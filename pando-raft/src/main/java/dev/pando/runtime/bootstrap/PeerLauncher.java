@@ -6,7 +6,6 @@ import dev.pando.Member;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
-import dev.pando.backup.BackupReader;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Interrupts;
@@ -102,7 +101,7 @@ public final class PeerLauncher {
         if (restore != null && intent == Intent.START) {
             MemberLogger log = new MemberLogger(NodeConfig.GROUP);
             log.info("Verifying and restoring the backup {}.", restore.backup());
-            Member restored = launcher.restore(BackupReader.Source.of(restore.backup()), restore.advanceBy());
+            Member restored = launcher.restore(restore.backup(), restore.advanceBy());
             log.setMember(restored.self().id());
             log.info("The backup {} is restored.", restore.backup());
             return restored;

@@ -1,5 +1,6 @@
 package dev.pando.runtime.catalog;
 
+import dev.pando.runtime.context.Rejections;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
@@ -165,10 +166,7 @@ public final class CatalogManager {
         List<Packet.MachineRef> offered = join.machines();
         if (offered == null) { // an older version, or a request that an older member forwarded
             return hasCatalog()
-                    ? new Packet.Refusal(
-                            Packet.Refusal.Code.BUSY,
-                            null,
-                            "The request does not state the joining member's state machines; retry.")
+                    ? Rejections.busy("The request does not state the joining member's state machines; retry.")
                     : null;
         }
         boolean isRaw = hasCatalog() ? node.configuration().machines().isEmpty() : registry.isRaw();
@@ -185,7 +183,7 @@ public final class CatalogManager {
             mismatch = Mismatches.lacking(required, offered);
         }
         if (mismatch != null) {
-            return new Packet.Refusal(Packet.Refusal.Code.INVALID, null, mismatch);
+            return Rejections.invalid(mismatch);
         }
         return null;
     }
@@ -199,7 +197,7 @@ public final class CatalogManager {
                 ? "The cluster has no such state machine. "
                         + Mismatches.listing(node.configuration().machines())
                 : "The cluster is at protocol level 1. Upgrade all members, and raise or unset maxProtocolLevel.";
-        return new Packet.Refusal(Packet.Refusal.Code.INVALID, null, why);
+        return Rejections.invalid(why);
     }
 
     /** Returns the current catalog with one state machine retired. */

@@ -1,5 +1,7 @@
 package dev.pando.runtime.catalog;
 
+import static dev.pando.runtime.context.Rejections.busy;
+import static dev.pando.runtime.context.Rejections.invalid;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.Codec;
 import dev.pando.MachineType;
@@ -119,10 +121,7 @@ public final class CommandValidator {
             return invalid(problem);
         }
         if (listed != null && usage.isUsed(machine) && registry.type(machine) == null && isAnyOtherVoterFit(listed)) {
-            return new Refusal(
-                    Refusal.Code.BUSY,
-                    null,
-                    "The leader lacks this state machine and is transferring its leadership; retry.");
+            return busy("The leader lacks this state machine and is transferring its leadership; retry.");
         }
         boolean isUnlisted = listed == null && hasCatalog();
         return !isUnlisted && usage.isUsed(machine) ? null : checkFirstUse(entry, isUnlisted);
@@ -177,7 +176,7 @@ public final class CommandValidator {
         }
         Optional<Server> lacking = members.anyLacking(entry);
         Refusal soon =
-                new Refusal(Refusal.Code.BUSY, null, "State machine '" + entry.name() + "' is being added; retry.");
+                busy("State machine '" + entry.name() + "' is being added; retry.");
         if (lacking.isPresent()) {
             return !usage.coversSnapshot() ? soon : notUsableYet(entry, lacking.get(), "has not registered it");
         }
@@ -310,9 +309,5 @@ public final class CommandValidator {
     private @Nullable CatalogEntry registered(int machine) {
         MachineType<?, ?> type = registry.type(machine);
         return type == null ? null : new CatalogEntry(type.name(), type.kind(), false);
-    }
-
-    private static Refusal invalid(String detail) {
-        return new Refusal(Refusal.Code.INVALID, null, detail);
     }
 }

@@ -1,6 +1,5 @@
 package dev.pando.runtime.context;
 
-import dev.pando.internal.format.OperatorEntries;
 import dev.pando.Codec;
 import dev.pando.MachineType;
 import dev.pando.RegisteredMachine;
@@ -14,10 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The state machines that this member was started with. Immutable, so any thread may use it. */
 public final class MachineRegistry {
-    /** The built-in state machine: see {@link OperatorEntries}. */
-    public static final MachineType<Long, String> SKIP_COMMANDS =
-            new MachineType<>(OperatorEntries.NAME, Codec.longs(), Codec.strings());
-
     /** Empty if the log is raw. */
     private final List<RegisteredMachine<?, ?>> machines;
 

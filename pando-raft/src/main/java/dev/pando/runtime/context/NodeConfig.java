@@ -62,6 +62,10 @@ public record NodeConfig(RaftOptions options, CoreOptions core, int highestLevel
         return electionTimeoutMs() * 1_000_000L;
     }
 
+    public long tickNanos() {
+        return core.tickMs() * 1_000_000L;
+    }
+
     public long appendTimeoutMs() {
         return Timeouts.toMillis(options.appendTimeout());
     }

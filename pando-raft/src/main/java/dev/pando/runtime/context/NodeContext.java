@@ -79,6 +79,15 @@ public interface NodeContext {
 
     boolean isStopped();
 
+    /** Runs a task on the node's loop, unless the node has stopped by then. Called on any thread. */
+    default void executeUnlessStopped(Runnable task) {
+        loop().execute(() -> {
+            if (!isStopped()) {
+                task.run();
+            }
+        });
+    }
+
     // Requests to the Raft core
 
     /** Passes an event to the Raft core. All events go through this method. */

@@ -1,5 +1,6 @@
 package dev.pando.runtime.context;
 
+import dev.pando.storage.SnapshotStore;
 import dev.pando.runtime.env.DiskBudget;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
@@ -35,5 +36,11 @@ public record NodeResources(
     public Backoff backoff() {
         Duration longest = Duration.ofMillis(config.options().electionTimeoutMs());
         return new Backoff(longest.dividedBy(20), longest, new SplittableRandom(environment.random()));
+    }
+
+    /** Returns the last index that the current snapshot covers, or 0 if there is no snapshot. */
+    public long snapshotIndex() {
+        SnapshotStore.Snapshot current = store.snapshots().current();
+        return current == null ? 0 : current.point().index();
     }
 }

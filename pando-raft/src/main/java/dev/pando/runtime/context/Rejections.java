@@ -12,12 +12,27 @@ import dev.pando.transport.Packet;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Builds rejections of requests, with the leader's address where it is known. Runs on the node's loop. */
+/** Builds rejections of requests, with the leader's address where it is known. Instances run on the node's loop. */
 public final class Rejections {
     private final NodeContext node;
 
     public Rejections(NodeContext node) {
         this.node = node;
+    }
+
+    /** Returns a temporary rejection: the sender should retry. */
+    public static Packet.Refusal busy(String detail) {
+        return new Packet.Refusal(Packet.Refusal.Code.BUSY, null, detail);
+    }
+
+    /** Returns a rejection that a retry cannot fix. */
+    public static Packet.Refusal invalid(String detail) {
+        return new Packet.Refusal(Packet.Refusal.Code.INVALID, null, detail);
+    }
+
+    /** Returns the response that rejects a request without naming a leader. */
+    public static Packet.Refused response(long requestId, Packet.Refusal.Code code, String detail) {
+        return new Packet.Refused(requestId, new Packet.Refusal(code, null, detail));
     }
 
     public Packet.Refusal notLeader() {

@@ -58,7 +58,7 @@ public final class SeedWriteGate {
     /** Returns the rejection for a write; null if there is no {@link #obstacle}. */
     public @Nullable Refusal rejection() {
         String obstacle = obstacle();
-        return obstacle == null ? null : new Refusal(Refusal.Code.BUSY, null, obstacle);
+        return obstacle == null ? null : Rejections.busy(obstacle);
     }
 
     /** Returns why this leader accepts no write; null if it does. A cluster that has shrunk to one voter does. */

@@ -1,5 +1,6 @@
 package dev.pando.runtime.health;
 
+import dev.pando.runtime.context.Rejections;
 import dev.pando.core.FollowerStatus;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Packet.Refusal;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SkipCheck {
     private static final Refusal UNDECIDED =
-            new Refusal(Refusal.Code.BUSY, null, "Not all voters have reached the entry to skip; retry.");
+            Rejections.busy("Not all voters have reached the entry to skip; retry.");
 
     private final NodeContext node;
     private final ClusterHealth health;
@@ -70,10 +71,7 @@ public final class SkipCheck {
     }
 
     private static Refusal rejection(String member, long target) {
-        return new Refusal(
-                Refusal.Code.INVALID,
-                null,
-                "Nothing was skipped, because " + member + " has passed entry " + target
+        return Rejections.invalid("Nothing was skipped, because " + member + " has passed entry " + target
                         + ". Fix the cause on the halted members, and restart them.");
     }
 }

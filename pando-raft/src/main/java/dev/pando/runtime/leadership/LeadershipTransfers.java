@@ -1,5 +1,6 @@
 package dev.pando.runtime.leadership;
 
+import dev.pando.runtime.context.Rejections;
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
 import dev.pando.core.membership.MemberId;
@@ -72,8 +73,8 @@ public final class LeadershipTransfers {
             reply.accept(
                     new Packet.Refused(request.requestId(), node.rejections().noLeader()));
         } else if (pending.size() == MAX_PENDING) {
-            reply.accept(rejected(
-                    request, Packet.Refusal.Code.BUSY, "Too many leadership transfers are pending. Retry later."));
+            reply.accept(Rejections.response(
+                    request.requestId(), Packet.Refusal.Code.BUSY, "Too many leadership transfers are pending. Retry later."));
         } else if (node.isLeader()) {
             begin(request, reply);
         } else if (request.forwarded()) {
@@ -91,7 +92,7 @@ public final class LeadershipTransfers {
         }
         String problem = problemOf(request.target());
         if (problem != null) {
-            reply.accept(rejected(request, Packet.Refusal.Code.INVALID, problem));
+            reply.accept(Rejections.response(request.requestId(), Packet.Refusal.Code.INVALID, problem));
             return;
         }
         Pending transfer = add(request, reply, node.self(), DEADLINE_ELECTION_TIMEOUTS);
@@ -122,7 +123,7 @@ public final class LeadershipTransfers {
     /** Maps a rejection by the Raft core. It is retryable unless the target is unreachable, which the user must fix. */
     private Packet.Refusal rejection(Outcome.Refused refused) {
         return refused.reason() == Outcome.Reason.UNREACHABLE
-                ? new Packet.Refusal(Packet.Refusal.Code.INVALID, null, refused.detail())
+                ? Rejections.invalid(refused.detail())
                 : node.rejections().of(refused);
     }
 
@@ -195,13 +196,13 @@ public final class LeadershipTransfers {
         if (isSuccess) {
             return new Packet.Transferred(transfer.request.requestId(), node.term(), leader);
         } else if (leader.equals(transfer.formerLeader)) {
-            return rejected(
-                    transfer.request,
+            return Rejections.response(
+                    transfer.request.requestId(),
                     Packet.Refusal.Code.INVALID,
                     "The leadership transfer failed: member " + leader.brief() + " was re-elected.");
         }
-        return rejected(
-                transfer.request,
+        return Rejections.response(
+                transfer.request.requestId(),
                 Packet.Refusal.Code.BUSY,
                 "Member " + leader.brief() + " was elected instead of the transfer target. Retry the transfer.");
     }
@@ -230,8 +231,8 @@ public final class LeadershipTransfers {
     }
 
     private Packet timedOut(Packet.Transfer request, MemberId target) {
-        return rejected(
-                request,
+        return Rejections.response(
+                request.requestId(),
                 Packet.Refusal.Code.INVALID,
                 "Member " + target.brief() + " did not take over within "
                         + node.config().electionTimeoutMs() + " ms; member "
@@ -254,9 +255,5 @@ public final class LeadershipTransfers {
         if (pending.remove(transfer)) {
             transfer.reply.accept(response);
         }
-    }
-
-    private static Packet.Refused rejected(Packet.Transfer request, Packet.Refusal.Code code, String detail) {
-        return new Packet.Refused(request.requestId(), new Packet.Refusal(code, null, detail));
     }
 }

@@ -172,13 +172,7 @@ public final class LocalMember implements Member {
         node.loop().execute(() -> components
                 .skips
                 .skip(index)
-                .whenComplete((result, failure) -> callbacks.execute(() -> {
-                    if (failure == null) {
-                        skipped.complete(null);
-                    } else {
-                        skipped.completeExceptionally(failure);
-                    }
-                })));
+                .whenComplete((result, failure) -> callbacks.execute(() -> Futures.complete(skipped, null, failure))));
         return skipped;
     }
 

@@ -1,5 +1,6 @@
 package dev.pando.runtime.log;
 
+import dev.pando.runtime.context.Rejections;
 import dev.pando.CompactedException;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.mux.ClientShare;
@@ -68,7 +69,7 @@ public final class TailServer {
     }
 
     private void reject(Connection connection, Packet.Tail tail, Packet.Refusal.Code code, String detail) {
-        connection.send(node.group(), new Packet.Refused(tail.requestId(), new Packet.Refusal(code, null, detail)));
+        connection.send(node.group(), Rejections.response(tail.requestId(), code, detail));
     }
 
     /**

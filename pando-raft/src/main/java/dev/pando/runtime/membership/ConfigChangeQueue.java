@@ -1,5 +1,7 @@
 package dev.pando.runtime.membership;
 
+import static dev.pando.runtime.context.Rejections.busy;
+import static dev.pando.runtime.context.Rejections.invalid;
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
 import dev.pando.core.StoredLog.ConfigurationAt;
@@ -380,10 +382,6 @@ public final class ConfigChangeQueue {
         });
     }
 
-    private static Packet.Refusal busy(String detail) {
-        return new Packet.Refusal(Packet.Refusal.Code.BUSY, null, detail);
-    }
-
     @SuppressWarnings("ReferenceEquality") // the same request, not an equal one
     private boolean isFirst(PendingChange pending) {
         return waiting.peek() == pending;
@@ -403,10 +401,7 @@ public final class ConfigChangeQueue {
                 node.core().committedConfiguration().configuration().contains(replaced);
         return isBeingRemoved
                 ? busy("The removal of member " + replaced.brief() + " is not committed yet; retry later.")
-                : new Packet.Refusal(
-                        Packet.Refusal.Code.INVALID,
-                        null,
-                        "Cannot replace member " + replaced.brief() + ": there is no such member.");
+                : invalid("Cannot replace member " + replaced.brief() + ": there is no such member.");
     }
 
     private void onOutcome(PendingChange pending, Outcome outcome) {

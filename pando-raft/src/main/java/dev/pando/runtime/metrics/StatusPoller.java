@@ -106,7 +106,7 @@ public final class StatusPoller {
             return;
         }
         long now = node.loop().nanoTime();
-        long tickNanos = node.config().core().tickMs() * 1_000_000L;
+        long tickNanos = node.config().tickNanos();
         boolean isSeries = now - extraScheduledNanos < extraDelayNanos + tickNanos;
         extraDelayNanos = Math.max(MIN_EXTRA_DELAY_NANOS, isSeries ? Math.min(2 * extraDelayNanos, tickNanos) : 0);
         extraScheduledNanos = now;
@@ -162,6 +162,6 @@ public final class StatusPoller {
     public long unansweredNanos() {
         boolean isPolled =
                 !node.isLeader() && Objects.equals(leader, node.core().leader());
-        return isPolled ? unansweredTicks * node.config().core().tickMs() * 1_000_000 : 0;
+        return isPolled ? unansweredTicks * node.config().tickNanos() : 0;
     }
 }

@@ -150,11 +150,7 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
         return switch (target.components().incarnations.check(sender, hello.incarnation())) {
             case WELCOME -> null;
             case RETRY -> {
-                target.loop().execute(() -> {
-                    if (!target.isStopped()) {
-                        target.components().peers.verifyIncarnation(sender, hello.incarnation());
-                    }
-                });
+                target.executeUnlessStopped(() -> target.components().peers.verifyIncarnation(sender, hello.incarnation()));
                 yield new Verdict.Refusal(
                         Verdict.Code.CLOSED,
                         "Another process was recently connected as member " + sender.brief()

@@ -1,5 +1,6 @@
 package dev.pando.runtime.node;
 
+import dev.pando.runtime.context.Rejections;
 import dev.pando.MachineHaltedException;
 import dev.pando.MemberEvent;
 import dev.pando.internal.command.CommandOutcome;
@@ -35,8 +36,8 @@ final class LevelOneConnection implements Connection {
             return forward(results, sender);
         }
         if (packet instanceof Packet.Compacted compacted) {
-            return sender.test(new Packet.Refused(
-                    compacted.requestId(), new Packet.Refusal(Packet.Refusal.Code.INVALID, null, compacted.detail())));
+            return sender.test(Rejections.response(
+                    compacted.requestId(), Packet.Refusal.Code.INVALID, compacted.detail()));
         }
         return sender.test(packet instanceof Packet.StatusReply status ? rewrite(status) : packet);
     }

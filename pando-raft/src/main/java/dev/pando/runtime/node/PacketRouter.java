@@ -1,5 +1,6 @@
 package dev.pando.runtime.node;
 
+import dev.pando.runtime.context.Rejections;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.Event;
 import dev.pando.core.membership.MemberId;
@@ -190,12 +191,10 @@ final class PacketRouter {
                         ? components.machines.isSnapshotWrong()
                         : components.machines.halts().isAnyStateWrong());
         if (isWrong) {
-            reply.accept(new Packet.Refused(
+            reply.accept(Rejections.response(
                     requestId,
-                    new Packet.Refusal(
-                            Packet.Refusal.Code.HALTED,
-                            null,
-                            "This member's state has diverged. Use another member.")));
+                    Packet.Refusal.Code.HALTED,
+                            "This member's state has diverged. Use another member."));
         }
         return isWrong;
     }
@@ -239,9 +238,9 @@ final class PacketRouter {
         components.lifecycle.leaveForOperator().whenComplete((done, failure) -> {
             Packet response = failure == null
                     ? new Packet.Left(request.requestId())
-                    : new Packet.Refused(
+                    : Rejections.response(
                             request.requestId(),
-                            new Packet.Refusal(Packet.Refusal.Code.INVALID, null, Failures.messageOf(failure)));
+                            Packet.Refusal.Code.INVALID, Failures.messageOf(failure));
             connection.send(node.group(), response);
         });
     }

@@ -128,7 +128,7 @@ public final class RaftNode implements NodeContext {
     // Inputs
 
     private void scheduleTick() {
-        loop().schedule(config().core().tickMs() * 1_000_000L, () -> {
+        loop().schedule(config().tickNanos(), () -> {
             if (!stopped) {
                 scheduleTick();
                 tick();

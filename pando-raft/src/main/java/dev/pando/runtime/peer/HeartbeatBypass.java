@@ -22,7 +22,7 @@ final class HeartbeatBypass {
     HeartbeatBypass(NodeContext node) {
         this.node = node;
         this.intervalNanos =
-                node.config().core().heartbeatTicks() * (node.config().core().tickMs() * 1_000_000L);
+                node.config().core().heartbeatTicks() * node.config().tickNanos();
         this.sentNanos = node.loop().nanoTime();
     }
 

@@ -353,8 +353,7 @@ final class PeerConnection implements ConnectionHandler {
 
     /** Whether a connection to the leader was lost. One that lasted less than a tick gets the usual back-off. */
     private boolean isRedialUrgent() {
-        long tickNanos = node.config().core().tickMs() * 1_000_000L;
-        return hasOpened && isLeader() && node.loop().nanoTime() - openedNanos >= tickNanos;
+        return hasOpened && isLeader() && node.loop().nanoTime() - openedNanos >= node.config().tickNanos();
     }
 
     /**

@@ -88,7 +88,7 @@ public final class Quiescence {
     public Quiescence(NodeContext node, Replica replica) {
         this.node = node;
         this.replica = replica;
-        this.tickNanos = node.config().core().tickMs() * 1_000_000L;
+        this.tickNanos = node.config().tickNanos();
         this.electionTicks = node.config().electionTicks();
         this.requiredQuietTicks = electionTicks / SHORT_WAIT_DIVISOR;
         this.watch = new PeerWatch(node.loop(), replica::channelTo, tickNanos, electionTicks);

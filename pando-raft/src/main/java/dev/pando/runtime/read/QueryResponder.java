@@ -1,5 +1,6 @@
 package dev.pando.runtime.read;
 
+import dev.pando.runtime.context.Rejections;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.command.QueryOutcome;
 import dev.pando.mux.ClientShare;
@@ -96,8 +97,7 @@ final class QueryResponder {
         String why = queryBytes < MAX_QUERY_BYTES
                 ? "The host holds too many unanswered queries of this client or group; retry."
                 : "The member holds " + queryBytes + " bytes of this client's unanswered queries; retry.";
-        Packet.Refusal busy = new Packet.Refusal(Packet.Refusal.Code.BUSY, null, why);
-        if (!connection.send(group, new Packet.Refused(query.requestId(), busy))) {
+        if (!connection.send(group, Rejections.response(query.requestId(), Packet.Refusal.Code.BUSY, why))) {
             connection.close(); // the client retries its queries on a new connection
         }
         return null;

@@ -54,12 +54,12 @@ final class QueryResponses {
     /** Unlike a null result, this makes the client back off before it repeats the query. */
     static List<Packet> cannotWait(Packet.Query query) {
         String why = "The member's heap holds no more waiting queries; retry.";
-        return List.of(new Packet.Refused(query.requestId(), new Packet.Refusal(Packet.Refusal.Code.BUSY, null, why)));
+        return List.of(Rejections.response(query.requestId(), Packet.Refusal.Code.BUSY, why));
     }
 
     static List<Packet> invalid(Packet.Query query, String why) {
         return List.of(
-                new Packet.Refused(query.requestId(), new Packet.Refusal(Packet.Refusal.Code.INVALID, null, why)));
+                Rejections.response(query.requestId(), Packet.Refusal.Code.INVALID, why));
     }
 
     /** A client states the target exactly if its connection supports {@link FeatureLevel#MACHINE_TARGETS}. */

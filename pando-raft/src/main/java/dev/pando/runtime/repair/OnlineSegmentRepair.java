@@ -203,17 +203,9 @@ final class OnlineSegmentRepair {
                 try {
                     task.run();
                 } catch (CorruptLogException e) {
-                    onNode(() -> giveUp(e));
+                    node.executeUnlessStopped(() -> giveUp(e));
                 } catch (IOException e) {
-                    onNode(() -> node.storageFailed(e));
-                }
-            });
-        }
-
-        private void onNode(Runnable task) {
-            node.loop().execute(() -> {
-                if (!node.isStopped()) {
-                    task.run();
+                    node.executeUnlessStopped(() -> node.storageFailed(e));
                 }
             });
         }
@@ -222,7 +214,7 @@ final class OnlineSegmentRepair {
         private void examine(LiveRepair repair) throws IOException {
             LiveRepair.Missing missing = repair.next();
             boolean hasRepaired = repair.hasMended();
-            onNode(() -> {
+            node.executeUnlessStopped(() -> {
                 if (missing == null) {
                     end(hasRepaired);
                 } else {
@@ -283,13 +275,13 @@ final class OnlineSegmentRepair {
         private void put(LiveRepair repair, LiveRepair.Missing missing, List<LogEntry> entries) {
             onDisk(resources.loops().reader, () -> {
                 if (repair.put(entries)) {
-                    onNode(() -> {
+                    node.executeUnlessStopped(() -> {
                         failedRounds = 0;
                         conclusiveRounds = 0;
                     });
                     examine(repair);
                 } else {
-                    onNode(() -> tryNextPeer(repair, missing));
+                    node.executeUnlessStopped(() -> tryNextPeer(repair, missing));
                 }
             });
         }
@@ -352,7 +344,7 @@ final class OnlineSegmentRepair {
         private void compactToSnapshot(LiveRepair.Missing missing) {
             onDisk(resources.loops().writer, () -> {
                 long base = resources.store().beginAfterSnapshot();
-                onNode(() -> {
+                node.executeUnlessStopped(() -> {
                     listener.compacted(base);
                     if (base < missing.lastIndex() && isCovered(missing)) {
                         giveUp(corruption);

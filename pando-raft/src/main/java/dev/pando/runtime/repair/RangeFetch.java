@@ -1,5 +1,6 @@
 package dev.pando.runtime.repair;
 
+import dev.pando.runtime.env.Cleanup;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
@@ -327,11 +328,7 @@ final class RangeFetch implements RepairConnection.Handler {
 
     void close() {
         if (receiver != null) {
-            try {
-                receiver.close();
-            } catch (IOException e) {
-                context.log().info("Could not close a partly received snapshot: {}", e.toString());
-            }
+            Cleanup.close(receiver::close, context.log(), "Could not close a partly received snapshot: {}");
         }
         connection.close();
     }

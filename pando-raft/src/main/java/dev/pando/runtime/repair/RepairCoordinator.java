@@ -43,10 +43,7 @@ public final class RepairCoordinator implements CorruptionListener {
 
     @Override
     public void found(IOException failure, Runnable retry) {
-        node.loop().execute(() -> {
-            if (node.isStopped()) {
-                return;
-            }
+        node.executeUnlessStopped(() -> {
             if (!(failure instanceof CorruptLogException corruption)) {
                 onReadError(failure, retry);
             } else if (resources.store().snapshots().isIn(corruption)) {

@@ -1,5 +1,6 @@
 package dev.pando.runtime.repair;
 
+import dev.pando.runtime.context.Rejections;
 import dev.pando.core.RaftCore;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
@@ -92,11 +93,9 @@ public final class RepairRequestHandler {
 
     /** Returns the rejection for entries that cannot be served. */
     public static Packet notStored(Packet.ReadStored read) {
-        return new Packet.Refused(
+        return Rejections.response(
                 read.requestId(),
-                new Packet.Refusal(
-                        Packet.Refusal.Code.INVALID,
-                        null,
-                        "Entry " + read.fromIndex() + " is not stored on this member or cannot be read."));
+                Packet.Refusal.Code.INVALID,
+                        "Entry " + read.fromIndex() + " is not stored on this member or cannot be read.");
     }
 }

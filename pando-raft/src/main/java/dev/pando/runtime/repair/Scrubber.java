@@ -1,5 +1,6 @@
 package dev.pando.runtime.repair;
 
+import dev.pando.runtime.env.Cleanup;
 import dev.pando.internal.limit.Permits.Permit;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
@@ -117,12 +118,6 @@ final class Scrubber {
 
     void close() {
         endTurn();
-        resources.loops().reader.execute(() -> {
-            try {
-                scrub.close();
-            } catch (IOException e) {
-                node.log().info("Could not close a file that was being scrubbed: {}", e.toString());
-            }
-        });
+        resources.loops().reader.execute(() -> Cleanup.close(scrub::close, node.log(), "Could not close a file that was being scrubbed: {}"));
     }
 }

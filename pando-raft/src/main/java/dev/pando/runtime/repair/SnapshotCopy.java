@@ -1,5 +1,6 @@
 package dev.pando.runtime.repair;
 
+import dev.pando.runtime.env.Cleanup;
 import dev.pando.core.RaftCore;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.membership.Server;
@@ -177,13 +178,7 @@ final class SnapshotCopy implements RepairConnection.Handler {
         connection.close();
         SnapshotReceiver download = receiver;
         if (download != null) {
-            resources.loops().snapshots.execute(() -> {
-                try {
-                    download.close();
-                } catch (IOException e) {
-                    node.log().info("Could not discard a partly received snapshot: {}", e.toString());
-                }
-            });
+            resources.loops().snapshots.execute(() -> Cleanup.close(download::close, node.log(), "Could not discard a partly received snapshot: {}"));
         }
     }
 }

@@ -1,13 +1,12 @@
 package dev.pando.runtime.repair;
 
+import dev.pando.runtime.env.Cleanup;
 import dev.pando.InvalidDataException;
 import dev.pando.RemovedException;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.Failures;
-import dev.pando.runtime.context.DataDirectories;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
-import dev.pando.runtime.env.TransportCleanup;
 import dev.pando.runtime.peer.LoopHandlers;
 import dev.pando.storage.LogRepair;
 import dev.pando.storage.directory.DataDirectory;
@@ -145,24 +144,16 @@ public final class StartupRepair {
         if (recovery != null) {
             recovery.close();
         }
-        TransportCleanup.run(listening::close, log);
-        TransportCleanup.run(acceptor::close, log);
-        TransportCleanup.run(environment::close, log);
-        closeRepair();
-        DataDirectories.close(directory, log);
+        Cleanup.closeTransport(listening::close, log);
+        Cleanup.closeTransport(acceptor::close, log);
+        Cleanup.closeTransport(environment::close, log);
+        Cleanup.close(repair::close, log, "Could not close a partly received snapshot: {}");
+        Cleanup.closeDirectory(directory, log);
         loop.close();
         if (cause == null) {
             completion.complete(null);
         } else {
             completion.completeExceptionally(cause);
-        }
-    }
-
-    private void closeRepair() {
-        try {
-            repair.close();
-        } catch (IOException e) {
-            log.info("Could not close a partly received snapshot: {}", e.toString());
         }
     }
 

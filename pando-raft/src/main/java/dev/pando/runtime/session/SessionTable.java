@@ -108,11 +108,7 @@ public final class SessionTable {
     }
 
     public SessionTable copy() {
-        SessionTable copy = new SessionTable();
-        for (Session session : sessions.values()) {
-            copy.put(session.copy());
-        }
-        return copy;
+        return of(sessions.values().stream().map(Session::copy).toList());
     }
 
     private void put(Session session) {
@@ -230,14 +226,6 @@ public final class SessionTable {
     }
 
     private void evictOldestClient() {
-        Session oldest = null;
-        for (Session session : sessions.values()) {
-            if (session.owner() == null && (oldest == null || session.lastIndex() < oldest.lastIndex())) {
-                oldest = session;
-            }
-        }
-        if (oldest != null) {
-            close(oldest.id());
-        }
+        clients().stream().min(Comparator.comparingLong(Session::lastIndex)).ifPresent(oldest -> close(oldest.id()));
     }
 }

@@ -1,5 +1,6 @@
 package dev.pando.runtime.snapshot;
 
+import dev.pando.runtime.context.Rejections;
 import dev.pando.Compaction;
 import dev.pando.NotDoneException;
 import dev.pando.internal.argument.CompactionIndex;
@@ -8,7 +9,6 @@ import dev.pando.internal.Failures;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.storage.LogStore;
-import dev.pando.storage.SnapshotStore;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +21,7 @@ public final class CompactionRequests {
     private static final int ATTEMPTS = 40;
 
     private final NodeContext node;
+    private final NodeResources resources;
     private final EventLoop callbacks;
     private final LogStore store;
     private final LogCompactor compactor;
@@ -35,6 +36,7 @@ public final class CompactionRequests {
             LogRetention retention,
             @Nullable Consumer<CompletableFuture<Void>> snapshotMachines) {
         this.node = node;
+        this.resources = resources;
         this.callbacks = resources.loops().callbacks;
         this.store = resources.store();
         this.compactor = compactor;
@@ -56,7 +58,7 @@ public final class CompactionRequests {
 
     private Packet rejection(Packet.Compact request, Throwable failure) {
         Packet.Refusal.Code code = node.isStopped() ? Packet.Refusal.Code.CLOSED : Packet.Refusal.Code.INVALID;
-        return new Packet.Refused(request.requestId(), new Packet.Refusal(code, null, Failures.messageOf(failure)));
+        return Rejections.response(request.requestId(), code, Failures.messageOf(failure));
     }
 
     /**
@@ -70,7 +72,7 @@ public final class CompactionRequests {
                     "This log belongs to state machines, so it is compacted up to their current state. Leave out the"
                             + " index.");
         } else if (snapshotMachines != null) {
-            snapshotMachines.accept(then(result, () -> deleteCovered(snapshotIndex(), result)));
+            snapshotMachines.accept(then(result, () -> deleteCovered(resources.snapshotIndex(), result)));
         } else if (!retention.isRaw()) {
             reject(
                     result,
@@ -109,7 +111,7 @@ public final class CompactionRequests {
     }
 
     private void report(CompletableFuture<Compaction> result) {
-        Compaction log = new Compaction(store.baseIndex() + 1, snapshotIndex(), store.logBytes());
+        Compaction log = new Compaction(store.baseIndex() + 1, resources.snapshotIndex(), store.logBytes());
         callbacks.execute(() -> result.complete(log));
     }
 
@@ -128,10 +130,5 @@ public final class CompactionRequests {
 
     private void reject(CompletableFuture<Compaction> result, String why) {
         callbacks.execute(() -> result.completeExceptionally(new NotDoneException(why + " Nothing has changed.")));
-    }
-
-    private long snapshotIndex() {
-        SnapshotStore.Snapshot current = store.snapshots().current();
-        return current == null ? 0 : current.point().index();
     }
 }

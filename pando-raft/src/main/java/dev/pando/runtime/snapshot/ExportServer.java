@@ -1,5 +1,7 @@
 package dev.pando.runtime.snapshot;
 
+import dev.pando.runtime.env.Cleanup;
+import dev.pando.runtime.context.Rejections;
 import dev.pando.CompactedException;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.LogEntry;
@@ -65,7 +67,7 @@ public final class ExportServer {
         if (export == null) {
             if (!share.hasCapacity(Resource.EXPORTS)) {
                 String detail = "The host serves too many backups and snapshots; close some, or retry.";
-                node.respond(connection, rejection(requestIdOf(packet), Refusal.Code.BUSY, detail));
+                node.respond(connection, Rejections.response(requestIdOf(packet), Refusal.Code.BUSY, detail));
                 return true;
             }
             share.add(Resource.EXPORTS, 1);
@@ -126,10 +128,6 @@ public final class ExportServer {
         List.copyOf(exports.keySet()).forEach(this::connectionClosed);
     }
 
-    private static Packet rejection(long requestId, Refusal.Code code, String detail) {
-        return new Packet.Refused(requestId, new Refusal(code, null, detail));
-    }
-
     private interface SnapshotRead {
         Packet respond() throws IOException;
     }
@@ -158,7 +156,7 @@ public final class ExportServer {
 
         void open(Packet.ExportOpen request) {
             if (snapshots.isDamaged()) {
-                respond(rejection(request.requestId(), Refusal.Code.CLOSED, "Its snapshot is corrupt."));
+                respond(Rejections.response(request.requestId(), Refusal.Code.CLOSED, "Its snapshot is corrupt."));
                 return;
             }
             // A compaction that is already queued deletes only what the snapshot to be opened covers.
@@ -189,7 +187,7 @@ public final class ExportServer {
         void read(Packet.ExportRead request) {
             onReaderLoop(request.requestId(), () -> {
                 if (content == null) {
-                    return rejection(request.requestId(), Refusal.Code.INVALID, "No snapshot is open.");
+                    return Rejections.response(request.requestId(), Refusal.Code.INVALID, "No snapshot is open.");
                 }
                 byte[] chunk = new byte[Packet.ExportChunk.MAX_BYTES];
                 int length = content.readNBytes(chunk, 0, chunk.length);
@@ -208,7 +206,8 @@ public final class ExportServer {
                     closeSnapshot();
                     corruption.found(e, CorruptionListener.NO_RETRY);
                     String detail = "Its snapshot cannot be read: " + Failures.messageOf(e);
-                    respondLater(rejection(requestId, Refusal.Code.CLOSED, detail)); // the client tries another member
+                    // CLOSED makes the client try another member.
+                    respondLater(Rejections.response(requestId, Refusal.Code.CLOSED, detail));
                 }
             });
         }
@@ -216,7 +215,7 @@ public final class ExportServer {
         void entries(Packet.ExportEntries request) {
             if (request.fromIndex() < 1 || request.toIndex() < request.fromIndex()) {
                 String detail = "Indexes " + request.fromIndex() + " to " + request.toIndex() + " are not a range.";
-                respond(rejection(request.requestId(), Refusal.Code.INVALID, detail));
+                respond(Rejections.response(request.requestId(), Refusal.Code.INVALID, detail));
                 return;
             }
             hold(request.fromIndex() - 1);
@@ -267,12 +266,8 @@ public final class ExportServer {
             SnapshotStore.Reader open = reader;
             reader = null;
             content = null;
-            try {
-                if (open != null) {
-                    open.close();
-                }
-            } catch (IOException e) {
-                node.log().info("Could not close a snapshot after reading it: {}", e.toString());
+            if (open != null) {
+                Cleanup.close(open::close, node.log(), "Could not close a snapshot after reading it: {}");
             }
         }
 
@@ -316,7 +311,7 @@ public final class ExportServer {
             } else if (cause instanceof CompactedException compacted) {
                 send(new Packet.Compacted(requestId, compacted.snapshotIndex(), Failures.messageOf(cause)));
             } else {
-                send(rejection(requestId, Refusal.Code.CLOSED, Failures.messageOf(cause)));
+                send(Rejections.response(requestId, Refusal.Code.CLOSED, Failures.messageOf(cause)));
             }
         }
 

@@ -1,5 +1,6 @@
 package dev.pando.runtime.snapshot;
 
+import dev.pando.internal.call.Futures;
 import dev.pando.NotDoneException;
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.SnapshotPoint;
@@ -86,8 +87,7 @@ public final class LogCompactor {
         this.store = resources.store();
         this.retention = new CatchUpRetention(node, store::logBytes, isConnected);
         this.backups = new BackupRetention(node, store::logBytes);
-        SnapshotStore.Snapshot current = store.snapshots().current();
-        snapshotIndex = current == null ? 0 : current.point().index();
+        snapshotIndex = resources.snapshotIndex();
         previousSnapshotIndex = snapshotIndex;
     }
 
@@ -182,11 +182,7 @@ public final class LogCompactor {
         resources.loops().writer.execute(() -> {
             try {
                 store.seal(upTo);
-                node.loop().execute(() -> {
-                    if (!node.isStopped()) {
-                        then.run();
-                    }
-                });
+                node.executeUnlessStopped(then);
             } catch (IOException e) {
                 node.loop().execute(() -> node.storageFailed(e));
             }
@@ -325,12 +321,10 @@ public final class LogCompactor {
         resources.loops().writer.execute(() -> {
             try {
                 long base = store.compact(upTo);
-                node.loop().execute(() -> {
-                    if (!node.isStopped()) {
-                        retention.compacted(base, isOverLimit);
-                        listener.compacted(base);
-                        listener.diskSpaceFreed();
-                    }
+                node.executeUnlessStopped(() -> {
+                    retention.compacted(base, isOverLimit);
+                    listener.compacted(base);
+                    listener.diskSpaceFreed();
                 });
                 then.run();
             } catch (IOException e) {
@@ -352,12 +346,6 @@ public final class LogCompactor {
 
     /** Completes the future on the callback loop, off the node's event loop. A null failure means success. */
     private void complete(CompletableFuture<Void> done, @Nullable Throwable failure) {
-        resources.loops().callbacks.execute(() -> {
-            if (failure == null) {
-                done.complete(null);
-            } else {
-                done.completeExceptionally(failure);
-            }
-        });
+        resources.loops().callbacks.execute(() -> Futures.complete(done, null, failure));
     }
 }

@@ -10,7 +10,6 @@ import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.storage.LogStore;
-import dev.pando.storage.SnapshotStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -38,6 +37,7 @@ public final class LogRetention {
     private static final int SEGMENTS_PER_AGE = 4;
 
     private final NodeContext node;
+    private final NodeResources resources;
     private final EventLoop searches;
     private final LogStore store;
     private final LogCompactor compactor;
@@ -77,6 +77,7 @@ public final class LogRetention {
     public LogRetention(
             NodeContext node, NodeResources resources, LogCompactor compactor, CorruptionListener corruption) {
         this.node = node;
+        this.resources = resources;
         this.searches = resources.loops().snapshots;
         this.store = resources.store();
         this.compactor = compactor;
@@ -118,7 +119,8 @@ public final class LogRetention {
             lastIndex = index;
             lastIndexNanos = nowNanos;
         }
-        boolean isUnused = lastRawIndex == 0 && snapshotIndex() == 0; // a snapshot would rule out state machines
+        // A snapshot of an unused log would rule out state machines.
+        boolean isUnused = lastRawIndex == 0 && resources.snapshotIndex() == 0;
         if (isUnused || !isRaw()) {
             return;
         }
@@ -146,7 +148,7 @@ public final class LogRetention {
      */
     public long nanosUntilCheck() {
         long base = store.baseIndex();
-        boolean mayExpire = retainMs > 0 && Math.max(lastRawIndex, snapshotIndex()) > base;
+        boolean mayExpire = retainMs > 0 && Math.max(lastRawIndex, resources.snapshotIndex()) > base;
         if (isChecking || !(mayExpire || base < wantedIndex) || !isRaw()) {
             return Long.MAX_VALUE;
         }
@@ -163,7 +165,7 @@ public final class LogRetention {
                 && node.isLeader()
                 && nowNanos - lastIndexNanos >= clockIntervalNanos
                 && nowNanos - clockEntryNanos >= clockIntervalNanos
-                && lastRawIndex > snapshotIndex()) {
+                && lastRawIndex > resources.snapshotIndex()) {
             clockEntryNanos = nowNanos;
             node.propose(Proposal.noop());
         }
@@ -229,7 +231,7 @@ public final class LogRetention {
         CompletableFuture<Void> done = new CompletableFuture<>();
         CompletableFuture<?> unused =
                 done.whenComplete((nothing, failure) -> node.loop().execute(() -> finished(failure)));
-        if (boundary > snapshotIndex()) {
+        if (boundary > resources.snapshotIndex()) {
             compactor.discard(boundary, done);
         } else {
             compactor.deleteCovered(done);
@@ -245,10 +247,5 @@ public final class LogRetention {
             }
         }
         isFailing = failure != null;
-    }
-
-    private long snapshotIndex() {
-        SnapshotStore.Snapshot current = store.snapshots().current();
-        return current == null ? 0 : current.point().index();
     }
 }

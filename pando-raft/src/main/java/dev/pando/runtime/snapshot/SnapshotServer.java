@@ -1,5 +1,7 @@
 package dev.pando.runtime.snapshot;
 
+import dev.pando.runtime.env.Cleanup;
+import dev.pando.runtime.context.Rejections;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
@@ -330,7 +332,7 @@ final class SnapshotServer {
     }
 
     private static Packet rejection(long requestId, String detail) {
-        return new Packet.Refused(requestId, new Packet.Refusal(Packet.Refusal.Code.INVALID, null, detail));
+        return Rejections.response(requestId, Packet.Refusal.Code.INVALID, detail);
     }
 
     private void onReader(DiskTask task) {
@@ -348,10 +350,6 @@ final class SnapshotServer {
     }
 
     private void close(SnapshotStore.Reader reader) {
-        try {
-            reader.close();
-        } catch (IOException e) {
-            node.log().info("Could not close a snapshot after reading it: {}", e.toString());
-        }
+        Cleanup.close(reader::close, node.log(), "Could not close a snapshot after reading it: {}");
     }
 }

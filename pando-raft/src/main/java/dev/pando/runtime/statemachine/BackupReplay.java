@@ -338,7 +338,7 @@ public final class BackupReplay {
         } else {
             SnapshotCodec.MachineOutput output = new SnapshotCodec.MachineOutput(
                     writer, state.sessions(), results.all(), 1 + machines.size(), () -> {});
-            output.write(SkipRegistry.TYPE.name(), skips::snapshot);
+            output.write(SkipRegistry.TYPE.name(), skips.view());
             for (HostedMachine<?, ?> machine : machines.values()) {
                 output.write(machine.type().name(), out -> snapshot(machine, writer, out));
             }

@@ -17,7 +17,6 @@ import dev.pando.runtime.session.ResultCache;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.SnapshotCodec;
 import dev.pando.storage.CorruptLogException;
-import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.snapshot.FileSnapshotReader;
 import dev.pando.storage.snapshot.FileSnapshotStore;
@@ -92,8 +91,7 @@ final class HostedMachines {
      * @return whether all were replaced
      */
     boolean recover() throws IOException {
-        SnapshotStore.Snapshot snapshot = store.current();
-        long covered = snapshot == null ? 0 : snapshot.point().index();
+        long covered = resources.snapshotIndex();
         long baseIndex = resources.store().baseIndex();
         replayFrom.keySet().stream()
                 .filter(id -> nextIndexOf(id) <= baseIndex)

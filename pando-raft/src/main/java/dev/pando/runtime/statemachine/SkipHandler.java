@@ -1,5 +1,6 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.runtime.context.Rejections;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.internal.Failures;
@@ -53,7 +54,7 @@ public final class SkipHandler {
         if (runner != null && runner.isSkipped(index)) {
             reply.accept(new Packet.Done(request.requestId()));
         } else if (obstacle != null) {
-            reply.accept(rejection(request, isBehind ? Code.BUSY : Code.INVALID, obstacle));
+            reply.accept(Rejections.response(request.requestId(), isBehind ? Code.BUSY : Code.INVALID, obstacle));
         } else {
             skip(index).whenComplete((done, failure) -> node.loop()
                     .execute(() -> reply.accept(response(request, failure))));
@@ -68,11 +69,7 @@ public final class SkipHandler {
         Code code = failure instanceof NotDoneException notDone
                 ? notDone.getCause() == null ? Code.INVALID : Code.BUSY
                 : Code.NO_LEADER;
-        return rejection(request, code, Failures.messageOf(failure));
-    }
-
-    private static Packet rejection(Packet.Skip request, Code code, String detail) {
-        return new Packet.Refused(request.requestId(), new Packet.Refusal(code, null, detail));
+        return Rejections.response(request.requestId(), code, Failures.messageOf(failure));
     }
 
     /**

@@ -1,25 +1,25 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.CommandContext;
+import dev.pando.internal.format.OperatorEntries;
+import dev.pando.Codec;
 import dev.pando.MachineType;
 import dev.pando.StateMachine;
-import dev.pando.runtime.context.MachineRegistry;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * A built-in state machine that holds the indexes of the entries that an operator has skipped, so that they are part of
- * snapshots. {@link SkipApplier} decides whether a skip request adds one. Runs on the state machine loop.
+ * The indexes of the entries that an operator has skipped, which snapshots store like a state machine's state.
+ * {@link SkipApplier} decides whether a skip request adds one. Runs on the state machine loop.
  */
-final class SkipRegistry implements StateMachine<Long, String> {
-    static final MachineType<Long, String> TYPE = MachineRegistry.SKIP_COMMANDS;
+final class SkipRegistry {
+    /** The name and codecs of {@link OperatorEntries}. */
+    static final MachineType<Long, String> TYPE = new MachineType<>(OperatorEntries.NAME, Codec.longs(), Codec.strings());
 
     /** The indexes of all skipped commands. They are few. Read by any thread. */
     private final SortedSet<Long> skipped = new ConcurrentSkipListSet<>();
@@ -37,26 +37,9 @@ final class SkipRegistry implements StateMachine<Long, String> {
         skipped.remove(index);
     }
 
-    @Override
-    public String apply(CommandContext context, Long index) {
-        skip(index);
-        return "skipped";
-    }
-
-    @Override
-    public String query(Long index) {
-        return skipped.contains(index) ? "skipped" : "";
-    }
-
-    @Override
-    public Optional<View> view() {
+    StateMachine.View view() {
         SortedSet<Long> copy = new TreeSet<>(skipped);
-        return Optional.of(out -> write(copy, out));
-    }
-
-    @Override
-    public void snapshot(OutputStream out) throws IOException {
-        write(skipped, out);
+        return out -> write(copy, out);
     }
 
     private static void write(SortedSet<Long> skipped, OutputStream out) throws IOException {
@@ -68,8 +51,7 @@ final class SkipRegistry implements StateMachine<Long, String> {
     }
 
     /** Adds the snapshot's indexes. Those already known stay, because a skip is permanent. */
-    @Override
-    public void restore(InputStream in) throws IOException {
+    void restore(InputStream in) throws IOException {
         DataInputStream data = new DataInputStream(in);
         for (int left = data.readInt(); left > 0; left--) {
             skipped.add(data.readLong());

@@ -57,7 +57,7 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
         this.sessions = state.sessions().copy();
         this.results = machines.results().all();
         results.removeIf(result -> CommandOutcome.haltIn(result.encoded()) != null); // true only on this member
-        this.skips = machines.skips().view().orElseThrow();
+        this.skips = machines.skips().view();
         this.included = machines.all().stream().filter(HostedMachine::hasState).toList();
         this.withFiles = included.stream()
                 .filter(machine ->

@@ -446,11 +446,7 @@ public final class SnapshotScheduler {
         } else if (failure != null) {
             finished(failure);
         } else {
-            node.loop().execute(() -> {
-                if (!node.isStopped()) {
-                    compactor.begin(written.point.index(), written, done);
-                }
-            });
+            node.executeUnlessStopped(() -> compactor.begin(written.point.index(), written, done));
         }
     }
 

@@ -453,7 +453,7 @@ public final class StateMachineRunner
                 snapshots.takeIfDue();
             } else if (skips.isWaiting()) {
                 closeFeed();
-                loop.schedule(node.config().core().tickMs() * 1_000_000L, StateMachineRunner.this::recover);
+                loop.schedule(node.config().tickNanos(), StateMachineRunner.this::recover);
             } else {
                 recover();
             }

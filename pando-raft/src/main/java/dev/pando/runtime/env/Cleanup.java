@@ -1,0 +1,37 @@
+package dev.pando.runtime.env;
+
+import dev.pando.storage.directory.DataDirectory;
+import java.io.Closeable;
+import java.io.IOException;
+import org.slf4j.event.Level;
+
+/** Closes resources and only logs a failure, so that it cannot hide an earlier exception or result. Stateless. */
+public final class Cleanup {
+    private Cleanup() {}
+
+    /** Closes a file whose content is not relied on. The message has one {@code {}}, for the failure. */
+    public static void close(Closeable file, MemberLogger log, String message) {
+        try {
+            file.close();
+        } catch (IOException e) {
+            log.info(message, e.toString());
+        }
+    }
+
+    public static void closeDirectory(DataDirectory directory, MemberLogger log) {
+        try {
+            directory.close();
+        } catch (IOException e) {
+            log.log(Level.WARN, e, "The data directory {} could not be closed.", directory.path());
+        }
+    }
+
+    /** Closes a transport or its listener. A failing custom transport must not keep the data directory locked. */
+    public static void closeTransport(Runnable close, MemberLogger log) {
+        try {
+            close.run();
+        } catch (RuntimeException e) {
+            log.log(Level.WARN, e, "The transport could not be closed cleanly.");
+        }
+    }
+}
