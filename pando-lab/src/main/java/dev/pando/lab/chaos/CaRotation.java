@@ -5,20 +5,7 @@ import dev.pando.lab.process.Processes;
 import java.io.IOException;
 
 /** Fault: rotates the certificate authority and all certificates while the cluster keeps running. */
-final class CaRotation implements Fault {
-    private final Processes cluster;
-    private final Certificates certificates;
-
-    CaRotation(Processes cluster, Certificates certificates) {
-        this.cluster = cluster;
-        this.certificates = certificates;
-    }
-
-    @Override
-    public FaultKind kind() {
-        return FaultKind.AUTHORITY;
-    }
-
+record CaRotation(Processes cluster, Certificates certificates) implements Fault {
     @Override
     public Injection inject() throws IOException, InterruptedException {
         certificates.replaceAuthority(this::triggerReload);

@@ -18,6 +18,7 @@ import java.io.Writer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -217,7 +218,7 @@ final class ChaosRun {
                 progressLog);
     }
 
-    private List<Fault> faults(Random random) {
+    private Map<FaultKind, Fault> faults(Random random) {
         SupportedFaults supported =
                 new SupportedFaults(settings.faults(), cluster, faultEnvironment, random, settings.electionTimeout());
         if (supported.faults().isEmpty()) {

@@ -8,23 +8,8 @@ import java.util.Random;
 import java.util.Set;
 
 /** Fault: shifts some members' wall clocks by hours or days, and later back. This must have no effect. */
-final class ClockJump implements Fault {
+record ClockJump(Clocks clocks, Victims victims, Random random) implements Fault {
     private static final int MAX_HOURS = 20 * 24;
-
-    private final Clocks clocks;
-    private final Victims victims;
-    private final Random random;
-
-    ClockJump(Clocks clocks, Victims victims, Random random) {
-        this.clocks = clocks;
-        this.victims = victims;
-        this.random = random;
-    }
-
-    @Override
-    public FaultKind kind() {
-        return FaultKind.CLOCK_JUMP;
-    }
 
     @Override
     public Injection inject() throws IOException, InterruptedException {

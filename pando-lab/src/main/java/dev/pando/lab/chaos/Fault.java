@@ -7,9 +7,6 @@ import java.util.Set;
 /** A fault that can be injected into the cluster. */
 interface Fault {
 
-    /** The fault's kind, which names it in reports. */
-    FaultKind kind();
-
     /**
      * Injects the fault.
      *

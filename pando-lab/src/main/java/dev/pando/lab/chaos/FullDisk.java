@@ -7,25 +7,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
-/** Fault: keeps some members' disks full until one of them reports on standard error that it is out of space. */
-final class FullDisk implements Fault {
+/**
+ * Fault: keeps some members' disks full until one of them reports on standard error that it is out of space.
+ *
+ * @param timeout how long to wait for a member to run out of space
+ */
+record FullDisk(Disks disks, Victims victims, Duration timeout) implements Fault {
     private static final int FILL_MS = 10;
-
-    private final Disks disks;
-    private final Victims victims;
-    private final Duration timeout;
-
-    /** @param timeout how long to wait for a member to run out of space */
-    FullDisk(Disks disks, Victims victims, Duration timeout) {
-        this.disks = disks;
-        this.victims = victims;
-        this.timeout = timeout;
-    }
-
-    @Override
-    public FaultKind kind() {
-        return FaultKind.FULL_DISK;
-    }
 
     @Override
     public Injection inject() throws IOException, InterruptedException {

@@ -15,33 +15,14 @@ import java.util.function.Supplier;
  * again during the drain. Each operation must succeed without being submitted again. Each kill that hits one in flight
  * counts.
  */
-final class InterruptedMove implements Fault {
+record InterruptedMove(
+            FaultKind kind, HostCluster cluster, FaultEnvironment faultEnvironment, Victims victims, Random random) implements Fault {
     private static final int MAX_STEPS_BEFORE_KILL = 2;
 
     /** Roughly the duration of a move, so that kills hit each of its phases. */
     private static final int MAX_KILL_DELAY_MS = 200;
 
     private static final int MAX_DOWNTIME_MS = 2_000;
-
-    private final FaultKind kind;
-    private final HostCluster cluster;
-    private final FaultEnvironment faultEnvironment;
-    private final Victims victims;
-    private final Random random;
-
-    InterruptedMove(
-            FaultKind kind, HostCluster cluster, FaultEnvironment faultEnvironment, Victims victims, Random random) {
-        this.kind = kind;
-        this.cluster = cluster;
-        this.faultEnvironment = faultEnvironment;
-        this.victims = victims;
-        this.random = random;
-    }
-
-    @Override
-    public FaultKind kind() {
-        return kind;
-    }
 
     @Override
     public Injection inject() throws IOException, InterruptedException {

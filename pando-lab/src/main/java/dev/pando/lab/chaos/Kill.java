@@ -9,28 +9,14 @@ import java.util.Random;
 import java.util.Set;
 
 /** Fault: kills some members with SIGKILL, and sometimes kills one again while it is restarting. */
-final class Kill implements Fault {
+record Kill(Processes cluster, Victims victims, Random random) implements Fault {
     private static final int SECOND_KILL_PERCENT = 25;
-
-    private final Crashes crashes;
-    private final Victims victims;
-    private final Random random;
-
-    Kill(Processes cluster, Victims victims, Random random) {
-        this.crashes = new Crashes(cluster, random, Thread::sleep);
-        this.victims = victims;
-        this.random = random;
-    }
-
-    @Override
-    public FaultKind kind() {
-        return FaultKind.KILL;
-    }
 
     @Override
     public Injection inject() throws IOException, InterruptedException {
         List<MemberProcess> killed = List.copyOf(victims.some());
         boolean killsAgain = random.nextInt(100) < SECOND_KILL_PERCENT;
+        Crashes crashes = new Crashes(cluster, random, Thread::sleep);
         crashes.kill(killed);
         return new Injection(
                 "killed " + Names.of(killed), Set.copyOf(killed), () -> crashes.restart(killed, killsAgain));

@@ -12,7 +12,7 @@ import java.util.Random;
  * and deleting its data ({@link FaultKind#REPLACE}).
  */
 record MembershipChurn(
-        @Override FaultKind kind, Processes processes, FaultEnvironment faultEnvironment, Victims victims, Random random)
+        FaultKind kind, Processes processes, FaultEnvironment faultEnvironment, Victims victims, Random random)
         implements Fault {
 
     @Override

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.DoubleConsumer;
@@ -42,7 +43,7 @@ final class Nemesis {
     private static final Duration MIN_RECOVERY_LIMIT = Duration.ofSeconds(30);
 
     private final Processes cluster;
-    private final List<Fault> faults;
+    private final Map<FaultKind, Fault> faults;
     private final Random random;
     private final Duration maxFaultDuration;
     private final Calls calls;
@@ -63,7 +64,7 @@ final class Nemesis {
      */
     Nemesis(
             Processes cluster,
-            List<Fault> faults,
+            Map<FaultKind, Fault> faults,
             Random random,
             Duration maxFaultDuration,
             Calls calls,
@@ -71,7 +72,7 @@ final class Nemesis {
             Availability availability,
             ProgressLog progressLog) {
         this.cluster = cluster;
-        this.faults = List.copyOf(faults);
+        this.faults = new EnumMap<>(faults);
         this.random = random;
         this.maxFaultDuration = maxFaultDuration;
         this.calls = calls;
@@ -102,9 +103,9 @@ final class Nemesis {
 
     private void injectAndHeal() throws IOException, InterruptedException {
         Map<FaultKind, Injection> injections = new LinkedHashMap<>();
-        FaultKind first = inject(faults, injections);
-        List<Fault> more = faults.stream()
-                .filter(fault -> SUSTAINED.contains(fault.kind()) && fault.kind() != first)
+        FaultKind first = inject(List.copyOf(faults.keySet()), injections);
+        List<FaultKind> more = faults.keySet().stream()
+                .filter(kind -> SUSTAINED.contains(kind) && kind != first)
                 .toList();
         if (SUSTAINED.contains(first) && !more.isEmpty() && random.nextInt(100) < SECOND_FAULT_PERCENT) {
             inject(more, injections);
@@ -133,14 +134,14 @@ final class Nemesis {
         recovery.await(healedNs, recoveryLimit());
     }
 
-    private FaultKind inject(List<Fault> choice, Map<FaultKind, Injection> injections)
+    private FaultKind inject(List<FaultKind> choice, Map<FaultKind, Injection> injections)
             throws IOException, InterruptedException {
-        Fault fault = choice.get(random.nextInt(choice.size()));
-        Injection injection = fault.inject();
-        injections.put(fault.kind(), injection);
+        FaultKind kind = choice.get(random.nextInt(choice.size()));
+        Injection injection = Objects.requireNonNull(faults.get(kind)).inject();
+        injections.put(kind, injection);
         updateAvailability(injections.values());
         progressLog.print("%s", injection.what());
-        return fault.kind();
+        return kind;
     }
 
     private void updateAvailability(Collection<Injection> injections) {

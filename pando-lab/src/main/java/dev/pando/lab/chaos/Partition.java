@@ -10,12 +10,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Fault: blocks traffic between some members. Clients can still reach all members. */
-final class Partition implements Fault {
+record Partition(Network network, Victims victims, Random random) implements Fault {
     private static final int SMALLEST_RING = 4;
-
-    private final Network network;
-    private final Victims victims;
-    private final Random random;
 
     /** The topology of a partition. */
     enum Shape {
@@ -33,17 +29,6 @@ final class Partition implements Fault {
          * Each member reaches only its two neighbours, so each sees a different majority. Needs four or more members.
          */
         RING
-    }
-
-    Partition(Network network, Victims victims, Random random) {
-        this.network = network;
-        this.victims = victims;
-        this.random = random;
-    }
-
-    @Override
-    public FaultKind kind() {
-        return FaultKind.PARTITION;
     }
 
     @Override

@@ -6,18 +6,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Fault: freezes some members with SIGSTOP, which they cannot detect. */
-final class Pause implements Fault {
-    private final Victims victims;
-
-    Pause(Victims victims) {
-        this.victims = victims;
-    }
-
-    @Override
-    public FaultKind kind() {
-        return FaultKind.PAUSE;
-    }
-
+record Pause(Victims victims) implements Fault {
     @Override
     public Injection inject() throws IOException, InterruptedException {
         List<MemberProcess> paused = List.copyOf(victims.some());

@@ -5,18 +5,7 @@ import dev.pando.lab.process.Processes;
 import java.io.IOException;
 
 /** Fault: gracefully shuts down and restarts each member in turn, as in an upgrade. */
-final class RollingRestart implements Fault {
-    private final Processes cluster;
-
-    RollingRestart(Processes cluster) {
-        this.cluster = cluster;
-    }
-
-    @Override
-    public FaultKind kind() {
-        return FaultKind.RESTART;
-    }
-
+record RollingRestart(Processes cluster) implements Fault {
     @Override
     public Injection inject() throws IOException, InterruptedException {
         for (MemberProcess member : cluster.members()) {

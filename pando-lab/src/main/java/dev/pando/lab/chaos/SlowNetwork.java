@@ -7,33 +7,20 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/** Fault: delays some members' traffic by less than an election timeout, and adds packet loss. */
-final class SlowNetwork implements Fault {
+/**
+ * Fault: delays some members' traffic by less than an election timeout, and adds packet loss.
+ *
+ * @param electionTimeout the members' election timeout; the round-trip delay is at most half of it, plus jitter
+ */
+record SlowNetwork(Network network, Victims victims, Random random, Duration electionTimeout) implements Fault {
     private static final int MAX_DELAY_MS = 160;
     private static final int JITTER_DIVISOR = 4;
     private static final int MAX_LOSS_PERCENT = 10;
 
-    private final Network network;
-    private final Victims victims;
-    private final Random random;
-    private final int maxDelayMs;
-
-    /** @param electionTimeout the members' election timeout; the round-trip delay is at most half of it, plus jitter */
-    SlowNetwork(Network network, Victims victims, Random random, Duration electionTimeout) {
-        this.network = network;
-        this.victims = victims;
-        this.random = random;
-        this.maxDelayMs = (int) Math.min(MAX_DELAY_MS, Math.max(1, electionTimeout.toMillis() / JITTER_DIVISOR));
-    }
-
-    @Override
-    public FaultKind kind() {
-        return FaultKind.SLOW;
-    }
-
     @Override
     public Injection inject() throws IOException, InterruptedException {
         List<MemberProcess> slowed = List.copyOf(victims.some());
+        int maxDelayMs = (int) Math.min(MAX_DELAY_MS, Math.max(1, electionTimeout.toMillis() / JITTER_DIVISOR));
         Duration delay = Duration.ofMillis(1 + random.nextInt(maxDelayMs));
         int loss = random.nextInt(MAX_LOSS_PERCENT + 1);
         for (MemberProcess member : slowed) {

@@ -4,8 +4,10 @@ import dev.pando.lab.process.HostCluster;
 import dev.pando.lab.process.Processes;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
@@ -18,7 +20,7 @@ final class SupportedFaults {
     private final Victims victims;
     private final Random random;
     private final Duration electionTimeout;
-    private final List<Fault> faults = new ArrayList<>();
+    private final Map<FaultKind, Fault> faults = new EnumMap<>(FaultKind.class);
     private final List<String> skipped = new ArrayList<>();
 
     /** @param electionTimeout the members' election timeout */
@@ -36,8 +38,8 @@ final class SupportedFaults {
         EnumSet.copyOf(wanted).forEach(this::add);
     }
 
-    List<Fault> faults() {
-        return List.copyOf(faults);
+    Map<FaultKind, Fault> faults() {
+        return new EnumMap<>(faults);
     }
 
     /** The skipped faults, each with its reason. */
@@ -48,11 +50,11 @@ final class SupportedFaults {
     private void add(FaultKind kind) {
         Network network = faultEnvironment.network();
         switch (kind) {
-            case KILL -> faults.add(new Kill(cluster, victims, random));
-            case PAUSE -> faults.add(new Pause(victims));
-            case RESTART -> faults.add(new RollingRestart(cluster));
+            case KILL -> faults.put(kind, new Kill(cluster, victims, random));
+            case PAUSE -> faults.put(kind, new Pause(victims));
+            case RESTART -> faults.put(kind, new RollingRestart(cluster));
             case MEMBERSHIP, REPLACE ->
-                faults.add(new MembershipChurn(kind, cluster, faultEnvironment, victims, random));
+                faults.put(kind, new MembershipChurn(kind, cluster, faultEnvironment, victims, random));
             case INTERRUPTED_MOVE, CONTROLLER_KILL ->
                 add(
                         kind,
@@ -94,13 +96,9 @@ final class SupportedFaults {
 
     private <T> void add(FaultKind kind, @Nullable T needed, Function<T, Fault> fault, String otherwise) {
         if (needed == null) {
-            skip(kind, otherwise);
+            skipped.add(kind.label() + " (" + otherwise + ")");
         } else {
-            faults.add(fault.apply(needed));
+            faults.put(kind, fault.apply(needed));
         }
-    }
-
-    private void skip(FaultKind kind, String why) {
-        skipped.add(kind.label() + " (" + why + ")");
     }
 }

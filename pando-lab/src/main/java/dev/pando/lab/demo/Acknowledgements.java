@@ -5,8 +5,6 @@ import dev.pando.cli.support.ErrorReport;
 import dev.pando.lab.process.GapTracker;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  * demo's main thread waits for progress. Thread-safe. Callers supply times from {@link System#nanoTime}.
  */
 final class Acknowledgements {
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
     private final LongConsumer progress;
 
     private final GapTracker gaps = new GapTracker();
@@ -37,84 +33,49 @@ final class Acknowledgements {
     }
 
     /** Records that an append is about to be sent. An acknowledgement or a sender failure is now expected. */
-    void submitted(long nowNs) {
-        lock.lock();
-        try {
-            gaps.submitted(nowNs);
-        } finally {
-            lock.unlock();
-        }
+    synchronized void submitted(long nowNs) {
+        gaps.submitted(nowNs);
     }
 
-    void acknowledged(long index, long submittedNs, long nowNs) {
-        lock.lock();
-        try {
-            count++;
-            gaps.acknowledged(nowNs);
-            lastIndex = Math.max(lastIndex, index);
-            progress.accept(count);
-            if (marked && !isAcknowledgedSinceMark && submittedNs - markNs >= 0) {
-                isAcknowledgedSinceMark = true;
-                firstSinceMarkNs = nowNs;
-            }
-            changed.signalAll();
-        } finally {
-            lock.unlock();
+    synchronized void acknowledged(long index, long submittedNs, long nowNs) {
+        count++;
+        gaps.acknowledged(nowNs);
+        lastIndex = Math.max(lastIndex, index);
+        progress.accept(count);
+        if (marked && !isAcknowledgedSinceMark && submittedNs - markNs >= 0) {
+            isAcknowledgedSinceMark = true;
+            firstSinceMarkNs = nowNs;
         }
+        notifyAll();
     }
 
     /** Records that a sender cannot continue. Waiting threads fail with this reason. */
-    void failed(Throwable reason) {
-        lock.lock();
-        try {
-            if (failure == null) {
-                failure = reason;
-            }
-            changed.signalAll();
-        } finally {
-            lock.unlock();
+    synchronized void failed(Throwable reason) {
+        if (failure == null) {
+            failure = reason;
         }
+        notifyAll();
     }
 
-    long count() {
-        lock.lock();
-        try {
-            return count;
-        } finally {
-            lock.unlock();
-        }
+    synchronized long count() {
+        return count;
     }
 
     /** The highest acknowledged log index, or 0 before the first acknowledgement. */
-    long lastIndex() {
-        lock.lock();
-        try {
-            return lastIndex;
-        } finally {
-            lock.unlock();
-        }
+    synchronized long lastIndex() {
+        return lastIndex;
     }
 
     /** The longest time during which appends were pending and none was acknowledged. */
-    Duration longestGap() {
-        lock.lock();
-        try {
-            return gaps.longest();
-        } finally {
-            lock.unlock();
-        }
+    synchronized Duration longestGap() {
+        return gaps.longest();
     }
 
     /** Starts watching for the first acknowledgement of an append submitted at or after this time. */
-    void mark(long nowNs) {
-        lock.lock();
-        try {
-            marked = true;
-            markNs = nowNs;
-            isAcknowledgedSinceMark = false;
-        } finally {
-            lock.unlock();
-        }
+    synchronized void mark(long nowNs) {
+        marked = true;
+        markNs = nowNs;
+        isAcknowledgedSinceMark = false;
     }
 
     /**
@@ -122,21 +83,11 @@ final class Acknowledgements {
      *
      * @throws CommandException on timeout, or if a sender failed
      */
-    long awaitFirstSinceMark(Duration limit) throws InterruptedException {
-        lock.lock();
-        try {
-            long leftNs = limit.toNanos();
-            while (!isAcknowledgedSinceMark) {
-                check();
-                if (leftNs <= 0) {
-                    throw stalled(limit);
-                }
-                leftNs = changed.awaitNanos(leftNs);
-            }
-            return firstSinceMarkNs;
-        } finally {
-            lock.unlock();
+    synchronized long awaitFirstSinceMark(Duration limit) throws InterruptedException {
+        if (!await(() -> isAcknowledgedSinceMark, limit)) {
+            throw stalled(limit);
         }
+        return firstSinceMarkNs;
     }
 
     /**
@@ -145,20 +96,14 @@ final class Acknowledgements {
      * @param stall the maximum time between two acknowledgements
      * @throws CommandException if that time is exceeded, or a sender failed
      */
-    void awaitCount(long target, Duration stall) throws InterruptedException {
-        lock.lock();
-        try {
-            while (count < target) {
-                check();
-                long before = count;
-                if (!changed.await(stall.toMillis(), TimeUnit.MILLISECONDS) && count == before) {
-                    throw stalled(stall);
-                }
+    synchronized void awaitCount(long target, Duration stall) throws InterruptedException {
+        while (count < target) {
+            long before = count;
+            if (!await(() -> count > before, stall)) {
+                throw stalled(stall);
             }
-            check();
-        } finally {
-            lock.unlock();
         }
+        check();
     }
 
     /**
@@ -167,21 +112,24 @@ final class Acknowledgements {
      * @param what describes the condition; completes "waiting until ..." in the error message
      * @throws CommandException on timeout, or if a sender failed
      */
-    void awaitUntil(String what, BooleanSupplier holds, Duration limit) throws InterruptedException {
-        lock.lock();
-        try {
-            long leftNs = limit.toNanos();
-            while (!holds.getAsBoolean()) {
-                check();
-                if (leftNs <= 0) {
-                    throw new CommandException(
-                            "timed out after %d s waiting until %s".formatted(limit.toSeconds(), what));
-                }
-                leftNs = changed.awaitNanos(leftNs);
-            }
-        } finally {
-            lock.unlock();
+    synchronized void awaitUntil(String what, BooleanSupplier holds, Duration limit) throws InterruptedException {
+        if (!await(holds, limit)) {
+            throw new CommandException("timed out after %d s waiting until %s".formatted(limit.toSeconds(), what));
         }
+    }
+
+    /** Returns false on timeout. */
+    private synchronized boolean await(BooleanSupplier holds, Duration limit) throws InterruptedException {
+        long deadlineNs = System.nanoTime() + limit.toNanos();
+        while (!holds.getAsBoolean()) {
+            check();
+            long leftNs = deadlineNs - System.nanoTime();
+            if (leftNs <= 0) {
+                return false;
+            }
+            TimeUnit.NANOSECONDS.timedWait(this, leftNs);
+        }
+        return true;
     }
 
     private void check() {

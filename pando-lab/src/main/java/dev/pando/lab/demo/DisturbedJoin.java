@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The first half of a {@link OneTwoOne} round: joins a second member to the cluster's only member (the seed), and kills
+ * The first half of a one-two-one round: joins a second member to the cluster's only member (the seed), and kills
  * one of the two if the round's {@link PlannedKill} falls within the join.
  */
 final class DisturbedJoin {

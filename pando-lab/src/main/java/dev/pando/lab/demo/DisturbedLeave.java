@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The second half of a {@link OneTwoOne} round whose {@link PlannedKill} falls within the leave: makes one of two
+ * The second half of a one-two-one round whose {@link PlannedKill} falls within the leave: makes one of two
  * members leave, and meanwhile kills and restarts one of the two.
  */
 final class DisturbedLeave {

@@ -63,9 +63,4 @@ public record Input(Path file, long lines, long bytes, int maxLineBytes) {
     public SenderLines linesOf(int sender, int senders) throws IOException {
         return new SenderLines(new LineReader(new RepeatedFile(file), maxLineBytes), sender, senders, lines);
     }
-
-    /** The number of lines that one sender appends. */
-    public long countOf(int sender, int senders) {
-        return (lines + senders - 1 - sender) / senders;
-    }
 }

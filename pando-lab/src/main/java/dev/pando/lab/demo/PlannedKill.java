@@ -3,7 +3,7 @@ package dev.pando.lab.demo;
 import java.util.Random;
 
 /**
- * Specifies which member is killed, and when, in one round of the {@link OneTwoOne} scenario. The round starts with one
+ * Specifies which member is killed, and when, in one round of the one-two-one scenario. The round starts with one
  * member (the seed), a second one joins, and then one of the two leaves.
  *
  * @param step the step of the join or leave that triggers the kill

@@ -9,7 +9,6 @@ import dev.pando.lab.process.Cluster;
 import dev.pando.lab.process.ProgressLog;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Random;
 
 /**
  * Runs a demo scenario that consists of rounds. Several clients append at a steady rate until the scenario's last
@@ -71,8 +70,8 @@ final class ScenarioRun {
                 new Senders(input.repeated(Long.MAX_VALUE), cluster.clients(SENDERS), rateLimiter, count -> {})) {
             senders.start();
             long sendingNs = System.nanoTime();
-            runRounds(rounds(
-                    new ScenarioDriver(cluster, senders, environment.library(), stats, progressLog, settings.limit())));
+            runRounds(
+                    new ScenarioDriver(cluster, senders, environment.library(), stats, progressLog, settings.limit()));
             Input sent = input.repeated(rateLimiter.end());
             senders.acknowledgements().awaitCount(sent.lines(), settings.limit());
             double seconds = (System.nanoTime() - sendingNs) / 1e9;
@@ -91,21 +90,8 @@ final class ScenarioRun {
         };
     }
 
-    private Rounds rounds(ScenarioDriver driver) {
-        return switch (settings.scenario()) {
-            case GROW_SHRINK -> new GrowShrink(driver, settings.members());
-            case ROLLING_RESTART -> new RollingRestart(driver);
-            case REPLACE -> new Replacements(driver);
-            case ONE_TWO_ONE -> {
-                Random random = new Random(settings.seed());
-                yield new OneTwoOne(driver, () -> PlannedKill.random(random));
-            }
-            case DEFAULT, SHARDS ->
-                throw new IllegalArgumentException("The " + settings.scenario().label() + " scenario has no rounds.");
-        };
-    }
-
-    private void runRounds(Rounds rounds) throws IOException, InterruptedException {
+    private void runRounds(ScenarioDriver driver) throws IOException, InterruptedException {
+        Rounds rounds = new Rounds(driver, settings.scenario(), settings.members(), settings.seed());
         try (Progress progress =
                 Progress.of(environment, settings.scenario().label(), settings.rounds(), " rounds", 1)) {
             for (int number = 1; number <= settings.rounds(); number++) {

@@ -3,8 +3,6 @@ package dev.pando.lab.sim;
 import dev.pando.testkit.SimulationResult;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +12,6 @@ import org.jspecify.annotations.Nullable;
  * finishes first. Internally, a seed is identified by its position in the range, from 0.
  */
 final class Seeds implements AutoCloseable {
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
     private final SeedRange range;
     private final BooleanSupplier mayStart;
     private final LongFunction<SimulationResult> run;
@@ -43,57 +39,39 @@ final class Seeds implements AutoCloseable {
     }
 
     /** Waits for the next seed's result; returns null if there are no more. Call from one thread only. */
-    @Nullable SimulationResult next() throws InterruptedException {
-        lock.lock();
-        try {
-            while (!results.containsKey(returned)) {
-                if (isStopped && returned == started) {
-                    return null;
-                }
-                changed.await();
+    synchronized @Nullable SimulationResult next() throws InterruptedException {
+        while (!results.containsKey(returned)) {
+            if (isStopped && returned == started) {
+                return null;
             }
-            return results.remove(returned++);
-        } finally {
-            lock.unlock();
+            wait();
         }
+        return results.remove(returned++);
     }
 
     /** Stops starting seeds. Running seeds are abandoned and their results ignored. */
     @Override
-    public void close() {
-        lock.lock();
-        try {
-            isStopped = true;
-        } finally {
-            lock.unlock();
-        }
+    public synchronized void close() {
+        isStopped = true;
     }
 
     private void work() {
         for (long index = begin(); index >= 0; index = begin()) {
             SimulationResult result = run.apply(range.first() + index);
-            lock.lock();
-            try {
+            synchronized (this) {
                 results.put(index, result);
-                changed.signalAll();
-            } finally {
-                lock.unlock();
+                notifyAll();
             }
         }
     }
 
     /** Claims the next position to run, or returns -1 if there is none. */
-    private long begin() {
-        lock.lock();
-        try {
-            isStopped = isStopped || started == range.count() || (started > 0 && !mayStart.getAsBoolean());
-            if (isStopped) {
-                changed.signalAll();
-                return -1;
-            }
-            return started++;
-        } finally {
-            lock.unlock();
+    private synchronized long begin() {
+        isStopped = isStopped || started == range.count() || (started > 0 && !mayStart.getAsBoolean());
+        if (isStopped) {
+            notifyAll();
+            return -1;
         }
+        return started++;
     }
 }

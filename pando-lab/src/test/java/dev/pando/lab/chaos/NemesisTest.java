@@ -72,21 +72,13 @@ final class NemesisTest {
     }
 
     private Nemesis nemesis(Cluster cluster, Action action) {
-        Fault fault = new Fault() {
-            @Override
-            public FaultKind kind() {
-                return FaultKind.RESTART;
-            }
-
-            @Override
-            public Injection inject() throws InterruptedException {
-                action.run();
-                return Injection.completed("did something");
-            }
+        Fault fault = () -> {
+            action.run();
+            return Fault.Injection.completed("did something");
         };
         return new Nemesis(
                 cluster,
-                List.of(fault),
+                Map.of(FaultKind.RESTART, fault),
                 new Random(1),
                 Duration.ofMillis(1),
                 calls,

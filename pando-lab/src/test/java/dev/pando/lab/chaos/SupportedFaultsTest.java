@@ -24,8 +24,7 @@ final class SupportedFaultsTest {
     @Test
     void unsupportedFaultsAreSkippedWithAReason() {
         SupportedFaults supported = ofRelays(false);
-        assertThat(supported.faults())
-                .extracting(Fault::kind)
+        assertThat(supported.faults().keySet())
                 .containsExactly(
                         FaultKind.KILL,
                         FaultKind.PAUSE,
@@ -48,7 +47,8 @@ final class SupportedFaultsTest {
         HostCluster hosts = new HostCluster(Path.of("none"), relays, List.of(), PandoFacade.PANDO, null, 4);
 
         assertThat(new SupportedFaults(FaultKind.applicable(true), hosts, relays, new Random(1), Duration.ofSeconds(1))
-                        .faults())
+                        .faults()
+                        .values())
                 .map(fault -> fault.getClass().getSimpleName())
                 .containsExactly(
                         "Kill",
