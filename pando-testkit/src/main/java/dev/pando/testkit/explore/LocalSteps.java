@@ -8,34 +8,25 @@ import dev.pando.core.membership.Reconfiguration;
 import dev.pando.core.message.Message;
 import dev.pando.testkit.Violation;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Interns each distinct member state under an int id, and caches the result of each action on it. The Raft core is
  * pure, so each result is computed once. A state's equivalent under a permutation of member names is computed by
  * applying the permuted action to the permuted previous state.
  */
-final class LocalSteps {
+final class LocalSteps extends Interner<ExploredMember> {
     private static final byte[] PAYLOAD = {1};
 
     private final Cluster cluster;
-    private final Permutations permutations;
     private final Messages messages;
-    private final List<ExploredMember> members = new ArrayList<>();
-    private final Map<ExploredMember, Integer> numbers = new HashMap<>();
 
-    /** Indexed by state and permutation. */
-    private final Longs renamed = new Longs();
-
-    private final Longs hashes = new Longs();
     private final IntIndex known = new IntIndex();
     private final List<LocalStep> steps = new ArrayList<>();
 
     LocalSteps(Cluster cluster, Permutations permutations, Messages messages) {
+        super(permutations, Hashes.MEMBER);
         this.cluster = cluster;
-        this.permutations = permutations;
         this.messages = messages;
     }
 
@@ -54,14 +45,6 @@ final class LocalSteps {
         return start;
     }
 
-    int count() {
-        return members.size();
-    }
-
-    ExploredMember get(int member) {
-        return members.get(member);
-    }
-
     /** Returns whether this state was found first among those that differ from it only in member names. */
     boolean isRepresentative(int member) {
         for (int p = 0; p < permutations.count(); p++) {
@@ -74,10 +57,6 @@ final class LocalSteps {
 
     boolean mayObsolete(int before, int after) {
         return before != after && ObsoleteMessages.mayMakeObsolete(get(before), get(after));
-    }
-
-    long hash(int member, int permutation) {
-        return hashes.get(member * permutations.count() + permutation);
     }
 
     /** Returns the result of an action, or {@link LocalStep#NOTHING} if it is impossible or changes nothing. */
@@ -106,9 +85,9 @@ final class LocalSteps {
         for (int i = 0; i < sent.length; i++) {
             sent[i] = messages.number(step.sent().get(i));
         }
-        Integer next = numbers.get(after);
+        Integer next = find(after);
         return new LocalStep(
-                next != null ? next : addAll(number, action, after), sent, changes(before, after, step.sent()));
+                next != null ? next : addState(number, action, after), sent, changes(before, after, step.sent()));
     }
 
     private ExploredMember after(MemberStep step, int action) {
@@ -180,19 +159,9 @@ final class LocalSteps {
     }
 
     /** Adds a new state and all states that differ from it only in member names. */
-    private int addAll(int before, int action, ExploredMember after) {
-        int[] orbit = new int[permutations.count()];
-        orbit[0] = add(after);
-        for (int p = 1; p < orbit.length; p++) {
-            MemberStep step = new MemberStep(cluster, get(renamed(before, p)));
-            orbit[p] = add(after(step, renamedAction(action, p)));
-        }
-        for (int p = 0; p < orbit.length; p++) {
-            for (int q = 0; q < orbit.length; q++) {
-                setRenamed(orbit[p], q, orbit[permutations.composed(q, p)]);
-            }
-        }
-        return orbit[0];
+    private int addState(int before, int action, ExploredMember after) {
+        return addAll(p ->
+                p == 0 ? after : after(new MemberStep(cluster, get(renamed(before, p))), renamedAction(action, p)));
     }
 
     private int renamedAction(int action, int permutation) {
@@ -210,23 +179,5 @@ final class LocalSteps {
                                 permutations.get(permutation)[Action.second(argument)]));
             case CAMPAIGN, HEARTBEAT, PROPOSE, FINISH_WRITES, FINISH_LOAD, COMPACT, FETCH, CRASH -> action;
         };
-    }
-
-    private int add(ExploredMember member) {
-        Integer number = numbers.putIfAbsent(member, members.size());
-        if (number != null) {
-            return number;
-        }
-        members.add(member);
-        return members.size() - 1;
-    }
-
-    private int renamed(int member, int permutation) {
-        return (int) renamed.get(member * permutations.count() + permutation);
-    }
-
-    private void setRenamed(int member, int permutation, int name) {
-        renamed.set(member * permutations.count() + permutation, name);
-        hashes.set(member * permutations.count() + permutation, Hashes.of(Hashes.MEMBER, name));
     }
 }

@@ -12,34 +12,16 @@ import dev.pando.core.message.Message.TimeoutNow;
 import dev.pando.core.message.Message.VoteRequest;
 import dev.pando.core.message.Message.VoteResponse;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Interns each distinct Raft message under an int id, and stores its equivalent under each permutation of member names.
  */
-final class Messages {
-    private final Permutations permutations;
-    private final List<Message> messages = new ArrayList<>();
+final class Messages extends Interner<Message> {
     private final List<Integer> links = new ArrayList<>();
-    private final Map<Message, Integer> numbers = new HashMap<>();
-
-    /** Indexed by message and permutation. */
-    private final Longs renamed = new Longs();
-
-    private final Longs hashes = new Longs();
 
     Messages(Permutations permutations) {
-        this.permutations = permutations;
-    }
-
-    int count() {
-        return messages.size();
-    }
-
-    Message get(int number) {
-        return messages.get(number);
+        super(permutations, Hashes.MESSAGE);
     }
 
     int to(int number) {
@@ -57,40 +39,17 @@ final class Messages {
 
     /** Returns the message's number. A new message is added with all those that differ from it only in member names. */
     int number(Message message) {
-        Integer known = numbers.get(message);
-        if (known != null) {
-            return known;
-        }
-        int[] orbit = new int[permutations.count()];
-        for (int p = 0; p < orbit.length; p++) {
-            orbit[p] = add(renamed(message, permutations.get(p)));
-        }
-        for (int p = 0; p < orbit.length; p++) {
-            for (int q = 0; q < orbit.length; q++) {
-                int name = orbit[permutations.composed(q, p)];
-                renamed.set(orbit[p] * orbit.length + q, name);
-                hashes.set(orbit[p] * orbit.length + q, Hashes.of(Hashes.MESSAGE, name));
-            }
-        }
-        return orbit[0];
+        Integer known = find(message);
+        return known != null ? known : addAll(p -> renamed(message, permutations.get(p)));
     }
 
-    private int add(Message message) {
-        Integer known = numbers.putIfAbsent(message, messages.size());
-        if (known != null) {
-            return known;
+    @Override
+    int add(Message message) {
+        int number = super.add(message);
+        if (number == links.size()) {
+            links.add(Bounds.MOST_MEMBERS * Cluster.number(message.from()) + Cluster.number(message.to()));
         }
-        messages.add(message);
-        links.add(Bounds.MOST_MEMBERS * Cluster.number(message.from()) + Cluster.number(message.to()));
-        return messages.size() - 1;
-    }
-
-    int renamed(int number, int permutation) {
-        return (int) renamed.get(number * permutations.count() + permutation);
-    }
-
-    long hash(int number, int permutation) {
-        return hashes.get(number * permutations.count() + permutation);
+        return number;
     }
 
     /** Permutes the member names in a message. Entries contain no names in explorations that permute members. */
