@@ -126,14 +126,13 @@ final class TraceReporter implements Observer, FaultListener, NetworkTap {
     }
 
     @Override
-    public long began(@Nullable SimulatedMachine machine, String what) {
-        trace.begin(world.nowNanos(), ++spans, number(machine), what);
-        return spans;
-    }
-
-    @Override
-    public void ended(long number) {
-        trace.end(world.nowNanos(), number);
+    public void lasting(@Nullable SimulatedMachine machine, String what, long nanos, Runnable heal) {
+        long span = ++spans;
+        trace.begin(world.nowNanos(), span, number(machine), what);
+        world.time().schedule(nanos, () -> {
+            trace.end(world.nowNanos(), span);
+            heal.run();
+        });
     }
 
     private static int number(@Nullable SimulatedMachine machine) {

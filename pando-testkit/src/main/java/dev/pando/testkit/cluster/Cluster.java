@@ -28,8 +28,8 @@ import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
-import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -180,6 +180,13 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
     public List<SimulatedMachine> runningWithClients() {
         return world.machines().stream()
                 .filter(machine -> memberships.containsKey(machine) ? machine.member() != null : machine.isUp())
+                .toList();
+    }
+
+    /** Returns the machines whose member runs and is not leaving. */
+    public List<SimulatedMachine> staying() {
+        return running().stream()
+                .filter(machine -> memberships.get(machine) == MembershipStatus.MEMBER)
                 .toList();
     }
 

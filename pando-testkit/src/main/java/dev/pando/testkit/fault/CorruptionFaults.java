@@ -6,16 +6,12 @@ import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.cluster.Cluster;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
-import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
+import dev.pando.testkit.world.SimulatedMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * correct member may discard that data.
  */
 final class CorruptionFaults {
+    private static final Path ROOT = Path.of("/");
     private static final int SECTOR_BYTES = 512;
 
     /** The number of meaningful bytes in a block of the vote file. */
@@ -33,9 +30,6 @@ final class CorruptionFaults {
     private final ClusterHistory history;
     private final ProcessFaults processes;
     private final FaultListener listener;
-
-    /** A corruption target well before the last sync mark: a number of bytes from the start of a file or block. */
-    record Place(Path file, int bytes) {}
 
     CorruptionFaults(Cluster cluster, ClusterHistory history, ProcessFaults processes, FaultListener listener) {
         this.cluster = cluster;
@@ -84,7 +78,7 @@ final class CorruptionFaults {
 
     /** Also corrupts the snapshot, because the log and the snapshot are each used to repair the other. */
     private void corruptSnapshotToo(Injection injection, SimulatedMachine victim) throws IOException {
-        Place snapshot = snapshot(victim);
+        Place snapshot = Place.snapshot(victim, ROOT);
         if (snapshot != null) {
             cluster.disks().noteCorruption(victim, snapshot.file());
             listener.happened(victim, FaultKind.BIT_ROT + " in " + snapshot.file());
@@ -152,33 +146,13 @@ final class CorruptionFaults {
     }
 
     private @Nullable Place place(Injection injection, SimulatedMachine victim) {
-        Place file = checkpointFile(injection.random(), victim, Path.of("/"));
+        Place file = Place.checkpointFile(injection.random(), victim, ROOT);
         if (file != null) {
             return file;
         }
         Place snapshot =
-                injection.kind() == FaultKind.BIT_ROT && injection.random().nextInt(4) == 0 ? snapshot(victim) : null;
+                injection.kind() == FaultKind.BIT_ROT && injection.random().nextInt(4) == 0 ? Place.snapshot(victim, ROOT) : null;
         return snapshot == null ? entry(injection, victim) : snapshot;
-    }
-
-    /** Returns one of the checkpoint files under a directory in half of the calls, and otherwise null. */
-    static @Nullable Place checkpointFile(SeededRandom random, SimulatedMachine victim, Path directory) {
-        List<Place> files = victim.disk().files().entrySet().stream()
-                .map(file -> new Place(file.getKey(), file.getValue().length))
-                .filter(place -> place.file().startsWith(directory)
-                        && place.file().toString().endsWith(".file")
-                        && place.bytes() > 0)
-                .toList();
-        return files.isEmpty() || random.nextBoolean() ? null : random.oneOf(files);
-    }
-
-    /** Returns the current snapshot file, or null. */
-    private static @Nullable Place snapshot(SimulatedMachine victim) {
-        return victim.disk().files().descendingMap().entrySet().stream()
-                .filter(file -> file.getKey().toString().endsWith(".snapshot"))
-                .map(file -> new Place(file.getKey(), file.getValue().length))
-                .findFirst()
-                .orElse(null);
     }
 
     /** Picks an entry that a later sync mark follows, and returns its file up to the end of that entry. */
@@ -189,34 +163,6 @@ final class CorruptionFaults {
         }
         LogEntry entry = member.durable().get(injection.random().nextInt((int) member.markedIndex()));
 
-        List<Map.Entry<Path, byte[]>> logs = victim.disk().files().entrySet().stream()
-                .filter(file -> file.getKey().toString().endsWith(".log"))
-                .toList();
-        for (int i = 0; i < logs.size(); i++) {
-            int end = endOf(entry, logs.get(i).getValue());
-            // Truncating the last file just looks like a shorter log, which no member could detect.
-            boolean isLast = i == logs.size() - 1;
-            if (end >= 0 && !(isLast && injection.kind() == FaultKind.TRUNCATED_FILE)) {
-                return new Place(logs.get(i).getKey(), end);
-            }
-        }
-        return null;
-    }
-
-    /** Returns where an entry ends in a segment of any format, whose frames store the checksum before the payload; or -1. */
-    static int endOf(LogEntry entry, byte[] segment) {
-        int crcAt = indexOf(
-                segment, ByteBuffer.allocate(Integer.BYTES).putInt(entry.crc()).array(), 0);
-        int payloadAt = crcAt < 0 ? -1 : indexOf(segment, entry.payload(), crcAt + Integer.BYTES);
-        return payloadAt < 0 ? -1 : payloadAt + entry.payloadLength();
-    }
-
-    private static int indexOf(byte[] bytes, byte[] part, int from) {
-        for (int at = from; at <= bytes.length - part.length; at++) {
-            if (Arrays.equals(bytes, at, at + part.length, part, 0, part.length)) {
-                return at;
-            }
-        }
-        return -1;
+        return Place.inSegment(entry, victim, ROOT, injection.kind());
     }
 }

@@ -2,16 +2,15 @@ package dev.pando.testkit.fault;
 
 import dev.pando.testkit.cluster.FaultTargets;
 import dev.pando.testkit.world.SimulatedMachine;
-import dev.pando.testkit.world.World;
 
 /** Makes disks slow, full or failing. {@link CorruptionFaults} changes what they store. */
 final class DiskFaults {
-    private final World world;
+    private final ProcessFaults processes;
     private final FaultTargets targets;
     private final FaultListener listener;
 
-    DiskFaults(World world, FaultTargets targets, FaultListener listener) {
-        this.world = world;
+    DiskFaults(ProcessFaults processes, FaultTargets targets, FaultListener listener) {
+        this.processes = processes;
         this.targets = targets;
         this.listener = listener;
     }
@@ -21,11 +20,10 @@ final class DiskFaults {
         if (victim == null) {
             return false;
         }
-        return switch (injection.kind()) {
+        switch (injection.kind()) {
             case SLOW_DISK -> {
                 victim.slowDiskBy(2 + injection.random().nextInt(100));
-                lasting(injection, victim, "disk is slow", () -> victim.slowDiskBy(1));
-                yield true;
+                listener.lasting(victim, "disk is slow", injection.lastsNanos(), () -> victim.slowDiskBy(1));
             }
             case STALLED_DISK -> {
                 boolean isWhole = injection.random().nextBoolean();
@@ -34,60 +32,40 @@ final class DiskFaults {
                 } else {
                     victim.stallLogFor(injection.lastsNanos());
                 }
-                lasting(injection, victim, isWhole ? "disk stalls" : "disk stalls for the log", () -> {});
-                yield true;
+                listener.lasting(victim, isWhole ? "disk stalls" : "disk stalls for the log", injection.lastsNanos(), () -> {});
             }
             case FAILED_WRITE -> {
                 victim.disk().failWrite(1 + injection.random().nextInt(5));
                 fails(injection, victim, "a write will fail");
-                yield true;
             }
             case FAILED_SYNC -> {
                 victim.disk().failSync(1 + injection.random().nextInt(5));
                 fails(injection, victim, "an fsync will fail");
-                yield true;
             }
             case FLIPPED_READ -> {
                 victim.disk().flipRead(1);
                 fails(injection, victim, "a read will return a flipped bit");
-                yield true;
             }
             case FULL_DISK -> fill(injection, victim);
             default -> throw new IllegalArgumentException(injection.kind() + " is not a disk fault.");
-        };
+        }
+        return true;
     }
 
     /** Records a pending I/O failure. The member stops when it hits the failure, and is then restarted. */
     private void fails(Injection injection, SimulatedMachine victim, String what) {
         targets.noteFailing(victim);
         listener.happened(victim, what);
-        scheduleRestart(injection.lastsNanos(), victim);
+        processes.scheduleRestart(injection, victim);
     }
 
-    private void scheduleRestart(long afterNanos, SimulatedMachine victim) {
-        world.time().schedule(afterNanos, () -> {
-            if (victim.member() == null) {
-                targets.start(victim);
-            }
-        });
-    }
-
-    private boolean fill(Injection injection, SimulatedMachine victim) {
+    private void fill(Injection injection, SimulatedMachine victim) {
         victim.disk().setCapacity(victim.disk().used() + injection.random().nextInt(100_000));
         targets.noteFull(victim, true);
-        lasting(injection, victim, "disk is full", () -> {
+        listener.lasting(victim, "disk is full", injection.lastsNanos(), () -> {
             victim.disk().setCapacity(Long.MAX_VALUE);
             targets.noteFull(victim, false);
-            scheduleRestart(0, victim);
-        });
-        return true;
-    }
-
-    private void lasting(Injection injection, SimulatedMachine victim, String what, Runnable afterwards) {
-        long number = listener.began(victim, what);
-        world.time().schedule(injection.lastsNanos(), () -> {
-            listener.ended(number);
-            afterwards.run();
+            processes.scheduleRestart(0, victim);
         });
     }
 }

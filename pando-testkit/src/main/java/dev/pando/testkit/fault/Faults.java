@@ -4,8 +4,8 @@ import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.cluster.FaultTargets;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.plan.PlannedFault;
-import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.util.Collection;
 import java.util.Collections;
@@ -37,7 +37,7 @@ public abstract sealed class Faults permits ClusterFaults, HostFaults {
         this.targets = targets;
         network = new NetworkFaults(world, targets, listener, largeWrites);
         processes = new ProcessFaults(world, targets, listener, () -> isOver, workload);
-        disks = new DiskFaults(world, targets, listener);
+        disks = new DiskFaults(processes, targets, listener);
         random = world.newRandom("who comes back");
     }
 

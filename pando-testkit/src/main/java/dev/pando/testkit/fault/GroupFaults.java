@@ -6,7 +6,6 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.storage.Disk;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.testkit.FaultKind;
-import dev.pando.testkit.fault.CorruptionFaults.Place;
 import dev.pando.testkit.history.MemberHistory;
 import dev.pando.testkit.hosts.FleetHistory;
 import dev.pando.testkit.hosts.GroupHistory;
@@ -122,18 +121,12 @@ final class GroupFaults {
         Path directory = host.replicaDir(group.name());
         LogEntry entry = markedEntry(group, host, random, Integer.MAX_VALUE);
         Supplier<@Nullable Place> target = () -> {
-            Place file = CorruptionFaults.checkpointFile(random, host.machine(), directory);
+            Place file = Place.checkpointFile(random, host.machine(), directory);
             if (file != null) {
                 return file;
             }
-            List<Map.Entry<Path, byte[]>> snapshots = files(host, directory, ".snapshot");
-            if (prefersSnapshot && !snapshots.isEmpty()) {
-                Map.Entry<Path, byte[]> latest = snapshots.get(snapshots.size() - 1);
-                return new Place(latest.getKey(), latest.getValue().length);
-            }
-            // A truncated last segment just looks like a shorter log.
-            List<Map.Entry<Path, byte[]>> segments = files(host, directory, ".log");
-            return find(entry, segments.subList(0, Math.max(0, segments.size() - (isTruncation ? 1 : 0))));
+            Place snapshot = prefersSnapshot ? Place.snapshot(host.machine(), directory) : null;
+            return snapshot != null ? snapshot : Place.inSegment(entry, host.machine(), directory, injection.kind());
         };
         Place place = isTruncation || random.nextBoolean() ? afterCrash(injection, host, target) : target.get();
         if (place != null) {
@@ -150,7 +143,7 @@ final class GroupFaults {
             return false;
         }
         LogEntry entry = markedEntry(group, host, injection.random(), RECENT_ENTRIES);
-        Place place = afterCrash(injection, host, () -> files(host, host.dataDir(), ".journal").stream()
+        Place place = afterCrash(injection, host, () -> Place.files(host.machine(), host.dataDir(), ".journal").stream()
                 .map(file -> findInSyncedBatch(entry, file))
                 .filter(Objects::nonNull)
                 .findFirst()
@@ -172,7 +165,7 @@ final class GroupFaults {
      * last batch too, because the first record after a checkpoint holds a whole block.
      */
     private static @Nullable Place findInSyncedBatch(@Nullable LogEntry entry, Map.Entry<Path, byte[]> file) {
-        Place place = find(entry, List.of(file));
+        Place place = Place.find(entry, List.of(file));
         byte[] bytes = file.getValue();
         int later = 0;
         for (int at = 0; place != null && at + SALT_BYTES <= bytes.length; at += Disk.BLOCK_BYTES) {
@@ -206,23 +199,5 @@ final class GroupFaults {
         }
         int marked = (int) member.markedIndex();
         return member.durable().get(marked - 1 - random.nextInt(Math.min(marked, latest)));
-    }
-
-    private static List<Map.Entry<Path, byte[]>> files(SimulatedHost host, Path directory, String suffix) {
-        return host.disk().files().entrySet().stream()
-                .filter(file -> file.getKey().startsWith(directory)
-                        && file.getKey().toString().endsWith(suffix))
-                .toList();
-    }
-
-    /** Returns the first of the files that holds the entry, up to the end of that entry; or null. */
-    private static @Nullable Place find(@Nullable LogEntry entry, List<Map.Entry<Path, byte[]>> files) {
-        for (Map.Entry<Path, byte[]> file : files) {
-            int end = entry == null ? -1 : CorruptionFaults.endOf(entry, file.getValue());
-            if (end >= 0) {
-                return new Place(file.getKey(), end);
-            }
-        }
-        return null;
     }
 }

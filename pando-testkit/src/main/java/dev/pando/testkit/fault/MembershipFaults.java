@@ -94,7 +94,7 @@ final class MembershipFaults {
     }
 
     private boolean leave(Injection injection) {
-        SimulatedMachine leaver = injection.victim(running(), cluster.leader());
+        SimulatedMachine leaver = injection.victim(cluster.staying(), cluster.leader());
         if (leaver == null || !cluster.quorumGuard().mayLeave(leaver)) {
             return false;
         }
@@ -105,7 +105,7 @@ final class MembershipFaults {
     }
 
     private boolean wipe(Injection injection) {
-        SimulatedMachine victim = injection.victim(running(), cluster.leader());
+        SimulatedMachine victim = injection.victim(cluster.staying(), cluster.leader());
         if (victim == null || !cluster.quorumGuard().mayLoseData(victim)) {
             return false;
         }
@@ -117,7 +117,7 @@ final class MembershipFaults {
 
     /** Returns the host of the new member; null if there is none. */
     @Nullable SimulatedMachine replace(Injection injection) {
-        SimulatedMachine victim = injection.victim(running(), cluster.leader());
+        SimulatedMachine victim = injection.victim(cluster.staying(), cluster.leader());
         if (victim == null
                 || cluster.isReplacement(victim)
                 || history.isSuspect(victim)
@@ -131,11 +131,11 @@ final class MembershipFaults {
     }
 
     private boolean move(Injection injection) {
-        SimulatedMachine victim = injection.victim(running(), cluster.leader());
+        SimulatedMachine victim = injection.victim(cluster.staying(), cluster.leader());
         if (victim == null || !cluster.quorumGuard().mayMove(victim)) {
             return false;
         }
-        SimulatedMachine other = injection.random().oneOf(running());
+        SimulatedMachine other = injection.random().oneOf(cluster.staying());
         if (other != victim
                 && cluster.quorumGuard().maySwap(victim, other)
                 && injection.random().nextBoolean()) {
@@ -153,7 +153,7 @@ final class MembershipFaults {
 
     /** Asks a random member to transfer leadership to a random target, which may be down, a learner or the leader. */
     private boolean transfer(Injection injection) {
-        List<SimulatedMachine> running = running();
+        List<SimulatedMachine> running = cluster.staying();
         List<MemberHistory> targets = history.members().stream()
                 .filter(member -> cluster.memberships().get(member.machine()) == MembershipStatus.MEMBER)
                 .toList();
@@ -171,9 +171,9 @@ final class MembershipFaults {
 
     /** May isolate the asked member, so that its request fails, or the removed member, so that it is not notified. */
     private boolean remove(Injection injection) {
-        SimulatedMachine victim = injection.victim(running(), cluster.leader());
+        SimulatedMachine victim = injection.victim(cluster.staying(), cluster.leader());
         List<SimulatedMachine> others =
-                running().stream().filter(machine -> machine != victim).toList();
+                cluster.staying().stream().filter(machine -> machine != victim).toList();
         if (victim == null || others.isEmpty() || !cluster.quorumGuard().mayLeave(victim)) {
             return false;
         }
@@ -205,9 +205,9 @@ final class MembershipFaults {
         }
         ConfigurationAt current = leading.core().configuration();
         Draft draft = new Draft(current.configuration());
-        running().forEach(machine -> draft.add(machine, injection.random().nextInt(4)));
+        cluster.staying().forEach(machine -> draft.add(machine, injection.random().nextInt(4)));
         List<SimulatedMachine> others =
-                running().stream().filter(machine -> machine != draft.victim).toList();
+                cluster.staying().stream().filter(machine -> machine != draft.victim).toList();
         SimulatedMachine asked = injection.victim(others, leader);
         if (asked == null
                 || draft.changes.isEmpty()
@@ -271,7 +271,7 @@ final class MembershipFaults {
     private boolean removeDead(Injection injection) {
         List<MemberId> lost = new ArrayList<>(cluster.administration().lost());
         if (lost.isEmpty()) {
-            SimulatedMachine victim = injection.victim(running(), cluster.leader());
+            SimulatedMachine victim = injection.victim(cluster.staying(), cluster.leader());
             MemberHistory member = victim == null ? null : history.on(victim);
             if (victim == null || member == null || !cluster.quorumGuard().mayLoseData(victim)) {
                 return false;
@@ -280,7 +280,7 @@ final class MembershipFaults {
             cluster.crashPermanently(victim);
             lost.add(member.id());
         }
-        List<SimulatedMachine> running = running();
+        List<SimulatedMachine> running = cluster.staying();
         if (running.isEmpty()) {
             return false;
         }
@@ -289,11 +289,5 @@ final class MembershipFaults {
         listener.happened(asked, "is asked to remove " + victim.brief());
         cluster.administration().remove(asked, victim);
         return true;
-    }
-
-    private List<SimulatedMachine> running() {
-        return cluster.running().stream()
-                .filter(machine -> cluster.memberships().get(machine) == MembershipStatus.MEMBER)
-                .toList();
     }
 }

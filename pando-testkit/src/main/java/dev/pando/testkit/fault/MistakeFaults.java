@@ -1,10 +1,10 @@
 package dev.pando.testkit.fault;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.InvalidDataException;
 import dev.pando.RaftException;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.Configuration;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.testkit.Violation;
@@ -108,9 +108,8 @@ public final class MistakeFaults implements Observer {
         if (victim == null) {
             return false;
         }
-        long number = listener.began(victim, "has the defect " + injection.kind());
         defects.begin(injection.kind(), victim, added != null, injection.lastsNanos());
-        world.time().schedule(injection.lastsNanos(), () -> listener.ended(number));
+        listener.lasting(victim, "has the defect " + injection.kind(), injection.lastsNanos(), () -> {});
         if (choice == 2) {
             world.time().schedule(injection.random().nextLong(injection.lastsNanos()), () -> {
                 if (!isOver) {
@@ -129,8 +128,7 @@ public final class MistakeFaults implements Observer {
         }
         for (SimulatedMachine host : injection.random().nextBoolean() ? List.of(victim) : cluster.running()) {
             registrations.throwInSnapshots(host, injection.lastsNanos());
-            long number = listener.began(host, "snapshots throw");
-            world.time().schedule(injection.lastsNanos(), () -> listener.ended(number));
+            listener.lasting(host, "snapshots throw", injection.lastsNanos(), () -> {});
         }
         return true;
     }

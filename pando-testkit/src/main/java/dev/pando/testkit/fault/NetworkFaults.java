@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,7 @@ final class NetworkFaults {
         }
         return switch (injection.kind()) {
             case PARTITION -> partition(injection, machines);
-            case ISOLATION -> isolation(injection, machines);
+            case ISOLATION -> cutOff(takeVictim(injection, machines), injection.lastsNanos());
             case ONE_WAY -> oneWay(injection, machines);
             case CHAIN -> chain(injection, machines);
             case FLAPPING -> flapping(injection, machines);
@@ -94,9 +95,11 @@ final class NetworkFaults {
         return String.join(" | ", sides.values().stream().map(Object::toString).toList());
     }
 
-    private boolean isolation(Injection injection, List<SimulatedMachine> machines) {
-        SimulatedMachine victim = injection.victim(machines, targets.leader());
-        return victim != null && cutOff(victim, injection.lastsNanos());
+    /** Picks a machine, preferably the leader's, and removes it from the list, which is not empty. */
+    private SimulatedMachine takeVictim(Injection injection, List<SimulatedMachine> machines) {
+        SimulatedMachine victim = Objects.requireNonNull(injection.victim(machines, targets.leader()));
+        machines.remove(victim);
+        return victim;
     }
 
     /** Isolates a machine from all others for the given time. */
@@ -117,10 +120,7 @@ final class NetworkFaults {
 
     /** The large write takes up to three seconds per link, which is several election timeouts. */
     private boolean slowLink(Injection injection, List<SimulatedMachine> machines) {
-        SimulatedMachine victim = injection.victim(machines, targets.leader());
-        if (victim == null) {
-            return false;
-        }
+        SimulatedMachine victim = takeVictim(injection, machines);
         long bytesPerSecond = injection.random().skewed(30 << 10, 500 << 10);
         int bytes = (int) Math.min(
                 MAX_LARGE_WRITE_BYTES, bytesPerSecond * injection.random().nextInt(5, 31) / 10);
@@ -131,10 +131,8 @@ final class NetworkFaults {
             world.network().bandwidth(link.from(), link.to(), bytesPerSecond);
         }
         largeWrites.accept(bytes);
-        long number = listener.began(
-                victim, "links limited to " + bytesPerSecond + " bytes/s, a write of " + bytes + " bytes");
-        world.time().schedule(injection.lastsNanos(), () -> {
-            listener.ended(number);
+        String what = "links limited to " + bytesPerSecond + " bytes/s, a write of " + bytes + " bytes";
+        listener.lasting(victim, what, injection.lastsNanos(), () -> {
             links.stream().filter(link -> limits.remove(link, mine)).forEach(this::liftLimit);
         });
         return true;
@@ -145,12 +143,8 @@ final class NetworkFaults {
     }
 
     private boolean oneWay(Injection injection, List<SimulatedMachine> machines) {
-        SimulatedMachine from = injection.victim(machines, targets.leader());
-        machines.remove(from);
+        SimulatedMachine from = takeVictim(injection, machines);
         SimulatedMachine to = injection.random().oneOf(machines);
-        if (from == null) {
-            return false;
-        }
         boolean outward = injection.random().nextBoolean();
         Link link = outward ? link(from, to) : link(to, from);
         return cutFor(
@@ -174,12 +168,8 @@ final class NetworkFaults {
     }
 
     private boolean flapping(Injection injection, List<SimulatedMachine> machines) {
-        SimulatedMachine a = injection.victim(machines, targets.leader());
-        machines.remove(a);
+        SimulatedMachine a = takeVictim(injection, machines);
         SimulatedMachine b = injection.random().oneOf(machines);
-        if (a == null) {
-            return false;
-        }
         List<Link> links = List.of(link(a, b), link(b, a));
         long halfNanos = injection.random().skewed(FLAP_NANOS / 20, FLAP_NANOS);
         for (long at = 0; at < injection.lastsNanos(); at += 2 * halfNanos) {
@@ -189,12 +179,8 @@ final class NetworkFaults {
     }
 
     private boolean broken(Injection injection, List<SimulatedMachine> machines) {
-        SimulatedMachine a = injection.victim(machines, targets.leader());
-        machines.remove(a);
+        SimulatedMachine a = takeVictim(injection, machines);
         SimulatedMachine b = injection.random().oneOf(machines);
-        if (a == null) {
-            return false;
-        }
         world.network().breakConnections(a.host(), b.host());
         listener.happened(a, "connections to " + b + " break");
         return true;
@@ -202,11 +188,10 @@ final class NetworkFaults {
 
     /** Clients still reach the victim, so a leader goes on serving lease reads while its followers suspect it. */
     private boolean falseResets(Injection injection, List<SimulatedMachine> members) {
-        SimulatedMachine victim = injection.victim(members, targets.leader());
-        if (victim == null || isOver) {
+        SimulatedMachine victim = takeVictim(injection, members);
+        if (isOver) {
             return false;
         }
-        members.remove(victim);
         List<SimulatedMachine> others =
                 injection.random().happens(300) ? List.of(injection.random().oneOf(members)) : members;
         List<Link> pairs = others.stream()
@@ -217,9 +202,7 @@ final class NetworkFaults {
             firewalls.put(pair, mine);
             world.network().resetConnections(pair.from(), pair.to(), true);
         }
-        long number = listener.began(victim, "a firewall resets connections to " + others);
-        world.time().schedule(injection.lastsNanos(), () -> {
-            listener.ended(number);
+        listener.lasting(victim, "a firewall resets connections to " + others, injection.lastsNanos(), () -> {
             pairs.stream().filter(pair -> firewalls.remove(pair, mine)).forEach(this::liftFirewall);
         });
         return true;
@@ -241,9 +224,7 @@ final class NetworkFaults {
         };
         world.network().packetFaults(packets);
         long mine = ++lastPackets;
-        long number = listener.began(null, injection.kind() + " " + packets);
-        world.time().schedule(injection.lastsNanos(), () -> {
-            listener.ended(number);
+        listener.lasting(null, injection.kind() + " " + packets, injection.lastsNanos(), () -> {
             if (lastPackets == mine) {
                 packets = PacketFaults.NONE;
                 world.network().packetFaults(packets);
@@ -265,11 +246,7 @@ final class NetworkFaults {
             cuts.computeIfAbsent(link, w -> new LinkedHashSet<>()).add(cut);
             world.network().cut(link.from(), link.to());
         }
-        long number = listener.began(machine, what);
-        world.time().schedule(nanos, () -> {
-            listener.ended(number);
-            links.forEach(link -> heal(link, cut));
-        });
+        listener.lasting(machine, what, nanos, () -> links.forEach(link -> heal(link, cut)));
         return true;
     }
 

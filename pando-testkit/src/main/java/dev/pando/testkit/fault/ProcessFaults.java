@@ -102,11 +102,11 @@ final class ProcessFaults implements Observer {
             case BLACKOUT -> blackout(injection);
             case PAUSE -> {
                 victim.pauseFor(injection.lastsNanos());
-                lasting(injection, victim, "paused");
+                listener.lasting(victim, "paused", injection.lastsNanos(), () -> {});
             }
             case SLOW_PROCESSOR -> {
                 victim.slowBy((int) injection.random().skewed(2, MOST_SLOWNESS));
-                lasting(injection, victim, "slow CPU");
+                listener.lasting(victim, "slow CPU", injection.lastsNanos(), () -> {});
                 world.time().schedule(injection.lastsNanos(), () -> victim.slowBy(1));
             }
             case CLOCK_DRIFT -> drift(injection, victim);
@@ -165,11 +165,7 @@ final class ProcessFaults implements Observer {
             machine.crash();
         }
         for (SimulatedMachine machine : all) {
-            Injection alone = new Injection(
-                    injection.kind(),
-                    injection.lastsNanos() + injection.random().nextLong(500_000_000),
-                    injection.random());
-            scheduleRestart(alone, machine);
+            scheduleRestart(injection.lastsNanos() + injection.random().nextLong(500_000_000), machine);
         }
     }
 
@@ -177,17 +173,16 @@ final class ProcessFaults implements Observer {
         int most = areClocksReliable ? RELIABLE_CLOCK_PERCENT : CLOCK_PERCENT;
         double rate = 1 + injection.random().nextInt(-most, most + 1) / 100.0;
         victim.runClockAt(rate);
-        lasting(injection, victim, "clock runs at " + rate);
+        listener.lasting(victim, "clock runs at " + rate, injection.lastsNanos(), () -> {});
         world.time().schedule(injection.lastsNanos(), () -> victim.runClockAt(1));
     }
 
-    private void lasting(Injection injection, SimulatedMachine victim, String what) {
-        long number = listener.began(victim, what);
-        world.time().schedule(injection.lastsNanos(), () -> listener.ended(number));
+    void scheduleRestart(Injection injection, SimulatedMachine victim) {
+        scheduleRestart(injection.lastsNanos(), victim);
     }
 
-    void scheduleRestart(Injection injection, SimulatedMachine victim) {
-        world.time().schedule(injection.lastsNanos(), () -> {
+    void scheduleRestart(long afterNanos, SimulatedMachine victim) {
+        world.time().schedule(afterNanos, () -> {
             if (victim.member() == null) {
                 targets.start(victim);
             }

@@ -4,7 +4,6 @@ import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.Map;
 
 /**
@@ -36,13 +35,6 @@ public final class SessionDeadlines {
             leases.computeIfPresent(
                     entry.session(), (session, lease) -> new Lease(lease.ttlMs, entry.timeMs() + lease.ttlMs));
         }
-        boolean hasExpired = false;
-        for (Iterator<Lease> all = leases.values().iterator(); all.hasNext(); ) {
-            if (all.next().untilMs <= entry.timeMs()) {
-                all.remove();
-                hasExpired = true;
-            }
-        }
-        return hasExpired;
+        return leases.values().removeIf(lease -> lease.untilMs <= entry.timeMs());
     }
 }

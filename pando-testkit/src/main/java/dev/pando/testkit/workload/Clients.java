@@ -8,7 +8,6 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.Cluster;
-import dev.pando.testkit.cluster.MembershipStatus;
 import dev.pando.testkit.oracle.CommittedWrite;
 import dev.pando.testkit.oracle.History;
 import dev.pando.testkit.oracle.Linearizability;
@@ -19,8 +18,8 @@ import dev.pando.testkit.oracle.Verdict;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.situation.Situation;
 import dev.pando.testkit.situation.SituationCounter;
-import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -286,9 +285,7 @@ public final class Clients implements Load {
 
         @Override
         CompletableFuture<?> operation() {
-            List<SimulatedMachine> usable = cluster.running().stream()
-                    .filter(machine -> cluster.memberships().get(machine) == MembershipStatus.MEMBER)
-                    .toList();
+            List<SimulatedMachine> usable = cluster.staying();
             if (usable.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }

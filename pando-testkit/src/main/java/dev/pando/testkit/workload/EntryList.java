@@ -13,7 +13,6 @@ import dev.pando.testkit.world.SimulatedMachine;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 
@@ -71,22 +70,16 @@ final class EntryList implements Flow.Subscriber<Entry> {
     }
 
     private void begin() {
-        try (Closing snapshot = new Closing(member.log().snapshot())) {
-            snapshot.found().ifPresent(this::restore);
+        try (Snapshot snapshot = member.log().snapshot().orElse(null)) {
+            if (snapshot != null) {
+                restore(snapshot);
+            }
         } catch (RaftException e) {
             isWithoutSnapshot =
                     true; // it is corrupt and will be replaced, or the member stops and its owner is notified
             return;
         }
         member.log().publisher(entries.size() + 1L, executor).subscribe(this);
-    }
-
-    /** Closes an optional snapshot. */
-    private record Closing(Optional<Snapshot> found) implements AutoCloseable {
-        @Override
-        public void close() {
-            found.ifPresent(Snapshot::close);
-        }
     }
 
     private void restore(Snapshot snapshot) {

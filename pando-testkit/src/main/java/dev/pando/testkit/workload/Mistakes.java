@@ -10,7 +10,6 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.Cluster;
-import dev.pando.testkit.cluster.MembershipStatus;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.plan.Plan;
 import dev.pando.testkit.situation.Situation;
@@ -18,8 +17,8 @@ import dev.pando.testkit.situation.SituationCounter;
 import dev.pando.testkit.workload.TallyCalls.Caller;
 import dev.pando.testkit.workload.TallyMachine.Action;
 import dev.pando.testkit.workload.TallyMachine.Command;
-import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -172,8 +171,7 @@ public final class Mistakes {
     }
 
     private List<Caller> members() {
-        return cluster.running().stream()
-                .filter(host -> cluster.memberships().get(host) == MembershipStatus.MEMBER)
+        return cluster.staying().stream()
                 .map(host -> new Caller(host, host.member(), null))
                 .toList();
     }
