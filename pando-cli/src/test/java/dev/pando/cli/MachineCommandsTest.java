@@ -1,5 +1,6 @@
 package dev.pando.cli;
 
+import dev.pando.Host;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -88,6 +89,21 @@ final class MachineCommandsTest {
                  {"name": "ö \\u001b[2J", "kind": "", "state": "running", "haltedIndex": 0, "trouble": "",
                   "skipCommand": null}]
                 """.formatted(halt.index(), halt.getMessage(), skip)));
+    }
+
+    @Test
+    void skipCommandThatStatusSuggestsForAGroupWorks(@TempDir Path data) {
+        try (Host host = Raft.options().dataDir(data).host("127.0.0.1:0", group -> Raft.options().machine(LEDGER, Echo::new))) {
+            member.close();
+            member = host.start("a");
+            long index = halt().index();
+
+            assertThat(cli.run("status", "--via", host.address(), "--group", "a", "--json")).isZero();
+
+            String skip = "skip " + index + " --group a --via " + host.address();
+            assertThat(Json.parse(cli.out()).at("/machines/details/0/skipCommand").asText()).isEqualTo("pando " + skip);
+            assertThat(cli.run(skip.split(" "))).isZero();
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.pando.cli.output;
 
+import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.MachinesStatus;
@@ -13,10 +14,12 @@ import java.util.List;
 final class MachinesReport {
     private final Status status;
     private final MachinesStatus machines;
+    private final @Nullable String group;
 
-    MachinesReport(Status status, MachinesStatus machines) {
+    MachinesReport(Status status, MachinesStatus machines, @Nullable String group) {
         this.status = status;
         this.machines = machines;
+        this.group = group;
     }
 
     ObjectNode json() {
@@ -72,6 +75,6 @@ final class MachinesReport {
                 .map(MemberStatus::address)
                 .findAny()
                 .orElse("HOST:PORT");
-        return "pando skip " + machine.haltedIndex() + " --via " + via;
+        return "pando skip " + machine.haltedIndex() + (group == null ? "" : " --group " + group) + " --via " + via;
     }
 }

@@ -17,7 +17,7 @@ public final class StatusReport {
 
     private StatusReport() {}
 
-    public static ObjectNode json(Status status) {
+    public static ObjectNode json(Status status, @Nullable String group) {
         ObjectNode node = Json.object();
         node.put("clusterId", status.cluster().toString());
         node.put("member", status.self().toString());
@@ -44,7 +44,7 @@ public final class StatusReport {
             putKnown(each, "roundTripMicros", member.roundTripMicros());
             putKnown(each, "protocolLevel", member.protocolLevel());
         }
-        machines(status).ifPresent(machines -> node.set("machines", machines.json()));
+        machines(status, group).ifPresent(machines -> node.set("machines", machines.json()));
         node.set("vitals", Json.known(status.vitals()));
         ArrayNode events = node.putArray("events");
         for (MemberEvent event : status.events()) {
@@ -69,7 +69,7 @@ public final class StatusReport {
     }
 
     /** @param before the previous status, used to compute rates; null if there is none */
-    public static String text(Status status, @Nullable Status before) {
+    public static String text(Status status, @Nullable String group, @Nullable Status before) {
         Colours colours = Colours.ofThisProcess();
         TextTable table =
                 new TextTable(List.of("member", "address", "role", "state", "match", "lag", "heard", "round trip"));
@@ -84,11 +84,11 @@ public final class StatusReport {
                     known(member.lastContactMs(), " ms"),
                     VitalsReport.millis(member.roundTripMicros())));
         }
-        return summary(status)
+        return summary(status, group)
                 + System.lineSeparator()
                 + table
                 + System.lineSeparator()
-                + machines(status).map(MachinesReport::details).orElse("")
+                + machines(status, group).map(MachinesReport::details).orElse("")
                 + haltsElsewhere(status)
                 + VitalsReport.text(status, before);
     }
@@ -102,8 +102,8 @@ public final class StatusReport {
                 : "";
     }
 
-    private static Optional<MachinesReport> machines(Status status) {
-        return status.machines().map(machines -> new MachinesReport(status, machines));
+    private static Optional<MachinesReport> machines(Status status, @Nullable String group) {
+        return status.machines().map(machines -> new MachinesReport(status, machines, group));
     }
 
     /** Returns the member's state, with a percentage if it is a learner or is catching up. */
@@ -112,7 +112,7 @@ public final class StatusReport {
         return isBehind && member.percent() >= 0 ? member.state() + " " + member.percent() + "%" : member.state();
     }
 
-    private static String summary(Status status) {
+    private static String summary(Status status, @Nullable String group) {
         List<String> lines = new ArrayList<>();
         lines.add("cluster     " + status.cluster());
         lines.add("term        " + status.term());
@@ -122,7 +122,7 @@ public final class StatusReport {
                 + (status.canCommit() ? "yes" : Colours.ofThisProcess().error("no. " + status.obstacle())));
         lines.add("can lose    " + (status.canCommit() ? failureTolerance(status.spareVoters()) : "no voter"));
         lines.add("protocol    level " + protocolLevel(status));
-        machines(status).ifPresent(machines -> lines.add("machines    " + machines.summary()));
+        machines(status, group).ifPresent(machines -> lines.add("machines    " + machines.summary()));
         return String.join(System.lineSeparator(), lines) + System.lineSeparator();
     }
 

@@ -80,16 +80,16 @@ public final class StatusCommand extends RemoteCommand {
 
     private void print(Status status, @Nullable Status before) {
         if (json) {
-            environment.out().println(Json.line(StatusReport.json(status)));
+            environment.out().println(Json.line(StatusReport.json(status, client.group())));
         } else if (interval != null && environment.outIsTerminal()) {
             environment.unescapedOut().print(HOME);
-            StatusReport.text(status, before).lines().forEach(line -> {
+            StatusReport.text(status, client.group(), before).lines().forEach(line -> {
                 Colours.print(environment, line);
                 environment.unescapedOut().println(REST_OF_LINE);
             });
             environment.unescapedOut().print(REST_OF_SCREEN);
         } else {
-            Colours.print(environment, StatusReport.text(status, before));
+            Colours.print(environment, StatusReport.text(status, client.group(), before));
         }
         environment.out().flush();
     }
