@@ -213,7 +213,8 @@ public interface Member extends AutoCloseable {
      * the leader, and waits until its removal is committed. It cannot be resumed from its data afterwards.
      *
      * @throws NotDoneException if this member is the last voter, which can only be closed
-     * @throws OutcomeUnknownException if no leader responds within {@link RaftOptions#joinTimeout}; retry the call
+     * @throws OutcomeUnknownException if no leader responds within {@link RaftOptions#joinTimeout}, or the thread is
+     *     interrupted; retry the call
      */
     void leave();
 

@@ -141,6 +141,19 @@ final class InterruptedLifecycleTest {
     }
 
     @Test
+    void anInterruptedLeaveMayHaveTakenEffect() {
+        Member leader = at("1").start(":0");
+        try (Member member = at("2").join(":0", List.of(leader.self().address()))) {
+            leader.close(); // the removal cannot commit before the interrupt is noticed
+
+            Thread.currentThread().interrupt();
+
+            assertThatThrownBy(member::leave).isInstanceOf(OutcomeUnknownException.class).hasMessageContaining("interrupted");
+            assertThat(Thread.interrupted()).isTrue();
+        }
+    }
+
+    @Test
     void aClientClosesOnAnInterruptedThread() {
         try (Member member = at("1").start(":0")) {
             Set<Thread> before = clientLoops();

@@ -69,10 +69,12 @@ final class MemberCloser {
 
     void leave() {
         checkMayAwaitStop();
-        await(
+        String advice = "; the member may or may not still belong to it. Call leave() again.";
+        Futures.await(
                 leaveAsync(),
                 2 * node.config().joinTimeoutMs(),
-                "Leaving the cluster timed out; the member may or may not still belong to it. Call leave() again.");
+                () -> new OutcomeUnknownException("Leaving the cluster timed out" + advice),
+                e -> new OutcomeUnknownException("Leaving the cluster was interrupted" + advice, e));
         loops.notifier.awaitLastNotifications();
     }
 
