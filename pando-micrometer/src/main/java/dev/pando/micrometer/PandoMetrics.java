@@ -170,7 +170,7 @@ public final class PandoMetrics implements MeterBinder {
         void traffic() {
             counter("pando.appends", "Committed application entries.", v -> v.appends()
                     .count());
-            counterOfBytes("pando.appended", "Payload bytes of committed application entries.", v -> v.appends()
+            counterOfBytes("pando.appended", "Bytes of committed application entries, with headers.", v -> v.appends()
                     .bytes());
             counterOfBytes("pando.written", "Bytes of entries written to the log on disk.", v -> v.writes()
                     .bytes());
