@@ -23,11 +23,6 @@ public final class PendingCommand<R> extends PendingAppend<R> {
             this.limiter = limiter;
         }
 
-        /** The state machine's id in log entries. */
-        public int id() {
-            return id;
-        }
-
         public PendingCommand<R> pending(C command) {
             return new PendingCommand<>(
                     this, Commands.encode(type, command), type.commands().isUrgent(command));

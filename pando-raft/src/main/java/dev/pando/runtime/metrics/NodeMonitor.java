@@ -162,10 +162,6 @@ public final class NodeMonitor {
         fullDisk.tick(diskFull);
     }
 
-    public MemberLogger log() {
-        return log;
-    }
-
     /** Read by any thread. */
     public NodeMetrics metrics() {
         return metrics;

@@ -89,10 +89,6 @@ public final class MemoryNetwork {
         List.copyOf(links.values()).forEach(Link::heal);
     }
 
-    public boolean isCut(String from, String to) {
-        return link(from, to).isCut();
-    }
-
     /** Breaks all connections between two hosts. Both sides see them as lost, and packets in flight are dropped. */
     public void breakConnections(String a, String b) {
         MemoryTransport transport = transports.get(a);
