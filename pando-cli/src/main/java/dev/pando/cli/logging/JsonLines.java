@@ -1,5 +1,6 @@
 package dev.pando.cli.logging;
 
+import dev.pando.runtime.env.MemberLogger;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -57,21 +58,17 @@ final class JsonLines {
 
     /** Adds the member, group and term that end a member's messages as fields, each once it is known. */
     private static final class MemberFields extends AbstractJsonProvider<ILoggingEvent> {
-        /** Matched against the message's template, so no quoted text can pose as these fields. */
-        private static final String SUFFIX = " member={} group={} term={}";
-
-        private static final String NOT_KNOWN = "?";
-
+        /** Matches the suffix against the message's template, so no quoted text can pose as these fields. */
         @Override
         public void writeTo(JsonGenerator json, ILoggingEvent event) throws IOException {
             Object[] arguments = event.getArgumentArray();
             if (arguments == null
                     || arguments.length < 3
-                    || !String.valueOf(event.getMessage()).endsWith(SUFFIX)) {
+                    || !String.valueOf(event.getMessage()).endsWith(MemberLogger.SUFFIX)) {
                 return;
             }
             String member = String.valueOf(arguments[arguments.length - 3]);
-            if (!member.equals(NOT_KNOWN)) {
+            if (!member.equals(MemberLogger.NOT_KNOWN)) {
                 json.writeStringField("member", member);
             }
             if (arguments[arguments.length - 2] instanceof String name) {
@@ -83,7 +80,7 @@ final class JsonLines {
         }
 
         private static void writeNumber(JsonGenerator json, String field, String value) throws IOException {
-            if (!value.equals(NOT_KNOWN)) {
+            if (!value.equals(MemberLogger.NOT_KNOWN)) {
                 json.writeNumberField(field, Long.parseLong(value));
             }
         }

@@ -57,5 +57,8 @@ public final class FeatureLevel {
     /** A snapshot may have checkpoint files. */
     public static final int CHECKPOINTS = 3;
 
+    /** Part of every message that rejects a member whose level is too low. Not all of them have a code. */
+    public static final String REACHED = " has reached protocol level ";
+
     private FeatureLevel() {}
 }

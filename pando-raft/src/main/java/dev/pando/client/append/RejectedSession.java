@@ -1,5 +1,6 @@
 package dev.pando.client.append;
 
+import dev.pando.internal.FailureCause;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.internal.command.InflightWindow;
@@ -152,7 +153,7 @@ final class RejectedSession {
         String why = loss == null
                 ? "The cluster rejected a request in this client's session: " + offence
                 : "The cluster no longer has this client's session: " + loss;
-        return new OutcomeUnknownException(
-                why + " An attempt that got no response may have been committed, so a retry may duplicate it.");
+        why += " An attempt that got no response may have been committed, so a retry may duplicate it.";
+        return new OutcomeUnknownException(why, new FailureCause(FailureCause.Kind.UNANSWERED_ATTEMPT, why));
     }
 }

@@ -1,8 +1,12 @@
 package dev.pando.internal.format;
 
-/** Prefixes that give the kind of a command's rejection. They are text so that older clients can decode them. */
+/** Phrases that give the kind of a rejection or halt. They are text so that older clients can decode them. */
 public final class RejectionMarks {
     public static final String QUOTA = "Quota exceeded. ";
+    public static final String JOIN_REJECTED = "The cluster refused the join request. ";
+    public static final String HALT_LIMIT = "The log has reached its size limit";
+    public static final String REBUILDING = "to be rebuilt from a snapshot";
+    public static final String WRONG_SNAPSHOT = "compact the leader's log";
 
     private RejectionMarks() {}
 }

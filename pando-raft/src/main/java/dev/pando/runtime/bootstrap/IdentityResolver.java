@@ -1,5 +1,6 @@
 package dev.pando.runtime.bootstrap;
 
+import dev.pando.internal.FailureCause;
 import dev.pando.InvalidDataException;
 import dev.pando.RaftOptions;
 import dev.pando.core.StoredLog;
@@ -46,7 +47,7 @@ final class IdentityResolver {
         }
         String refusal = found.refusal(directory.path());
         if (refusal != null) {
-            throw new InvalidDataException(refusal);
+            throw found.state() == Identity.State.REMOVED ? removed(refusal) : new InvalidDataException(refusal);
         }
         boolean isRejoining = found.state() == Identity.State.JOINING && intent == Intent.JOIN;
         return found.withAdvertised(advertised)
@@ -59,11 +60,10 @@ final class IdentityResolver {
         String refusal = "Member " + left.member() + " was removed from its cluster, or left it, so it can't be"
                 + " resumed from " + directory.path() + ". ";
         if (options.logStore() != null) { // Pando can neither copy nor empty the application's store
-            throw new InvalidDataException(
-                    refusal + "Join as a new member with an empty data directory and an empty log store.");
+            throw removed(refusal + "Join as a new member with an empty data directory and an empty log store.");
         }
         if (intent != Intent.JOIN) {
-            throw new InvalidDataException(refusal + "Join the cluster through a running member instead.");
+            throw removed(refusal + "Join the cluster through a running member instead.");
         }
         Identity successor = newIdentity(directory, intent, advertised, via);
         Path copy = directory.replaceLeftMember(successor);
@@ -73,6 +73,10 @@ final class IdentityResolver {
                 left.member(),
                 copy);
         return successor;
+    }
+
+    private static InvalidDataException removed(String message) {
+        return new InvalidDataException(message, new FailureCause(FailureCause.Kind.MEMBER_REMOVED, message));
     }
 
     private Identity newIdentity(DataDirectory directory, Intent intent, String advertised, List<String> via) {

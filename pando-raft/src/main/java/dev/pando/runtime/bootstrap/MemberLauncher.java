@@ -1,5 +1,6 @@
 package dev.pando.runtime.bootstrap;
 
+import dev.pando.internal.FailureCause;
 import java.nio.file.Path;
 import dev.pando.runtime.env.Cleanup;
 import dev.pando.HostOptions;
@@ -233,12 +234,13 @@ public final class MemberLauncher implements AutoCloseable {
         if (hasLeft) {
             String left = " The member had just become a voter and has left again, so its data cannot be reused: empty"
                     + " its data directory before it joins again.";
-            String message = Failures.messageOf(failure).replace(CONTINUE_JOIN, "") + left;
+            String message = Failures.messageOf(failure) + left;
             return failure instanceof InterruptedOperationException
                     ? new InterruptedOperationException(message, new InterruptedException())
                     : new JoinException(message, failure);
         }
-        return failure;
+        boolean hasTimedOut = FailureCause.is(failure, FailureCause.Kind.JOIN_TIMEOUT);
+        return hasTimedOut ? new JoinException(Failures.messageOf(failure) + CONTINUE_JOIN) : failure;
     }
 
     private static Transport transport(RaftOptions options, String listen, ThreadFactory threads) {
@@ -278,9 +280,10 @@ public final class MemberLauncher implements AutoCloseable {
                 started.ready(),
                 timeoutMs,
                 () -> intent == MemberBootstrap.Intent.JOIN
-                        ? new JoinException("The member was not admitted to the cluster within " + timeoutMs + " ms. "
-                                + started.member().lastJoinErrors()
-                                + CONTINUE_JOIN)
+                        ? new JoinException(
+                                "The member was not admitted to the cluster within " + timeoutMs + " ms. "
+                                        + started.member().lastJoinErrors(),
+                                new FailureCause(FailureCause.Kind.JOIN_TIMEOUT, "The join timed out."))
                         : new StartException("The member could not bootstrap its cluster within " + timeoutMs + " ms."),
                 MemberLauncher::interrupted);
         return started.member();

@@ -21,7 +21,9 @@ public final class MemberLogger implements Notices {
     private static final Logger LOG = LoggerFactory.getLogger("dev.pando.Member");
 
     /** The placeholder until the member's data has been read. */
-    private static final String NOT_KNOWN = "?";
+    public static final String NOT_KNOWN = "?";
+
+    public static final String SUFFIX = " member={} group={} term={}";
 
     /** The group's number, or its name on a host. */
     private final Object group;
@@ -94,7 +96,7 @@ public final class MemberLogger implements Notices {
             return;
         }
         LoggingEventBuilder line =
-                LOG.makeLoggingEventBuilder(level).setMessage(message + " member={} group={} term={}");
+                LOG.makeLoggingEventBuilder(level).setMessage(message + SUFFIX);
         for (@Nullable Object argument : arguments) {
             line = line.addArgument(argument);
         }

@@ -1,5 +1,6 @@
 package dev.pando.runtime.health;
 
+import dev.pando.internal.format.RejectionMarks;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.internal.format.OperatorEntries;
@@ -9,10 +10,9 @@ import dev.pando.internal.format.OperatorEntries;
  * log would fill the disks, and leave no space for the skip that ends the halt. Runs on the node's event loop.
  */
 public final class HaltLimit {
-    public static final String MESSAGE =
-            "The log has reached its size limit, because a halted state machine prevents snapshots."
-                    + " Commands are rejected until the halt ends: deploy a fix, skip the failing command, or retire the state"
-                    + " machine. The cluster's status names it.";
+    public static final String MESSAGE = RejectionMarks.HALT_LIMIT
+            + ", because a halted state machine prevents snapshots. Commands are rejected until the halt ends: deploy"
+            + " a fix, skip the failing command, or retire the state machine. The cluster's status names it.";
 
     /** For how many election timeouts past the limit a leader waits for a healthy voter to take over. */
     private static final int TRANSFER_TIMEOUTS = 10;

@@ -1,5 +1,6 @@
 package dev.pando.runtime.membership;
 
+import dev.pando.core.feature.FeatureLevel;
 import static dev.pando.runtime.context.Rejections.busy;
 import static dev.pando.runtime.context.Rejections.invalid;
 import dev.pando.core.Event;
@@ -265,7 +266,7 @@ public final class ConfigChangeQueue {
             return new Packet.Refusal(
                     isFinal ? Packet.Refusal.Code.INVALID : Packet.Refusal.Code.BUSY,
                     null,
-                    "The cluster has reached protocol level " + level + ", but member "
+                    "The cluster" + FeatureLevel.REACHED + level + ", but member "
                             + join.server().id().brief() + " supports at most level " + join.highestLevel()
                             + ". Upgrade Pando on that member, or raise its protocol level limit"
                             + " (maxProtocolLevel).");

@@ -1,5 +1,6 @@
 package dev.pando.runtime.membership;
 
+import dev.pando.internal.format.RejectionMarks;
 import dev.pando.JoinException;
 import dev.pando.RaftException;
 import dev.pando.Readiness;
@@ -129,7 +130,7 @@ public final class MembershipLifecycle {
     }
 
     void joinRejected(String detail) {
-        resources.voting().completeExceptionally(new JoinException("The cluster refused the join request. " + detail));
+        resources.voting().completeExceptionally(new JoinException(RejectionMarks.JOIN_REJECTED + detail));
     }
 
     /**

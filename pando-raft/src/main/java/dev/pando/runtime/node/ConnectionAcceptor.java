@@ -125,7 +125,7 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
      * so, because it receives no log entries.
      */
     private static Verdict.Refusal tooOld(RaftNode target, Hello hello, @Nullable MemberId sender) {
-        String detail = "This cluster has reached protocol level "
+        String detail = "This cluster" + FeatureLevel.REACHED
                 + target.components().level.committed()
                 + ", but the connecting member supports at most level " + hello.maxLevel()
                 + ". Upgrade it to a newer version of Pando, and raise or unset its maxProtocolLevel.";

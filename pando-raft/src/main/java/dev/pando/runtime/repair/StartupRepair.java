@@ -1,5 +1,6 @@
 package dev.pando.runtime.repair;
 
+import dev.pando.internal.FailureCause;
 import dev.pando.runtime.env.Cleanup;
 import dev.pando.InvalidDataException;
 import dev.pando.RemovedException;
@@ -203,9 +204,10 @@ public final class StartupRepair {
                 log.info("Repaired the log of member {}.", identity.member().brief());
                 end(null);
             } else if (missing.isForLeader() && isVoteLost) {
-                end(new InvalidDataException("The term, the vote and the end of the log are all lost in "
+                String why = "The term, the vote and the end of the log are all lost in "
                         + directory.path() + ", so it is unknown which entries member " + identity.member()
-                        + " acknowledged. Join as a new member, with an empty directory, to replace this one."));
+                        + " acknowledged. Join as a new member, with an empty directory, to replace this one.";
+                end(new InvalidDataException(why, new FailureCause(FailureCause.Kind.VOTE_AND_LOG_END_LOST, why)));
             } else {
                 request(missing);
             }

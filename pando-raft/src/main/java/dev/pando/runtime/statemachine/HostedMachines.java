@@ -1,5 +1,6 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.internal.format.RejectionMarks;
 import dev.pando.InvalidDataException;
 import dev.pando.MachineType;
 import dev.pando.RaftException;
@@ -341,8 +342,9 @@ final class HostedMachines {
         }
         if (resources.identity().isSnapshotWrong(id, index)) {
             String message = "State machine " + name + " is halted on this member, because it had diverged before the"
-                    + " member's snapshot was taken. Replace the member with an empty data directory, or compact the"
-                    + " leader's log after entry " + index + ", so that the member can copy that snapshot.";
+                    + " member's snapshot was taken. Replace the member with an empty data directory, or "
+                    + RejectionMarks.WRONG_SNAPSHOT + " after entry " + index
+                    + ", so that the member can copy that snapshot.";
             halts.add(new Halt(id, name, index + 1, Halt.Reason.WRONG_SNAPSHOT, message, null));
             return;
         }

@@ -1,5 +1,6 @@
 package dev.pando.runtime.statemachine;
 
+import dev.pando.internal.format.RejectionMarks;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.ClosedException;
@@ -342,7 +343,7 @@ public final class MachineReader {
                         "The read was interrupted, because state " + machine.type() + " was closed on this member"
                                 + (machines.isRetired(machine.id())
                                         ? ": it is retired."
-                                        : ", to be rebuilt from a snapshot. Retry the read."));
+                                        : ", " + RejectionMarks.REBUILDING + ". Retry the read."));
     }
 
     /** Returns why a state machine cannot serve a read that must see this index, or null if it can. */

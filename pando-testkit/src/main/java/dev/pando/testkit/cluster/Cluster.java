@@ -1,5 +1,7 @@
 package dev.pando.testkit.cluster;
 
+import dev.pando.core.feature.FeatureLevel;
+import dev.pando.internal.FailureCause;
 import static java.util.stream.Collectors.toSet;
 
 import dev.pando.InvalidDataException;
@@ -654,7 +656,7 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
     private boolean isTooOld(SimulatedMachine machine, @Nullable Throwable cause) {
         return versions.isOlder(machine)
                 && cause instanceof RaftException
-                && String.valueOf(cause.getMessage()).contains("has reached protocol level");
+                && String.valueOf(cause.getMessage()).contains(FeatureLevel.REACHED);
     }
 
     @Override
@@ -730,13 +732,12 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
 
     /** Returns whether two things are corrupt at once, each of which is needed to recover the other. */
     private static boolean isHopeless(Throwable failure) {
-        return String.valueOf(failure.getMessage()).contains("the vote and the end of the log are all lost");
+        return FailureCause.is(failure, FailureCause.Kind.VOTE_AND_LOG_END_LOST);
     }
 
     /** Detects a member that recorded its removal on disk and crashed before reporting it. */
     private boolean hasLeft(SimulatedMachine machine, RaftException refusal) {
-        boolean isGone = mayBeRemoved.contains(machine)
-                && String.valueOf(refusal.getMessage()).contains("was removed from its cluster");
+        boolean isGone = mayBeRemoved.contains(machine) && FailureCause.is(refusal, FailureCause.Kind.MEMBER_REMOVED);
         if (isGone) {
             left(machine);
         }

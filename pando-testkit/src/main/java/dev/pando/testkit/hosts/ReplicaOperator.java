@@ -1,5 +1,6 @@
 package dev.pando.testkit.hosts;
 
+import dev.pando.internal.format.RejectionMarks;
 import dev.pando.HostedGroup;
 import dev.pando.RaftException;
 import dev.pando.core.membership.Server;
@@ -159,7 +160,7 @@ public sealed class ReplicaOperator permits GroupOperator {
         return supervisor.hasDiskTrouble(host)
                 || placement.isHarmed(host)
                 || !placement.isEstablished(host)
-                || (serverAt(host) == null && problem.contains("refused the join"));
+                || (serverAt(host) == null && problem.contains(RejectionMarks.JOIN_REJECTED));
     }
 
     @Nullable Server serverAt(SimulatedHost host) {

@@ -1,5 +1,7 @@
 package dev.pando.testkit.workload;
 
+import dev.pando.internal.FailureCause;
+import dev.pando.internal.format.RejectionMarks;
 import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
 import dev.pando.NotDoneException;
@@ -51,18 +53,18 @@ final class HealthyOperations {
         boolean isCausedByMistake = cause instanceof MachineHaltedException halted
                 ? !isOwnHalt(type, halted.index())
                 : (cause instanceof NotDoneException && message.contains("state machine"))
-                        || (message.contains("session") && !mayLoseSession(host) && !isLeftInDoubt(host, message));
+                        || (message.contains("session") && !mayLoseSession(host) && !isLeftInDoubt(host, cause));
         // A concurrent read fails when a snapshot replaces its state machine.
-        boolean isInterruptedRead = message.contains("to be rebuilt from a snapshot");
-        if (isCausedByMistake && !isInterruptedRead && !isAtHaltLimit(message)) {
+        boolean isInterruptedRead = String.valueOf(cause.getMessage()).contains(RejectionMarks.REBUILDING);
+        if (isCausedByMistake && !isInterruptedRead && !isAtHaltLimit(cause)) {
             onViolation.accept(
                     new Violation(NAME, "a sound operation on " + type + " failed on " + host + ": " + cause, cause));
         }
     }
 
     /** A halt may stop all commands, but only once the log has outgrown the smallest limit. */
-    private boolean isAtHaltLimit(String message) {
-        return message.contains("the log has reached its size limit")
+    private boolean isAtHaltLimit(Throwable failure) {
+        return String.valueOf(failure.getMessage()).contains(RejectionMarks.HALT_LIMIT)
                 && Entries.bytesOf(history.committed()) >= MIN_HALT_LIMIT_BYTES;
     }
 
@@ -72,8 +74,8 @@ final class HealthyOperations {
     }
 
     /** At protocol level 1 a rejection ends the session, and leaves in doubt what a fault had left unanswered. */
-    private boolean isLeftInDoubt(SimulatedMachine host, String message) {
-        return rejectedAtLevelOne.contains(host) && message.contains("an attempt that got no response");
+    private boolean isLeftInDoubt(SimulatedMachine host, Throwable failure) {
+        return rejectedAtLevelOne.contains(host) && FailureCause.is(failure, FailureCause.Kind.UNANSWERED_ATTEMPT);
     }
 
     /** Protocol level 1 reports a halt to a client without its index. */

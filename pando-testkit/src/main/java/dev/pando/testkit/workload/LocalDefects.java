@@ -1,5 +1,6 @@
 package dev.pando.testkit.workload;
 
+import dev.pando.internal.format.RejectionMarks;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.MemberEvent;
 import dev.pando.core.entry.LogEntry;
@@ -143,7 +144,7 @@ public final class LocalDefects {
 
     /** Such a member needs a newer snapshot from the leader, not a restart. */
     private static boolean hasWrongSnapshot(MachineStatus halted) {
-        return halted.trouble().contains("compact the leader's log");
+        return halted.trouble().contains(RejectionMarks.WRONG_SNAPSHOT);
     }
 
     /** Repeats a join that has failed because of a wrong snapshot, which the member has since replaced. */

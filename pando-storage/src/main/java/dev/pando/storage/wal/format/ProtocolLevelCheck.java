@@ -1,5 +1,6 @@
 package dev.pando.storage.wal.format;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.storage.UnknownFormatException;
@@ -33,7 +34,7 @@ public final class ProtocolLevelCheck {
             }
         }
         if (level > highest) {
-            throw new UnknownFormatException("The log in " + log + " has reached protocol level " + level
+            throw new UnknownFormatException("The log in " + log + FeatureLevel.REACHED + level
                     + ", but this member supports only up to level " + highest
                     + ". Nothing was changed. Run a version of Pando that supports level " + level
                     + ", and do not set maxProtocolLevel below that level.");
