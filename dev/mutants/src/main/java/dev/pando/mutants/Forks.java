@@ -34,8 +34,9 @@ final class Forks implements AutoCloseable {
      * @param first the entries to prepend to the class path
      * @param arguments the arguments of {@link Worker}
      * @param timeoutSeconds the CPU time without output after which the worker counts as hung
+     * @param isShort whether the worker is likely to end before the optimizing JIT compiler pays off
      */
-    record Task(Path directory, List<Path> first, List<String> arguments, int timeoutSeconds) {}
+    record Task(Path directory, List<Path> first, List<String> arguments, int timeoutSeconds, boolean isShort) {}
 
     /**
      * Runs a worker until it exits or hangs.
@@ -72,6 +73,7 @@ final class Forks implements AutoCloseable {
                 "-ea",
                 "-Xmx2g",
                 "-XX:+UseSerialGC",
+"-XX:TieredStopAtLevel=" + (task.isShort() ? 1 : 4),
                 "-Djava.io.tmpdir=" + folder,
                 "-Djava.net.preferIPv4Stack=true",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",

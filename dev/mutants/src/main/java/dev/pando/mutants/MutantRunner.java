@@ -174,7 +174,7 @@ final class MutantRunner implements AutoCloseable {
                     bound,
                     Long.toString(budget.states()),
                     Integer.toString(budget.seconds()));
-            return new Forks.Task(root, changed, arguments, SEED_TIMEOUT_SECONDS);
+            return new Forks.Task(root, changed, arguments, SEED_TIMEOUT_SECONDS, false);
         };
     }
 
@@ -186,7 +186,7 @@ final class MutantRunner implements AutoCloseable {
                     isAny ? "1" : seed,
                     isAny ? Integer.toString(budget.seeds()) : seed,
                     Integer.toString(budget.seconds()));
-            return new Forks.Task(root, changed, arguments, SEED_TIMEOUT_SECONDS);
+            return new Forks.Task(root, changed, arguments, SEED_TIMEOUT_SECONDS, !isAny);
         };
     }
 
@@ -204,7 +204,7 @@ final class MutantRunner implements AutoCloseable {
             path.addAll(module.testClassPath(root));
             List<String> arguments =
                     List.of(detector.name(), module.testClasses(root).toString(), testClass);
-            return new Forks.Task(module.directory(root), path, arguments, TEST_TIMEOUT_SECONDS);
+            return new Forks.Task(module.directory(root), path, arguments, TEST_TIMEOUT_SECONDS, !testClass.equals(Catch.ANYWHERE));
         };
     }
 
