@@ -161,7 +161,7 @@ final class HostCall<T> implements ConnectionHandler {
     private void fail(String why) {
         release();
         String message = "Host " + address + " did not respond (" + why + ").";
-        NoResponseException cause = new NoResponseException(why);
+        NoResponseException cause = new NoResponseException(address + ": " + why);
         result.completeExceptionally(
                 isOperation() && sentTo != null
                         ? new OutcomeUnknownException(message + " The request may have taken effect or still may.", cause)

@@ -108,7 +108,11 @@ public final class SessionTable {
     }
 
     public SessionTable copy() {
-        return of(sessions.values().stream().map(Session::copy).toList());
+        SessionTable copy = new SessionTable();
+        for (Session session : sessions.values()) {
+            copy.put(session.copy());
+        }
+        return copy;
     }
 
     private void put(Session session) {
@@ -226,6 +230,14 @@ public final class SessionTable {
     }
 
     private void evictOldestClient() {
-        clients().stream().min(Comparator.comparingLong(Session::lastIndex)).ifPresent(oldest -> close(oldest.id()));
+        Session oldest = null;
+        for (Session session : sessions.values()) {
+            if (session.owner() == null && (oldest == null || session.lastIndex() < oldest.lastIndex())) {
+                oldest = session;
+            }
+        }
+        if (oldest != null) {
+            close(oldest.id());
+        }
     }
 }

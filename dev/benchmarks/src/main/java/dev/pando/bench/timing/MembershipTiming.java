@@ -63,11 +63,7 @@ final class MembershipTiming {
             long start = System.nanoTime();
             List<CompletableFuture<Member>> joining = new ArrayList<>();
             for (int joiner = 0; joiner < 4; joiner++) {
-                CompletableFuture<Member> joined = new CompletableFuture<>();
-                Thread thread = new Thread(() -> joined.complete(members.join(seed)));
-                thread.setDaemon(true);
-                thread.start();
-                joining.add(joined);
+                joining.add(CompletableFuture.supplyAsync(() -> members.join(seed), task -> new Thread(task).start()));
             }
             List<Member> joined = joining.stream().map(CompletableFuture::join).toList();
             nanos[i] = System.nanoTime() - start;
