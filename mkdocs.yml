@@ -52,4 +52,4 @@ nav:
       - internals/fleet.md
       - internals/testing.md
       - internals/decisions.md
-      - releasing.md
+      - Releasing and protocol levels: releasing.md
