@@ -1,9 +1,9 @@
 package dev.pando;
 
-import dev.pando.internal.format.OperatorEntries;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.CatalogLimits;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.format.OperatorEntries;
 import dev.pando.storage.CustomLogStore;
 import dev.pando.storage.Disk;
 import dev.pando.transport.TlsOptions;

@@ -1,7 +1,7 @@
 package dev.pando;
 
-import dev.pando.internal.call.Reads;
 import dev.pando.internal.argument.Timeouts;
+import dev.pando.internal.call.Reads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

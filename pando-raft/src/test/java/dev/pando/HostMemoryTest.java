@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.Event;
 import dev.pando.core.RaftCore;
-import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.limit.HeapLimit;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.FakeReplica;
 import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.runtime.env.CoreObserver;

@@ -148,7 +148,9 @@ final class InterruptedLifecycleTest {
 
             Thread.currentThread().interrupt();
 
-            assertThatThrownBy(member::leave).isInstanceOf(OutcomeUnknownException.class).hasMessageContaining("interrupted");
+            assertThatThrownBy(member::leave)
+                    .isInstanceOf(OutcomeUnknownException.class)
+                    .hasMessageContaining("interrupted");
             assertThat(Thread.interrupted()).isTrue();
         }
     }

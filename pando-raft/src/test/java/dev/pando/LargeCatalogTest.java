@@ -1,9 +1,9 @@
 package dev.pando;
 
-import dev.pando.internal.format.OperatorEntries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.internal.format.OperatorEntries;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;

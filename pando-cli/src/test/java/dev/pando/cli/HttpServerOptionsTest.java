@@ -90,7 +90,8 @@ final class HttpServerOptionsTest {
     /** The HTTP server uses the member's TLS files. */
     @Test
     void memberWithTlsServesHttps() throws Exception {
-        Validity validity = new Validity(Instant.now().minusSeconds(3600), Instant.now().plusSeconds(365 * 86_400L));
+        Validity validity =
+                new Validity(Instant.now().minusSeconds(3600), Instant.now().plusSeconds(365 * 86_400L));
         Authority authority = Authority.create(validity);
         Authority.Issued member = authority.member(List.of(CertificateHost.LOCALHOST), validity);
         TlsOptions files = TlsOptions.of(

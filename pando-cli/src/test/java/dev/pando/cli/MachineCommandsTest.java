@@ -1,6 +1,5 @@
 package dev.pando.cli;
 
-import dev.pando.Host;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.pando.Codec;
 import dev.pando.CommandContext;
+import dev.pando.Host;
 import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
 import dev.pando.Member;
@@ -93,15 +93,20 @@ final class MachineCommandsTest {
 
     @Test
     void skipCommandThatStatusSuggestsForAGroupWorks(@TempDir Path data) {
-        try (Host host = Raft.options().dataDir(data).host("127.0.0.1:0", group -> Raft.options().machine(LEDGER, Echo::new))) {
+        try (Host host = Raft.options().dataDir(data).host("127.0.0.1:0", group -> Raft.options()
+                .machine(LEDGER, Echo::new))) {
             member.close();
             member = host.start("a");
             long index = halt().index();
 
-            assertThat(cli.run("status", "--via", host.address(), "--group", "a", "--json")).isZero();
+            assertThat(cli.run("status", "--via", host.address(), "--group", "a", "--json"))
+                    .isZero();
 
             String skip = "skip " + index + " --group a --via " + host.address();
-            assertThat(Json.parse(cli.out()).at("/machines/details/0/skipCommand").asText()).isEqualTo("pando " + skip);
+            assertThat(Json.parse(cli.out())
+                            .at("/machines/details/0/skipCommand")
+                            .asText())
+                    .isEqualTo("pando " + skip);
             assertThat(cli.run(skip.split(" "))).isZero();
         }
     }

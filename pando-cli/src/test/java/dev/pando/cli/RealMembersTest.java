@@ -83,7 +83,10 @@ final class RealMembersTest {
             assertThat(Json.parse(cli.out()).path("members")).hasSize(1);
             assertThat(resume("2")).isNotZero();
             // MemberMessages in pando-lab has a copy of this text.
-            assertThat(cli.err().lines().toList()).last().asString().contains("was removed from its cluster, or left it");
+            assertThat(cli.err().lines().toList())
+                    .last()
+                    .asString()
+                    .contains("was removed from its cluster, or left it");
         }
     }
 

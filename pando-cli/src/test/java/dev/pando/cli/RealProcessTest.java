@@ -106,7 +106,8 @@ final class RealProcessTest {
     void aMemberThatWaitsForItsPeersExitsWithZeroOnSigterm() throws Exception {
         try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String other = "127.0.0.1:" + peer.getLocalPort();
-            List<String> command = CliProcess.command("run", "--peers", other, "--advertise", "127.0.0.1:1", "--listen", ":0");
+            List<String> command =
+                    CliProcess.command("run", "--peers", other, "--advertise", "127.0.0.1:1", "--listen", ":0");
             command.addAll(List.of("--data", folder.resolve("waiting").toString()));
             Process process = new ProcessBuilder(command)
                     .redirectErrorStream(true)

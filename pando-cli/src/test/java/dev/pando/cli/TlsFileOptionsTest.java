@@ -65,7 +65,8 @@ final class TlsFileOptionsTest {
                         + " --tls-key-password-file %key --tls-truststore @trust.p12"
                         + " --tls-truststore-password-file %trust"))) {
             String status = "status --via " + member.address() + " --tls-truststore @trust.p12 --tls-keystore ";
-            ProcessBuilder command = new ProcessBuilder(CliProcess.command(words(status + "@both.jks --tls-key-alias client")))
+            ProcessBuilder command = new ProcessBuilder(
+                            CliProcess.command(words(status + "@both.jks --tls-key-alias client")))
                     .redirectErrorStream(true);
             command.environment().put("PANDO_TLS_KEYSTORE_PASSWORD", "store-secret");
             command.environment().put("PANDO_TLS_KEY_PASSWORD", "key-secret");

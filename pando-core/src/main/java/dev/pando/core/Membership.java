@@ -1,8 +1,8 @@
 package dev.pando.core;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.Outcome.Reason;
 import dev.pando.core.StoredLog.ConfigurationAt;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogLimits;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;

@@ -1,8 +1,8 @@
 package dev.pando.core;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Quorum;
 import dev.pando.core.message.Message;

@@ -1,7 +1,7 @@
 package dev.pando.http;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.Member;
+import dev.pando.core.feature.FeatureLevel;
 
 /**
  * The event ids of the streams whose positions are log indexes. An event's own id is the index. It is followed by a

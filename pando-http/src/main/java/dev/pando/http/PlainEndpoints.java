@@ -1,9 +1,9 @@
 package dev.pando.http;
 
-import java.nio.charset.StandardCharsets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -66,10 +66,7 @@ final class PlainEndpoints {
                         Problem.NOT_SERVED,
                         "This server was started without metrics. Enable them with HttpOptions.metrics."))
                 .get();
-        exchange.respond(
-                200,
-                "text/plain; version=0.0.4; charset=utf-8",
-                text.getBytes(StandardCharsets.UTF_8));
+        exchange.respond(200, "text/plain; version=0.0.4; charset=utf-8", text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static void problem(Exchange exchange) {

@@ -1,6 +1,5 @@
 package dev.pando.http;
 
-import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -19,6 +18,7 @@ import dev.pando.RemovedException;
 import dev.pando.StaleRosterException;
 import dev.pando.StorageFailedException;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,11 +37,7 @@ final class ProblemException extends RuntimeException {
         this(problem, detail, false, null);
     }
 
-    private ProblemException(
-            Problem problem,
-            String detail,
-            boolean mayHaveTakenEffect,
-            @Nullable Throwable cause) {
+    private ProblemException(Problem problem, String detail, boolean mayHaveTakenEffect, @Nullable Throwable cause) {
         super(detail, cause);
         this.problem = problem;
         this.mayHaveTakenEffect = mayHaveTakenEffect;

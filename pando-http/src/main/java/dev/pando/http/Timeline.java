@@ -1,6 +1,5 @@
 package dev.pando.http;
 
-import java.util.Objects;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Member;
 import dev.pando.MemberEvent;
@@ -13,6 +12,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;

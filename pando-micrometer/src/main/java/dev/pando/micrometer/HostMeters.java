@@ -153,9 +153,7 @@ final class HostMeters {
                 name("state.size"),
                 BYTES,
                 "Estimated heap size of the running replicas' state machines.",
-                m -> m.usages()
-                        .mapToDouble(usage -> (double) usage.bytes())
-                        .sum());
+                m -> m.usages().mapToDouble(usage -> (double) usage.bytes()).sum());
         meters.gauge(
                 name("worst.quota.used"),
                 null,
@@ -186,16 +184,17 @@ final class HostMeters {
 
     private void fleet(FleetGauge gauge) {
         meters.gauge(name("fleet." + gauge.name()), null, gauge.description(), m -> m.host.fleet()
-                        .map(gauge.value()::applyAsLong)
-                        .orElse(0L));
+                .map(gauge.value()::applyAsLong)
+                .orElse(0L));
     }
 
     private void state(String state, ToLongFunction<Replicas> value) {
-        meters.tagged("state", state).gauge(
-                name("replicas"),
-                null,
-                "Replicas by their state tag: starting, running, stopped or failed.",
-                m -> value.applyAsLong(m.status().replicas()));
+        meters.tagged("state", state)
+                .gauge(
+                        name("replicas"),
+                        null,
+                        "Replicas by their state tag: starting, running, stopped or failed.",
+                        m -> value.applyAsLong(m.status().replicas()));
     }
 
     private void condition(String name, String description, ToLongFunction<Conditions> value) {

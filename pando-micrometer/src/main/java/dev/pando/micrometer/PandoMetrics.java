@@ -94,7 +94,9 @@ public final class PandoMetrics implements MeterBinder {
                     null,
                     "1 if the member can serve commands and reads, otherwise 0.",
                     m -> m.readiness().isReady() ? 1 : 0);
-            meters.gauge("pando.voters", null, "Number of voters in the cluster.", m -> m.roster().voters().size());
+            meters.gauge("pando.voters", null, "Number of voters in the cluster.", m -> m.roster()
+                    .voters()
+                    .size());
             gauge(
                     "pando.spare.voters",
                     "Number of voters that can fail without losing the quorum.",
@@ -153,9 +155,9 @@ public final class PandoMetrics implements MeterBinder {
         /** The value is NaN if the state machine does not report its usage. */
         private void usage(String name, String description, String machine, ToDoubleFunction<Usage> value) {
             meters.tagged("machine", machine).gauge(name, "bytes", description, m -> {
-                        Usage usage = m.usage().get(machine);
-                        return usage == null ? Double.NaN : value.applyAsDouble(usage);
-                    });
+                Usage usage = m.usage().get(machine);
+                return usage == null ? Double.NaN : value.applyAsDouble(usage);
+            });
         }
 
         void latencies() {
@@ -198,11 +200,16 @@ public final class PandoMetrics implements MeterBinder {
         }
 
         private void counter(String name, String description, ToLongFunction<Vitals> value) {
-            meters.counter(name, null, description, m -> value.applyAsLong(m.status().vitals()));
+            meters.counter(
+                    name, null, description, m -> value.applyAsLong(m.status().vitals()));
         }
 
         private void counterOfBytes(String name, String description, ToLongFunction<Vitals> value) {
-            meters.counter(name, "bytes", description, m -> value.applyAsLong(m.status().vitals()));
+            meters.counter(
+                    name,
+                    "bytes",
+                    description,
+                    m -> value.applyAsLong(m.status().vitals()));
         }
 
         /**
@@ -211,10 +218,9 @@ public final class PandoMetrics implements MeterBinder {
          */
         private void timer(String name, String description, Function<Vitals, Vitals.Latency> latency) {
             meters.timer(
-                    name,
-                    description,
-                    m -> latency.apply(m.status().vitals()).count(),
-                    m -> latency.apply(m.status().vitals()).totalMicros());
+                    name, description, m -> latency.apply(m.status().vitals()).count(), m -> latency.apply(
+                                    m.status().vitals())
+                            .totalMicros());
             percentile(name, "0.5", latency, Vitals.Latency::p50Micros);
             percentile(name, "0.99", latency, Vitals.Latency::p99Micros);
             percentile(name, "1", latency, Vitals.Latency::maxMicros);
@@ -225,11 +231,12 @@ public final class PandoMetrics implements MeterBinder {
                 String phi,
                 Function<Vitals, Vitals.Latency> latency,
                 ToLongFunction<Vitals.Latency> value) {
-            meters.tagged("phi", phi).timeGauge(
-                    name + ".recent",
-                    TimeUnit.MICROSECONDS,
-                    "Latency over the last minute, at the quantile given by the phi tag.",
-                    m -> value.applyAsLong(latency.apply(m.status().vitals())));
+            meters.tagged("phi", phi)
+                    .timeGauge(
+                            name + ".recent",
+                            TimeUnit.MICROSECONDS,
+                            "Latency over the last minute, at the quantile given by the phi tag.",
+                            m -> value.applyAsLong(latency.apply(m.status().vitals())));
         }
     }
 

@@ -1,8 +1,8 @@
 package dev.pando.admin;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.Codec;
 import dev.pando.MachineType;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;

@@ -1,9 +1,9 @@
 package dev.pando.client;
 
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.call.BlockingGuard;
 import dev.pando.internal.loop.ApplicationLoop;
 import dev.pando.internal.loop.ApplicationLoop.Work;
-import dev.pando.internal.call.BlockingGuard;
 import dev.pando.internal.loop.EventLoop;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;

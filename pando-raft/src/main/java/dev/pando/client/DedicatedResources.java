@@ -1,8 +1,8 @@
 package dev.pando.client;
 
 import dev.pando.client.connection.KnownAddresses;
-import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.call.Interrupts;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.ThreadEventLoop;
 import dev.pando.transport.Transport;
 import java.util.concurrent.Executor;

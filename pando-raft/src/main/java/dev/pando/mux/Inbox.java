@@ -1,7 +1,7 @@
 package dev.pando.mux;
 
-import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.limit.HeapLimit;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.MuxMessage;
 import java.net.ProtocolException;

@@ -1,7 +1,7 @@
 package dev.pando.mux;
 
-import dev.pando.internal.limit.HeapLimit;
 import dev.pando.internal.LongMap;
+import dev.pando.internal.limit.HeapLimit;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.MuxMessage;

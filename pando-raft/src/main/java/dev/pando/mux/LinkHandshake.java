@@ -49,7 +49,14 @@ final class LinkHandshake {
         return self == null
                 ? new Hello(FeatureLevel.HOST_LINKS, Hello.LEVEL, CLUSTER, null, null, 0, 0, 0)
                 : new Hello(
-                        FeatureLevel.HOST_LINKS, Hello.LEVEL, CLUSTER, self.id(), null, 0, electionTimeoutMs, self.incarnation());
+                        FeatureLevel.HOST_LINKS,
+                        Hello.LEVEL,
+                        CLUSTER,
+                        self.id(),
+                        null,
+                        0,
+                        electionTimeoutMs,
+                        self.incarnation());
     }
 
     Verdict greet(Hello hello) {

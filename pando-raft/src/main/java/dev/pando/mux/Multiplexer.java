@@ -1,8 +1,8 @@
 package dev.pando.mux;
 
 import dev.pando.core.membership.MemberId;
-import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.argument.GroupNames;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;

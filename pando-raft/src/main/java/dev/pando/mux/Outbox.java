@@ -1,8 +1,8 @@
 package dev.pando.mux;
 
-import dev.pando.internal.loop.EventLoop;
-import dev.pando.internal.limit.HeapLimit;
 import dev.pando.internal.LongMap;
+import dev.pando.internal.limit.HeapLimit;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Connection;
 import dev.pando.transport.MuxMessage;
 import dev.pando.transport.Packet;

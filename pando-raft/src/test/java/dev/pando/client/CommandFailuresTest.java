@@ -207,7 +207,8 @@ final class CommandFailuresTest {
                 outcome -> {
                     throw error;
                 },
-                Runnable::run, BlockingGuard.NONE);
+                Runnable::run,
+                BlockingGuard.NONE);
 
         assertThat(world.failure(result)).isSameAs(error);
     }

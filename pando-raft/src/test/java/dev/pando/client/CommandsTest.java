@@ -50,7 +50,8 @@ final class CommandsTest {
                 client.query(new ClientQuery(
                         ECHO, query.getBytes(UTF_8), false, Consistency.LINEARIZABLE, false, seconds(30))),
                 outcome -> outcome.get(ECHO),
-                Runnable::run, BlockingGuard.NONE);
+                Runnable::run,
+                BlockingGuard.NONE);
     }
 
     private static boolean reject(Connection connection, Packet.Append append, Code code) {

@@ -77,7 +77,8 @@ final class LockMachine extends LimitedMachine<LockCommand, LockCommand.Result> 
                 holders.remove(unlock.name());
                 return new LockCommand.Result(true, grantToNext(context, unlock.name()));
             }
-            Optional.ofNullable(waiters.find(unlock.name(), unlock.token())).ifPresent(waiter -> leave(context, waiter));
+            Optional.ofNullable(waiters.find(unlock.name(), unlock.token()))
+                    .ifPresent(waiter -> leave(context, waiter));
         }
         return new LockCommand.Result(false, before);
     }

@@ -106,7 +106,9 @@ final class LockWaiters {
 
     /** Returns a copy of all waiters, ordered by lock and token. */
     List<Waiter> all() {
-        return queues.values().stream().flatMap(queue -> queue.values().stream()).toList();
+        return queues.values().stream()
+                .flatMap(queue -> queue.values().stream())
+                .toList();
     }
 
     void clear() {

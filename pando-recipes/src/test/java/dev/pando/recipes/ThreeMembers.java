@@ -2,9 +2,9 @@ package dev.pando.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.Machine;
 import dev.pando.CompactionPolicy;
 import dev.pando.Consistency;
+import dev.pando.Machine;
 import dev.pando.MachineType;
 import dev.pando.MachinesStatus;
 import dev.pando.Member;
@@ -16,8 +16,8 @@ import dev.pando.client.ThreadlessClient;
 import dev.pando.core.CoreOptions;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.local.LocalMember;
-import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
+import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import dev.pando.transport.testing.MemoryOptions;
 import java.lang.reflect.Proxy;

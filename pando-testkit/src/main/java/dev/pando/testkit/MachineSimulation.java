@@ -178,7 +178,9 @@ public final class MachineSimulation<C, R> {
             long seed = firstSeed + i;
             Trial<C, R> trial =
                     i == 0 ? first : new Trial<>(subject, options.plan().operations());
-            withSeed(seed, () -> results.add(trial.run(load -> new ClusterRun(withMachines, seed, Trace.NONE, load).run())));
+            withSeed(
+                    seed,
+                    () -> results.add(trial.run(load -> new ClusterRun(withMachines, seed, Trace.NONE, load).run())));
         }
         withSeed(firstSeed, first::checkLater);
         return List.copyOf(results);

@@ -45,8 +45,7 @@ final class ConnectionMutants {
             Mutant.of(
                             "context-skips-host-and-role",
                             "With an SSLContext, any trusted certificate may act as the dialled member.",
-                            TRANSPORT.edit(
-                                    "tcp/TlsLayer", "credentials.checkDialled(TlsPeer.of(engine), host);", ""))
+                            TRANSPORT.edit("tcp/TlsLayer", "credentials.checkDialled(TlsPeer.of(engine), host);", ""))
                     .ruleTestsAlone(TLS),
             Mutant.of(
                             "every-spiffe-workload-is-a-client",

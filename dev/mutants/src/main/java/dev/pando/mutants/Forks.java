@@ -73,7 +73,7 @@ final class Forks implements AutoCloseable {
                 "-ea",
                 "-Xmx2g",
                 "-XX:+UseSerialGC",
-"-XX:TieredStopAtLevel=" + (task.isShort() ? 1 : 4),
+                "-XX:TieredStopAtLevel=" + (task.isShort() ? 1 : 4),
                 "-Djava.io.tmpdir=" + folder,
                 "-Djava.net.preferIPv4Stack=true",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",

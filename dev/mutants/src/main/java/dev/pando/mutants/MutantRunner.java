@@ -204,7 +204,8 @@ final class MutantRunner implements AutoCloseable {
             path.addAll(module.testClassPath(root));
             List<String> arguments =
                     List.of(detector.name(), module.testClasses(root).toString(), testClass);
-            return new Forks.Task(module.directory(root), path, arguments, TEST_TIMEOUT_SECONDS, !testClass.equals(Catch.ANYWHERE));
+            return new Forks.Task(
+                    module.directory(root), path, arguments, TEST_TIMEOUT_SECONDS, !testClass.equals(Catch.ANYWHERE));
         };
     }
 

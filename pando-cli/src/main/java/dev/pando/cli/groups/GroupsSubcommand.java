@@ -1,6 +1,5 @@
 package dev.pando.cli.groups;
 
-import dev.pando.fleet.metadata.Remedy;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.Groups;
 import dev.pando.PandoClient;
@@ -13,6 +12,7 @@ import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.Failures;
 import dev.pando.cli.support.TerminalText;
+import dev.pando.fleet.metadata.Remedy;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -49,7 +49,8 @@ abstract class GroupsSubcommand implements Callable<Integer> {
                             .orElseThrow(this::notAHost)
                             .withProgress(progress::report));
         } catch (RaftException e) {
-            String message = withCliAdvice(Failures.messageOf(e)).replace(Remedy.FOLLOW_OR_CANCEL.text(), progress.advice());
+            String message =
+                    withCliAdvice(Failures.messageOf(e)).replace(Remedy.FOLLOW_OR_CANCEL.text(), progress.advice());
             throw message.equals(e.getMessage())
                     ? e
                     : new CommandException(ErrorReport.of(e).exitCode(), message, e);

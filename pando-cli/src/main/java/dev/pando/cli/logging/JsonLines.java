@@ -1,12 +1,12 @@
 package dev.pando.cli.logging;
 
-import dev.pando.runtime.env.MemberLogger;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.pando.cli.support.TerminalText;
+import dev.pando.runtime.env.MemberLogger;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;

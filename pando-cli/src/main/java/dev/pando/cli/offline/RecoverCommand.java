@@ -163,7 +163,8 @@ public final class RecoverCommand implements Callable<Integer> {
             environment.println("nothing was changed; add --yes to create a new cluster from this data");
         } else {
             environment.println("the old data was saved in " + done.aside());
-            environment.println("this is now the only member of the new cluster " + done.cluster() + ": " + nextSteps());
+            environment.println(
+                    "this is now the only member of the new cluster " + done.cluster() + ": " + nextSteps());
         }
     }
 

@@ -1,10 +1,10 @@
 package dev.pando.cli.options;
 
-import dev.pando.cli.support.PandoFacade;
 import dev.pando.Host;
 import dev.pando.HostOptions;
 import dev.pando.PandoClient;
 import dev.pando.RaftOptions;
+import dev.pando.cli.support.PandoFacade;
 import dev.pando.http.HttpOptions;
 import dev.pando.http.HttpServer;
 import dev.pando.http.ServedMap;

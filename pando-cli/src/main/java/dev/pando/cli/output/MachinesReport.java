@@ -1,6 +1,5 @@
 package dev.pando.cli.output;
 
-import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.MachinesStatus;
@@ -9,6 +8,7 @@ import dev.pando.Status;
 import dev.pando.Status.MemberStatus;
 import dev.pando.cli.support.TerminalText;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Renders the state machines of the member that reported a status, as text or JSON. */
 final class MachinesReport {

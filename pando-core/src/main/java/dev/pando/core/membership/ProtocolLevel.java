@@ -1,6 +1,7 @@
 package dev.pando.core.membership;
 
 import dev.pando.core.feature.FeatureLevel;
+
 /**
  * Version numbers for the messages that members exchange and the entries that they write. A release supports all levels
  * up to its highest. A level's features are used only once the cluster is at that level: see

@@ -25,7 +25,8 @@ final class Command {
 
     /** Returns the value of {@code key=value}, or an empty string if the key is absent. */
     String text(String key) {
-        Optional<String> found = words.stream().filter(word -> word.startsWith(key + "=")).findFirst();
+        Optional<String> found =
+                words.stream().filter(word -> word.startsWith(key + "=")).findFirst();
         found.ifPresent(words::remove);
         return found.map(word -> word.substring(key.length() + 1)).orElse("");
     }

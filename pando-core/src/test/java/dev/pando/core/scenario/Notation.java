@@ -36,8 +36,8 @@ final class Notation {
 
     static String state(RaftCore core) {
         String role = core.role().name().toLowerCase(Locale.ROOT).replace('_', '-');
-        String terms = join(LongStream.rangeClosed(core.baseIndex() + 1, core.lastIndex())
-                .mapToObj(core::termAt));
+        String terms = join(
+                LongStream.rangeClosed(core.baseIndex() + 1, core.lastIndex()).mapToObj(core::termAt));
         return "=> " + name(core.self()) + " " + role + " term=" + core.term() + " commit=" + core.commitIndex()
                 + field("base", core.baseIndex()) + field("log", terms)
                 + (core.durableIndex() < core.lastIndex() ? " durable=" + core.durableIndex() : "");
@@ -84,7 +84,8 @@ final class Notation {
             lines.add("apply " + entries(ready.committed()));
         }
         ready.loads().forEach(load -> lines.add("load from=" + load.fromIndex() + " for=" + name(load.follower())));
-        ready.fetches().forEach(fetch -> lines.add("fetch index=" + fetch.minIndex() + " source=" + name(fetch.source())));
+        ready.fetches()
+                .forEach(fetch -> lines.add("fetch index=" + fetch.minIndex() + " source=" + name(fetch.source())));
         ready.outcomes().forEach(outcome -> lines.add("outcome " + outcome(outcome)));
         return lines;
     }

@@ -41,8 +41,11 @@ final class ScriptedCluster {
         boolean preVote = !command.flag("no-pre-vote");
         options = new CoreOptions(1, ELECTION_TICKS, 1, requestBytes, window, UNLIMITED, UNLIMITED, UNLIMITED, preVote);
         restartsTimers = command.flag("restart-timers");
-        List<Server> voters = command.members("voters").stream().map(ScriptedCluster::server).toList();
-        List<Server> replicas = command.members("replicas").stream().map(ScriptedCluster::server).toList();
+        List<Server> voters =
+                command.members("voters").stream().map(ScriptedCluster::server).toList();
+        List<Server> replicas = command.members("replicas").stream()
+                .map(ScriptedCluster::server)
+                .toList();
         Configuration initial =
                 new Configuration(voters, List.of(), List.of(), replicas).atLevel(command.number("level", 1));
         firstEntry = LogEntry.encode(ScriptedMember.GROUP, 1, 1, 0, Proposal.configuration(initial.encode()));
@@ -153,7 +156,9 @@ final class ScriptedCluster {
             } else if (!network.isEmpty()) {
                 receive(network.remove(0), 0);
             } else {
-                return connected.values().stream().map(member -> Notation.state(member.core)).toList();
+                return connected.values().stream()
+                        .map(member -> Notation.state(member.core))
+                        .toList();
             }
         }
         throw new IllegalStateException("The cluster is still busy after " + MAX_SETTLE_STEPS + " steps.");
@@ -161,7 +166,8 @@ final class ScriptedCluster {
 
     private List<String> replaceDisk(MemberId id, Command command) {
         List<LogEntry> log = new ArrayList<>(List.of(firstEntry));
-        for (long term : Command.items(command.text("log")).skip(1).map(Long::valueOf).toList()) {
+        for (long term :
+                Command.items(command.text("log")).skip(1).map(Long::valueOf).toList()) {
             log.add(LogEntry.encode(ScriptedMember.GROUP, log.size() + 1L, term, 0, Proposal.noop()));
         }
         String vote = command.text("vote");

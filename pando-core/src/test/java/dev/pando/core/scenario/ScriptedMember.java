@@ -47,7 +47,8 @@ final class ScriptedMember {
         this.options = options;
         disk.write(stored);
         core = start(id);
-        boolean isOnlyVoter = configuration().voters().size() == 1 && configuration().isVoter(id);
+        boolean isOnlyVoter =
+                configuration().voters().size() == 1 && configuration().isVoter(id);
         for (int i = 0; i < options.electionTicks() && !isOnlyVoter; i++) {
             tick(1);
             restartTimer();

@@ -16,7 +16,8 @@ import java.util.function.Supplier;
  * counts.
  */
 record InterruptedMove(
-            FaultKind kind, HostCluster cluster, FaultEnvironment faultEnvironment, Victims victims, Random random) implements Fault {
+        FaultKind kind, HostCluster cluster, FaultEnvironment faultEnvironment, Victims victims, Random random)
+        implements Fault {
     private static final int MAX_STEPS_BEFORE_KILL = 2;
 
     /** Roughly the duration of a move, so that kills hit each of its phases. */

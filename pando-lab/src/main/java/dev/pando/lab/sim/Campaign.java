@@ -41,7 +41,12 @@ final class Campaign {
     record Settings(SeedRange range, int threads, boolean keepGoing, boolean shrink, boolean progress) {}
 
     /** @param findings receives each violation as it is found */
-    Campaign(CliContext environment, Simulator simulator, SimulationOptions options, Settings settings, Consumer<Finding> findings) {
+    Campaign(
+            CliContext environment,
+            Simulator simulator,
+            SimulationOptions options,
+            Settings settings,
+            Consumer<Finding> findings) {
         this.environment = environment;
         this.simulator = simulator;
         this.options = options;

@@ -100,7 +100,11 @@ public final class SimCommand implements Callable<Integer> {
                 "--only-faults requires a single seed: use --seed without --seeds or --minutes");
         Optional<TraceFile> traceFile = traceFile(range);
         Campaign campaign = new Campaign(
-                environment, simulator, options, new Campaign.Settings(range, threads, keepGoing, !noShrink, !json), this::show);
+                environment,
+                simulator,
+                options,
+                new Campaign.Settings(range, threads, keepGoing, !noShrink, !json),
+                this::show);
         Totals totals = campaign.run();
         if (traceFile.isPresent()) {
             write(traceFile.get(), options, range.first());

@@ -1,7 +1,7 @@
 package dev.pando.client.append;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.client.connection.FailoverConnection;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Packet;
 import java.util.List;
@@ -88,7 +88,9 @@ final class AppendSession {
 
     /** Asks the cluster once to end the session. Returns false if no request was sent. */
     boolean sendClose() {
-        return isOpen() && supports(FeatureLevel.SESSION_CLOSE) && link.send(new Packet.CloseSession(id, openedIndex, false));
+        return isOpen()
+                && supports(FeatureLevel.SESSION_CLOSE)
+                && link.send(new Packet.CloseSession(id, openedIndex, false));
     }
 
     /** Returns whether the member that was connected last supports a {@link FeatureLevel}. */

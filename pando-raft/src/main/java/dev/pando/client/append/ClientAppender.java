@@ -1,6 +1,5 @@
 package dev.pando.client.append;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.Appended;
 import dev.pando.MachineHaltedException;
 import dev.pando.NotDoneException;
@@ -8,13 +7,14 @@ import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.command.Commands;
-import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.command.InflightWindow;
 import dev.pando.internal.command.ResultChunks;
 import dev.pando.internal.command.SendQueue;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.util.ArrayDeque;

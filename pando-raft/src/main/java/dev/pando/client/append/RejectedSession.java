@@ -1,8 +1,8 @@
 package dev.pando.client.append;
 
-import dev.pando.internal.FailureCause;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
+import dev.pando.internal.FailureCause;
 import dev.pando.internal.command.InflightWindow;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package dev.pando.client.groups;
 
-import dev.pando.fleet.protocol.NoResponseException;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.NoLeaderException;
@@ -12,13 +11,14 @@ import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.metadata.MetadataGroup;
 import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Hosts;
+import dev.pando.fleet.protocol.NoResponseException;
 import dev.pando.fleet.protocol.Request;
 import dev.pando.fleet.survey.Census;
 import dev.pando.fleet.survey.Survey;
 import dev.pando.fleet.survey.Surveyor;
+import dev.pando.internal.argument.Timeouts;
 import dev.pando.internal.loop.Async;
 import dev.pando.internal.loop.EventLoop;
-import dev.pando.internal.argument.Timeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -217,8 +217,7 @@ public final class FleetClient {
                             failures,
                             Comparator.<RuntimeException, Boolean>comparing(each -> !Hosts.isTransient(each))
                                     .thenComparing(OutcomeUnknownException.class::isInstance)
-                                    .thenComparing(
-                                            each -> !(each.getCause() instanceof NoResponseException)));
+                                    .thenComparing(each -> !(each.getCause() instanceof NoResponseException)));
                 });
     }
 

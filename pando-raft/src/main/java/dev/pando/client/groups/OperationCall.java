@@ -1,6 +1,5 @@
 package dev.pando.client.groups;
 
-import dev.pando.fleet.metadata.Remedy;
 import dev.pando.ClosedException;
 import dev.pando.Fleet;
 import dev.pando.InterruptedOperationException;
@@ -12,12 +11,13 @@ import dev.pando.RebalanceReport;
 import dev.pando.fleet.metadata.Command;
 import dev.pando.fleet.metadata.Goal;
 import dev.pando.fleet.metadata.Progress;
+import dev.pando.fleet.metadata.Remedy;
 import dev.pando.fleet.protocol.Request;
-import dev.pando.internal.loop.Async;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Interrupts;
 import dev.pando.internal.command.QueryFailures;
+import dev.pando.internal.loop.Async;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,7 +127,7 @@ final class OperationCall {
     }
 
     private String continues(String reason) {
-        return reason + (seen == null ? " The operation" : " Operation " + seen.id())
-                + " continues. " + Remedy.FOLLOW_OR_CANCEL.text();
+        return reason + (seen == null ? " The operation" : " Operation " + seen.id()) + " continues. "
+                + Remedy.FOLLOW_OR_CANCEL.text();
     }
 }

@@ -1,10 +1,10 @@
 package dev.pando.client.hosts;
 
-import dev.pando.fleet.protocol.NoResponseException;
 import dev.pando.NoLeaderException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.client.connection.ClientTimeout;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.fleet.protocol.NoResponseException;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
@@ -164,7 +164,8 @@ final class HostCall<T> implements ConnectionHandler {
         NoResponseException cause = new NoResponseException(address + ": " + why);
         result.completeExceptionally(
                 isOperation() && sentTo != null
-                        ? new OutcomeUnknownException(message + " The request may have taken effect or still may.", cause)
+                        ? new OutcomeUnknownException(
+                                message + " The request may have taken effect or still may.", cause)
                         : new NoLeaderException(message, cause));
     }
 

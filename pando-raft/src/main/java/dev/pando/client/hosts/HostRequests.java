@@ -1,6 +1,5 @@
 package dev.pando.client.hosts;
 
-import dev.pando.internal.call.PendingCalls;
 import dev.pando.ClosedException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.client.groups.HostAccess;
@@ -8,11 +7,12 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.fleet.metadata.RecordCodec;
 import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Request;
+import dev.pando.internal.call.BlockingGuard;
+import dev.pando.internal.call.PendingCalls;
+import dev.pando.internal.command.QueryFailures;
 import dev.pando.internal.loop.ApplicationLoop;
 import dev.pando.internal.loop.Async;
-import dev.pando.internal.call.BlockingGuard;
 import dev.pando.internal.loop.EventLoop;
-import dev.pando.internal.command.QueryFailures;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.Transport;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.pando.client.request;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.Compaction;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.Peer;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Connection;

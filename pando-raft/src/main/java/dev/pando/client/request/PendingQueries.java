@@ -1,6 +1,5 @@
 package dev.pando.client.request;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.EntryTooLargeException;
 import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
@@ -9,11 +8,12 @@ import dev.pando.NotDoneException;
 import dev.pando.RaftException;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
-import dev.pando.internal.loop.EventLoop;
+import dev.pando.internal.call.Reads;
 import dev.pando.internal.command.QueryFailures;
 import dev.pando.internal.command.QueryOutcome;
-import dev.pando.internal.call.Reads;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal;
 import java.nio.ByteBuffer;

@@ -1,6 +1,5 @@
 package dev.pando.client.tail;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.ClosedException;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
@@ -8,6 +7,7 @@ import dev.pando.RaftException;
 import dev.pando.client.connection.ClientTimeout;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.connection.KnownAddresses;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;

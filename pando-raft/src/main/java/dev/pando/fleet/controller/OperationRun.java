@@ -21,8 +21,8 @@ import dev.pando.fleet.protocol.Request;
 import dev.pando.fleet.survey.ReplicaState;
 import dev.pando.fleet.survey.Survey;
 import dev.pando.fleet.survey.Surveyor;
-import dev.pando.internal.loop.Async;
 import dev.pando.internal.Failures;
+import dev.pando.internal.loop.Async;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -273,7 +273,8 @@ final class OperationRun implements TaskRunner.Owner {
         boolean isInterrupted = (hasBegun && !lostHosts(survey, goal).isEmpty())
                 || survey.groups().stream()
                         .anyMatch(group -> group.leader() != null
-                                && group.replicas().stream().anyMatch(replica -> replica.state() == ReplicaState.State.STARTING));
+                                && group.replicas().stream()
+                                        .anyMatch(replica -> replica.state() == ReplicaState.State.STARTING));
         boolean hasLeftovers = goal.names().stream()
                 .anyMatch(name ->
                         survey.named(name).isEmpty() && !survey.reports(name).isEmpty());

@@ -23,7 +23,6 @@ public record Placement(
         return new Placement(group, voters, leader, List.of(), List.of(), Mobility.FIXED);
     }
 
-
     /** Which changes the planners may make to a group. Its replicas count towards their hosts' loads in any case. */
     public enum Mobility {
         FREE,

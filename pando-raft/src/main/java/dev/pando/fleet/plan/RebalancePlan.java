@@ -243,12 +243,16 @@ public final class RebalancePlan {
             return Mobility.FIXED;
         }
         boolean isHealthy = group.replicas().stream()
-                .allMatch(replica -> replica.trouble().isEmpty() || drained.contains(replica.host()) || isSurplus(group, replica));
+                .allMatch(replica ->
+                        replica.trouble().isEmpty() || drained.contains(replica.host()) || isSurplus(group, replica));
         return isHealthy ? Mobility.FREE : Mobility.DRAIN_ONLY;
     }
 
     private boolean isPrepared(ReplicaState replica) {
-        return replica.isUnfinishedMove() && replica.isRunning() && replica.problem().isEmpty() && targets.contains(replica.host());
+        return replica.isUnfinishedMove()
+                && replica.isRunning()
+                && replica.problem().isEmpty()
+                && targets.contains(replica.host());
     }
 
     private boolean isSurplus(GroupView group, ReplicaState replica) {
@@ -262,7 +266,9 @@ public final class RebalancePlan {
         for (ReplicaState replica : group.replicas()) {
             boolean isDestination = destinations.contains(replica.host());
             boolean isInScope = !onlyDrains || isDestination || drained.contains(replica.host());
-            if ((isInScope || !moves.isEmpty()) && isSurplus(group, replica) && !(isDestination && isPrepared(replica))) {
+            if ((isInScope || !moves.isEmpty())
+                    && isSurplus(group, replica)
+                    && !(isDestination && isPrepared(replica))) {
                 steps.add(removal(group, replica));
             } else if (isInScope && isLost(group, replica) && !sources.contains(replica.host())) {
                 steps.add(Task.of(

@@ -116,15 +116,16 @@ public record GroupView(
                     .findFirst()
                     .orElse(null);
             if (report == null) {
-                ReplicaState.State state = reachable.contains(address) ? ReplicaState.State.MISSING : ReplicaState.State.UNREACHABLE;
+                ReplicaState.State state =
+                        reachable.contains(address) ? ReplicaState.State.MISSING : ReplicaState.State.UNREACHABLE;
                 replicas.add(new ReplicaState(address, id, entry.role(), state, null));
             } else {
                 unlisted.remove(report);
                 replicas.add(ReplicaState.reported(report.host, id, entry.role(), report.replica));
             }
         }
-        unlisted.forEach(
-                report -> replicas.add(ReplicaState.reported(report.host, report.replica.member(), null, report.replica)));
+        unlisted.forEach(report ->
+                replicas.add(ReplicaState.reported(report.host, report.replica.member(), null, report.replica)));
         replicas.sort(Comparator.comparing(ReplicaState::host));
         return new GroupView(
                 record.name(),
@@ -156,7 +157,8 @@ public record GroupView(
 
     /** Returns how many voters the group has, or is about to have. */
     public int voters() {
-        return hosts(replica -> replica.isVoter() || (replica.role() == HostPacket.Role.LEARNER && replica.isChanging()))
+        return hosts(replica ->
+                        replica.isVoter() || (replica.role() == HostPacket.Role.LEARNER && replica.isChanging()))
                 .size();
     }
 

@@ -31,7 +31,8 @@ public record ReplicaState(
         }
     }
 
-    static ReplicaState reported(String host, @Nullable MemberId member, @Nullable Role role, HostPacket.Replica report) {
+    static ReplicaState reported(
+            String host, @Nullable MemberId member, @Nullable Role role, HostPacket.Replica report) {
         return new ReplicaState(host, member, role, State.valueOf(report.state().name()), report);
     }
 

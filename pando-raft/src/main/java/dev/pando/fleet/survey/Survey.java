@@ -7,8 +7,8 @@ import dev.pando.fleet.metadata.GroupRecord;
 import dev.pando.fleet.placement.Topology;
 import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Request;
-import dev.pando.internal.argument.GroupNames;
 import dev.pando.internal.UnknownAddress;
+import dev.pando.internal.argument.GroupNames;
 import dev.pando.transport.HostPacket;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -197,7 +197,9 @@ public final class Survey {
     public List<String> deadHosts() {
         return groups().stream()
                 .flatMap(group ->
-                        group.hosts(replica -> !responds(replica.host()) && !UnknownAddress.is(replica.host())).stream())
+                        group
+                                .hosts(replica -> !responds(replica.host()) && !UnknownAddress.is(replica.host()))
+                                .stream())
                 .distinct()
                 .sorted()
                 .toList();

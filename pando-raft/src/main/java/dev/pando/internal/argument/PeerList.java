@@ -35,8 +35,6 @@ public final class PeerList {
 
     /** Returns the peers other than the member at this address. */
     public static List<String> others(List<String> peers, String own) {
-        return peers.stream()
-                .filter(peer -> !peer.equalsIgnoreCase(own))
-                .toList();
+        return peers.stream().filter(peer -> !peer.equalsIgnoreCase(own)).toList();
     }
 }

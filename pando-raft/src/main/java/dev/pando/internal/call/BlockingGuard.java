@@ -57,7 +57,8 @@ public final class BlockingGuard {
     /** Returns a guarded future that completes like the source. Completing it does not affect the source. */
     public <T extends @Nullable Object> CompletableFuture<T> wrap(CompletableFuture<T> source) {
         CompletableFuture<T> guarded = newFuture();
-        CompletableFuture<?> unused = source.whenComplete((value, failure) -> Futures.complete(guarded, value, failure));
+        CompletableFuture<?> unused =
+                source.whenComplete((value, failure) -> Futures.complete(guarded, value, failure));
         return guarded;
     }
 

@@ -1,12 +1,12 @@
 package dev.pando.internal.call;
 
-import dev.pando.internal.Failures;
 import dev.pando.ClosedException;
 import dev.pando.CompactedException;
 import dev.pando.Entry;
 import dev.pando.InterruptedOperationException;
 import dev.pando.Listener;
 import dev.pando.RaftException;
+import dev.pando.internal.Failures;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Iterator;

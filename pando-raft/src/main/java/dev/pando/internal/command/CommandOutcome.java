@@ -1,6 +1,5 @@
 package dev.pando.internal.command;
 
-import dev.pando.internal.format.RejectionMarks;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.Codec;
@@ -9,6 +8,7 @@ import dev.pando.MachineHaltedException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.QuotaExceededException;
+import dev.pando.internal.format.RejectionMarks;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;

@@ -1,6 +1,5 @@
 package dev.pando.internal.command;
 
-import dev.pando.internal.Failures;
 import dev.pando.ClosedException;
 import dev.pando.ClusterReplacedException;
 import dev.pando.CommandRejectedException;
@@ -23,6 +22,7 @@ import dev.pando.StaleRosterException;
 import dev.pando.StartException;
 import dev.pando.StorageFailedException;
 import dev.pando.UnknownGroupException;
+import dev.pando.internal.Failures;
 import dev.pando.transport.Packet;
 import java.io.IOException;
 import java.io.UncheckedIOException;

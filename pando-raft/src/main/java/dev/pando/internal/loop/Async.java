@@ -1,8 +1,8 @@
 package dev.pando.internal.loop;
 
-import dev.pando.internal.Failures;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.pando.internal.Failures;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package dev.pando.internal.loop;
 
-import dev.pando.internal.limit.SharedBudget;
 import dev.pando.internal.limit.HeapLimit;
+import dev.pando.internal.limit.SharedBudget;
 import dev.pando.internal.loop.ApplicationLoop.Work;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.pando.internal.loop;
 
-import dev.pando.internal.limit.HeapLimit;
 import dev.pando.internal.Failures;
+import dev.pando.internal.limit.HeapLimit;
 import dev.pando.internal.loop.TimerQueue.ScheduledTask;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,14 +2,15 @@ package dev.pando.runtime.append;
 
 import static dev.pando.runtime.context.Rejections.busy;
 import static dev.pando.runtime.context.Rejections.invalid;
+
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.context.NodeContext;
-import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.context.SeedWriteGate;
 import dev.pando.runtime.health.HaltLimit;
 import dev.pando.runtime.peer.LoopHandlers;

@@ -1,11 +1,11 @@
 package dev.pando.runtime.append;
 
-import dev.pando.runtime.context.Rejections;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.context.SeedWriteGate;
 import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.runtime.session.Session;
@@ -128,8 +128,7 @@ public final class AppendRouter {
         String problem = target == null ? null : validator.checkTargetLocally(append.machine(), target);
         if (problem != null) {
             node.respond(
-                    client,
-                    AppendAdmission.rejection(append, Rejections.invalid(problem), append.firstSequence()));
+                    client, AppendAdmission.rejection(append, Rejections.invalid(problem), append.firstSequence()));
         } else {
             route(forwarded(append, null), null, rejection -> node.respond(client, rejection));
         }

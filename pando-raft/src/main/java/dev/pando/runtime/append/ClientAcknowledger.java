@@ -1,12 +1,12 @@
 package dev.pando.runtime.append;
 
-import dev.pando.runtime.context.Rejections;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.limit.HeapLimit;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.transport.Connection;

@@ -1,9 +1,9 @@
 package dev.pando.runtime.append;
 
-import dev.pando.runtime.context.Rejections;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.session.Session;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.transport.Connection;

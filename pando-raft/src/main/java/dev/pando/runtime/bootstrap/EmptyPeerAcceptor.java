@@ -1,10 +1,10 @@
 package dev.pando.runtime.bootstrap;
 
-import dev.pando.runtime.context.Rejections;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeConfig;
+import dev.pando.runtime.context.Rejections;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;
@@ -130,10 +130,7 @@ final class EmptyPeerAcceptor implements Transport.Acceptor, ConnectionHandler {
     public void received(Connection from, long group, Packet packet) {
         if (packet instanceof Packet.Status status) {
             String detail = plan.describe(address);
-            from.send(
-                    group,
-                    Rejections.response(
-                            status.requestId(), Packet.Refusal.Code.NO_LEADER, detail));
+            from.send(group, Rejections.response(status.requestId(), Packet.Refusal.Code.NO_LEADER, detail));
         } else {
             from.close();
         }

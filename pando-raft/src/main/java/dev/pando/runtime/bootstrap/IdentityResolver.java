@@ -1,11 +1,11 @@
 package dev.pando.runtime.bootstrap;
 
-import dev.pando.internal.FailureCause;
 import dev.pando.InvalidDataException;
 import dev.pando.RaftOptions;
 import dev.pando.core.StoredLog;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
+import dev.pando.internal.FailureCause;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;

@@ -1,7 +1,5 @@
 package dev.pando.runtime.bootstrap;
 
-import dev.pando.runtime.env.Cleanup;
-import dev.pando.internal.argument.PeerList;
 import dev.pando.InvalidDataException;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
@@ -11,14 +9,16 @@ import dev.pando.core.StoredLog;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
-import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.Failures;
+import dev.pando.internal.argument.PeerList;
 import dev.pando.internal.call.Interrupts;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.catalog.StartupCheck;
 import dev.pando.runtime.context.IdentityStore;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.env.Cleanup;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;
 import dev.pando.runtime.env.MemberLogger;

@@ -1,8 +1,5 @@
 package dev.pando.runtime.bootstrap;
 
-import dev.pando.internal.FailureCause;
-import java.nio.file.Path;
-import dev.pando.runtime.env.Cleanup;
 import dev.pando.HostOptions;
 import dev.pando.InterruptedOperationException;
 import dev.pando.InvalidDataException;
@@ -12,11 +9,13 @@ import dev.pando.RaftException;
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.backup.BackupReader;
+import dev.pando.internal.FailureCause;
 import dev.pando.internal.Failures;
+import dev.pando.internal.argument.Timeouts;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Interrupts;
-import dev.pando.internal.argument.Timeouts;
 import dev.pando.runtime.context.NodeConfig;
+import dev.pando.runtime.env.Cleanup;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.InMemoryDisk;
 import dev.pando.runtime.env.MemberLogger;
@@ -29,6 +28,7 @@ import dev.pando.transport.Address;
 import dev.pando.transport.Transport;
 import dev.pando.transport.tcp.TcpOptions;
 import dev.pando.transport.tcp.TcpTransport;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -186,7 +186,8 @@ public final class MemberLauncher implements AutoCloseable {
         StartupTransport last = transport;
         transport = null;
         if (last != null) {
-            Cleanup.closeTransport(() -> Interrupts.runUninterruptibly(last::unpin), new MemberLogger(NodeConfig.GROUP));
+            Cleanup.closeTransport(
+                    () -> Interrupts.runUninterruptibly(last::unpin), new MemberLogger(NodeConfig.GROUP));
         }
     }
 

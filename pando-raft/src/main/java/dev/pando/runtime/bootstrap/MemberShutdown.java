@@ -1,9 +1,9 @@
 package dev.pando.runtime.bootstrap;
 
-import dev.pando.internal.call.Futures;
-import dev.pando.runtime.env.Cleanup;
 import dev.pando.RaftException;
+import dev.pando.internal.call.Futures;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.env.Cleanup;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.node.NodeComponents;

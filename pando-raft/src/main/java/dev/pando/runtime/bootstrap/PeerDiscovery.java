@@ -1,12 +1,12 @@
 package dev.pando.runtime.bootstrap;
 
-import dev.pando.internal.argument.PeerList;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.internal.loop.EventLoop;
-import dev.pando.internal.argument.GroupNames;
 import dev.pando.internal.UnknownAddress;
+import dev.pando.internal.argument.GroupNames;
+import dev.pando.internal.argument.PeerList;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;
 import dev.pando.runtime.context.NodeConfig;
 import dev.pando.runtime.env.Environment;

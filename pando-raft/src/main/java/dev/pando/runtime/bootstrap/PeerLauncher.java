@@ -1,12 +1,12 @@
 package dev.pando.runtime.bootstrap;
 
-import dev.pando.internal.argument.PeerList;
 import dev.pando.InvalidDataException;
 import dev.pando.Member;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.internal.Failures;
+import dev.pando.internal.argument.PeerList;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Interrupts;
 import dev.pando.runtime.bootstrap.MemberBootstrap.Intent;

@@ -1,15 +1,15 @@
 package dev.pando.runtime.catalog;
 
-import dev.pando.runtime.context.Rejections;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.context.SeedWriteGate;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;

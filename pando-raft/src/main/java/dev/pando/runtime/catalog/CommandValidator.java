@@ -2,19 +2,20 @@ package dev.pando.runtime.catalog;
 
 import static dev.pando.runtime.context.Rejections.busy;
 import static dev.pando.runtime.context.Rejections.invalid;
-import dev.pando.core.feature.FeatureLevel;
+
 import dev.pando.Codec;
 import dev.pando.MachineType;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Server;
-import dev.pando.internal.command.Commands;
 import dev.pando.internal.LongMap;
+import dev.pando.internal.command.Commands;
 import dev.pando.internal.format.MachineIds;
+import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
-import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.health.ClusterHealth;
 import dev.pando.runtime.health.HaltLimit;
 import dev.pando.runtime.health.SkipCheck;
@@ -175,8 +176,7 @@ public final class CommandValidator {
             return invalid(describeUnknown(0, null));
         }
         Optional<Server> lacking = members.anyLacking(entry);
-        Refusal soon =
-                busy("State machine '" + entry.name() + "' is being added; retry.");
+        Refusal soon = busy("State machine '" + entry.name() + "' is being added; retry.");
         if (lacking.isPresent()) {
             return !usage.coversSnapshot() ? soon : notUsableYet(entry, lacking.get(), "has not registered it");
         }

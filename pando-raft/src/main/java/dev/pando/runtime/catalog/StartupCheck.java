@@ -1,12 +1,12 @@
 package dev.pando.runtime.catalog;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.RaftOptions;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.internal.format.MachineIds;
-import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.internal.format.OperatorEntries;
+import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.transport.Packet;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package dev.pando.runtime.context;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.RaftOptions;
 import dev.pando.core.CoreOptions;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.argument.Timeouts;

@@ -1,11 +1,11 @@
 package dev.pando.runtime.context;
 
-import dev.pando.storage.SnapshotStore;
 import dev.pando.runtime.env.DiskBudget;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.storage.LogStore;
+import dev.pando.storage.SnapshotStore;
 import dev.pando.transport.Backoff;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.pando.runtime.divergence;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.MemberEvent;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;

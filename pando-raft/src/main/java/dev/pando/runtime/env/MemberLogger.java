@@ -95,8 +95,7 @@ public final class MemberLogger implements Notices {
         if (!LOG.isEnabledForLevel(level)) {
             return;
         }
-        LoggingEventBuilder line =
-                LOG.makeLoggingEventBuilder(level).setMessage(message + SUFFIX);
+        LoggingEventBuilder line = LOG.makeLoggingEventBuilder(level).setMessage(message + SUFFIX);
         for (@Nullable Object argument : arguments) {
             line = line.addArgument(argument);
         }

@@ -15,8 +15,8 @@ import dev.pando.fleet.metadata.MetadataGroup;
 import dev.pando.fleet.metadata.OperationRecord;
 import dev.pando.fleet.protocol.HostInfo;
 import dev.pando.fleet.protocol.Request;
-import dev.pando.internal.loop.Async;
 import dev.pando.internal.argument.GroupNames;
+import dev.pando.internal.loop.Async;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.transport.HostPacket;
@@ -142,26 +142,25 @@ final class FleetServer {
         HostPacket.Located local = host.locate(name);
         ReplicaView replica = host.view(name);
         return confirm().thenApply(isCurrent -> {
-                    Metadata state = agent.state();
-                    boolean isHidden = replica != null
-                            && ((isCurrent && state.isDeleted(name, replica.cluster()))
-                                    || state.find(name, replica.cluster())
-                                            .filter(GroupRecord::isOrphan)
-                                            .isPresent());
-                    List<GroupRecord> active = state.active(name);
-                    return new Request.Location(
-                            isHidden ? new HostPacket.Located(ClusterId.UNKNOWN, false, local.otherHosts()) : local,
-                            agent.enrolment.hasFleet(),
-                            Optional.of(active.stream()
-                                            .map(GroupRecord::cluster)
-                                            .toList())
-                                    .filter(clusters ->
-                                            isCurrent && state.whyIncomplete().isEmpty()));
-                });
+            Metadata state = agent.state();
+            boolean isHidden = replica != null
+                    && ((isCurrent && state.isDeleted(name, replica.cluster()))
+                            || state.find(name, replica.cluster())
+                                    .filter(GroupRecord::isOrphan)
+                                    .isPresent());
+            List<GroupRecord> active = state.active(name);
+            return new Request.Location(
+                    isHidden ? new HostPacket.Located(ClusterId.UNKNOWN, false, local.otherHosts()) : local,
+                    agent.enrolment.hasFleet(),
+                    Optional.of(active.stream().map(GroupRecord::cluster).toList())
+                            .filter(clusters ->
+                                    isCurrent && state.whyIncomplete().isEmpty()));
+        });
     }
 
     private CompletableFuture<Request.Directory> read(Request.Read request) {
-        return confirm().thenApply(isCurrent -> new Request.Directory(
+        return confirm()
+                .thenApply(isCurrent -> new Request.Directory(
                         agent.describe().orElseGet(() -> agent.metadata().describe()),
                         isCurrent,
                         agent.state().groups().entrySet().stream()

@@ -1,9 +1,9 @@
 package dev.pando.runtime.health;
 
-import dev.pando.internal.format.RejectionMarks;
 import dev.pando.core.membership.Server;
-import dev.pando.runtime.context.NodeContext;
 import dev.pando.internal.format.OperatorEntries;
+import dev.pando.internal.format.RejectionMarks;
+import dev.pando.runtime.context.NodeContext;
 
 /**
  * Rejects commands once a halt on all voters has let the log reach its limit. No voter can take a snapshot then, so the

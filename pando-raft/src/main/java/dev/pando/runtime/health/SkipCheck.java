@@ -1,8 +1,8 @@
 package dev.pando.runtime.health;
 
-import dev.pando.runtime.context.Rejections;
 import dev.pando.core.FollowerStatus;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.Rejections;
 import dev.pando.transport.Packet.Refusal;
 import org.jspecify.annotations.Nullable;
 
@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
  * the node's event loop.
  */
 public final class SkipCheck {
-    private static final Refusal UNDECIDED =
-            Rejections.busy("Not all voters have reached the entry to skip; retry.");
+    private static final Refusal UNDECIDED = Rejections.busy("Not all voters have reached the entry to skip; retry.");
 
     private final NodeContext node;
     private final ClusterHealth health;
@@ -72,6 +71,6 @@ public final class SkipCheck {
 
     private static Refusal rejection(String member, long target) {
         return Rejections.invalid("Nothing was skipped, because " + member + " has passed entry " + target
-                        + ". Fix the cause on the halted members, and restart them.");
+                + ". Fix the cause on the halted members, and restart them.");
     }
 }

@@ -2,8 +2,8 @@ package dev.pando.runtime.host;
 
 import dev.pando.InvalidDataException;
 import dev.pando.StorageFailedException;
-import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.Failures;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.LoopKind;
 import dev.pando.storage.StorageException;

@@ -1,6 +1,5 @@
 package dev.pando.runtime.host;
 
-import dev.pando.internal.loop.Async;
 import dev.pando.ClosedException;
 import dev.pando.Fleet;
 import dev.pando.Host;
@@ -13,10 +12,11 @@ import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
 import dev.pando.internal.call.BlockingGuard;
-import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Interrupts;
 import dev.pando.internal.call.PendingCalls;
+import dev.pando.internal.loop.Async;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.bootstrap.FailoverRehearsal;
 import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.runtime.bootstrap.PeerLauncher;

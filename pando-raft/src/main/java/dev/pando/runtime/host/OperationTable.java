@@ -1,8 +1,8 @@
 package dev.pando.runtime.host;
 
 import dev.pando.OverloadedException;
-import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.command.QueryFailures;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.transport.HostPacket.Operate;
 import dev.pando.transport.HostPacket.Operated;
 import java.util.LinkedHashMap;

@@ -2,8 +2,8 @@ package dev.pando.runtime.host;
 
 import dev.pando.core.CoreOptions;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.argument.GroupNames;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.DiskBudget;
 import dev.pando.runtime.env.Environment;

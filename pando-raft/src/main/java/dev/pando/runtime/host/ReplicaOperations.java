@@ -1,7 +1,5 @@
 package dev.pando.runtime.host;
 
-import dev.pando.transport.HostPacket.Operation;
-import java.util.function.UnaryOperator;
 import dev.pando.NotDoneException;
 import dev.pando.Peer;
 import dev.pando.RaftOptions;
@@ -18,8 +16,10 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.runtime.local.ReplicaView;
 import dev.pando.transport.Address;
 import dev.pando.transport.HostPacket.Operate;
+import dev.pando.transport.HostPacket.Operation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,11 +1,11 @@
 package dev.pando.runtime.leadership;
 
-import dev.pando.runtime.context.Rejections;
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.Rejections;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +74,9 @@ public final class LeadershipTransfers {
                     new Packet.Refused(request.requestId(), node.rejections().noLeader()));
         } else if (pending.size() == MAX_PENDING) {
             reply.accept(Rejections.response(
-                    request.requestId(), Packet.Refusal.Code.BUSY, "Too many leadership transfers are pending. Retry later."));
+                    request.requestId(),
+                    Packet.Refusal.Code.BUSY,
+                    "Too many leadership transfers are pending. Retry later."));
         } else if (node.isLeader()) {
             begin(request, reply);
         } else if (request.forwarded()) {

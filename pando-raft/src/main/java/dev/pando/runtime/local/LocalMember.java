@@ -22,12 +22,12 @@ import dev.pando.admin.AdminOperation;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
-import dev.pando.internal.argument.CompactionIndex;
-import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.Failures;
+import dev.pando.internal.argument.CompactionIndex;
+import dev.pando.internal.argument.Timeouts;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.PendingCalls;
-import dev.pando.internal.argument.Timeouts;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.MemberLoops;
@@ -201,8 +201,7 @@ public final class LocalMember implements Member {
         CompletableFuture<Compaction> result = loops.snapshotsGuard.newFuture();
         closer.failOnStop(
                 result,
-                cause -> Failures.closed(
-                        "The member is closed, and its log may not have been compacted.", cause));
+                cause -> Failures.closed("The member is closed, and its log may not have been compacted.", cause));
         node.loop().execute(() -> components.compactions.begin(upTo, result));
         return result;
     }

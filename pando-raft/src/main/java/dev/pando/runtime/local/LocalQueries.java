@@ -1,12 +1,12 @@
 package dev.pando.runtime.local;
 
-import dev.pando.internal.call.Futures;
 import dev.pando.Consistency;
 import dev.pando.MachineType;
 import dev.pando.Queries;
-import dev.pando.internal.loop.EventLoop;
-import dev.pando.internal.call.Reads;
 import dev.pando.internal.argument.Timeouts;
+import dev.pando.internal.call.Futures;
+import dev.pando.internal.call.Reads;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.statemachine.MachineQuery;
 import dev.pando.runtime.statemachine.MachineReader;
 import java.time.Duration;
@@ -76,7 +76,8 @@ class LocalQueries<Q, A> implements Queries<Q, A> {
         CompletableFuture<A> read =
                 start(query, Consistency.LINEARIZABLE, OptionalLong.of(reader.nanoTime() + timeoutNanos));
         CompletableFuture<Optional<A>> result = sync.guard().newFuture();
-        CompletableFuture<?> unused = read.whenComplete((value, failure) -> Futures.complete(result, Optional.ofNullable(value), failure));
+        CompletableFuture<?> unused =
+                read.whenComplete((value, failure) -> Futures.complete(result, Optional.ofNullable(value), failure));
         // The reader ends the wait by itself, unless there is no leader or the state machine is stuck.
         EventLoop.Timer timer =
                 sync.schedule(Math.max(timeoutNanos, Reads.FIRST_RUN_NANOS), () -> result.complete(Optional.empty()));

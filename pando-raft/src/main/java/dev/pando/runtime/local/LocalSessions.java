@@ -1,14 +1,14 @@
 package dev.pando.runtime.local;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.ClientSession;
 import dev.pando.EntryTooLargeException;
 import dev.pando.MachineType;
 import dev.pando.Member;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
-import dev.pando.internal.call.BlockingGuard;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.Failures;
+import dev.pando.internal.call.BlockingGuard;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.MemberLoops;
@@ -38,7 +38,10 @@ final class LocalSessions {
         this.sync = sync;
         this.closer = closer;
         this.proxy = new SessionProxy(
-                node, loops.callbacks, resources.environment()::random, node.config().appendTimeoutMs());
+                node,
+                loops.callbacks,
+                resources.environment()::random,
+                node.config().appendTimeoutMs());
     }
 
     CompletableFuture<ClientSession> open(Member member, long ttlMs) {

@@ -175,7 +175,9 @@ final class MemberCloser {
     void awaitStop() {
         Interrupts.runUninterruptibly(() -> await(
                 closed.handle((done, cause) -> null),
-                Math.max(node.config().joinTimeoutMs(), MIN_STOP_TIMEOUT_MS + node.config().electionTimeoutMs()),
+                Math.max(
+                        node.config().joinTimeoutMs(),
+                        MIN_STOP_TIMEOUT_MS + node.config().electionTimeoutMs()),
                 "The member did not stop in time; a disk write may be hanging. Shutdown continues in the background."));
     }
 

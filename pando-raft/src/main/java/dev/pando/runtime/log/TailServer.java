@@ -1,12 +1,12 @@
 package dev.pando.runtime.log;
 
-import dev.pando.runtime.context.Rejections;
 import dev.pando.CompactedException;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.mux.ClientShare;
 import dev.pando.mux.ClientShare.Resource;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.Rejections;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.pando.runtime.membership;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.MachineRegistry;

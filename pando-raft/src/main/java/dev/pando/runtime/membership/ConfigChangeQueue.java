@@ -1,11 +1,12 @@
 package dev.pando.runtime.membership;
 
-import dev.pando.core.feature.FeatureLevel;
 import static dev.pando.runtime.context.Rejections.busy;
 import static dev.pando.runtime.context.Rejections.invalid;
+
 import dev.pando.core.Event;
 import dev.pando.core.Outcome;
 import dev.pando.core.StoredLog.ConfigurationAt;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;

@@ -1,12 +1,12 @@
 package dev.pando.runtime.membership;
 
-import dev.pando.internal.format.RejectionMarks;
 import dev.pando.JoinException;
 import dev.pando.RaftException;
 import dev.pando.Readiness;
 import dev.pando.RemovedException;
 import dev.pando.core.membership.Configuration;
 import dev.pando.internal.Failures;
+import dev.pando.internal.format.RejectionMarks;
 import dev.pando.runtime.append.MemberSession;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;

@@ -1,6 +1,5 @@
 package dev.pando.runtime.node;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.Event;
 import dev.pando.core.RaftCore;
 import dev.pando.core.Ready;
@@ -9,13 +8,14 @@ import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.context.IdentityStore;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
-import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.env.DiskBudget;
 import dev.pando.runtime.snapshot.AppliedState;

@@ -1,7 +1,7 @@
 package dev.pando.runtime.node;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.Roster;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.mux.ClientShare;
@@ -150,7 +150,8 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
         return switch (target.components().incarnations.check(sender, hello.incarnation())) {
             case WELCOME -> null;
             case RETRY -> {
-                target.executeUnlessStopped(() -> target.components().peers.verifyIncarnation(sender, hello.incarnation()));
+                target.executeUnlessStopped(
+                        () -> target.components().peers.verifyIncarnation(sender, hello.incarnation()));
                 yield new Verdict.Refusal(
                         Verdict.Code.CLOSED,
                         "Another process was recently connected as member " + sender.brief()

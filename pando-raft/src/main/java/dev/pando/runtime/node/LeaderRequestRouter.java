@@ -131,7 +131,9 @@ public final class LeaderRequestRouter implements LeaderRequests {
     }
 
     private void retire(Packet.Retire retire, Consumer<Packet> reply) {
-        Packet.Refusal tooOld = leaderLacks(FeatureLevel.MACHINE_ADMINISTRATION) ? components.catalog.checkRetirement(retire.machine()) : null;
+        Packet.Refusal tooOld = leaderLacks(FeatureLevel.MACHINE_ADMINISTRATION)
+                ? components.catalog.checkRetirement(retire.machine())
+                : null;
         if (node.isLeader()) {
             components.configChanges.retire(retire, reply);
         } else if (tooOld != null) {

@@ -1,9 +1,9 @@
 package dev.pando.runtime.node;
 
-import dev.pando.runtime.context.Rejections;
 import dev.pando.MachineHaltedException;
 import dev.pando.MemberEvent;
 import dev.pando.internal.command.CommandOutcome;
+import dev.pando.runtime.context.Rejections;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.util.ArrayList;
@@ -36,8 +36,8 @@ final class LevelOneConnection implements Connection {
             return forward(results, sender);
         }
         if (packet instanceof Packet.Compacted compacted) {
-            return sender.test(Rejections.response(
-                    compacted.requestId(), Packet.Refusal.Code.INVALID, compacted.detail()));
+            return sender.test(
+                    Rejections.response(compacted.requestId(), Packet.Refusal.Code.INVALID, compacted.detail()));
         }
         return sender.test(packet instanceof Packet.StatusReply status ? rewrite(status) : packet);
     }

@@ -1,7 +1,7 @@
 package dev.pando.runtime.node;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.Event;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.append.AppendRouter;
 import dev.pando.runtime.append.CommittedCommands;

@@ -1,14 +1,14 @@
 package dev.pando.runtime.node;
 
-import dev.pando.runtime.context.Rejections;
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.Event;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
 import dev.pando.internal.Failures;
 import dev.pando.mux.ClientShare;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.log.TailServer;
 import dev.pando.runtime.quiescence.Quiescence;
 import dev.pando.runtime.read.QueryHandler;
@@ -192,9 +192,7 @@ final class PacketRouter {
                         : components.machines.halts().isAnyStateWrong());
         if (isWrong) {
             reply.accept(Rejections.response(
-                    requestId,
-                    Packet.Refusal.Code.HALTED,
-                            "This member's state has diverged. Use another member."));
+                    requestId, Packet.Refusal.Code.HALTED, "This member's state has diverged. Use another member."));
         }
         return isWrong;
     }
@@ -239,8 +237,7 @@ final class PacketRouter {
             Packet response = failure == null
                     ? new Packet.Left(request.requestId())
                     : Rejections.response(
-                            request.requestId(),
-                            Packet.Refusal.Code.INVALID, Failures.messageOf(failure));
+                            request.requestId(), Packet.Refusal.Code.INVALID, Failures.messageOf(failure));
             connection.send(node.group(), response);
         });
     }

@@ -1,14 +1,14 @@
 package dev.pando.runtime.node;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.ClosedException;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.RaftException;
-import dev.pando.internal.loop.EventLoop;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.Failures;
 import dev.pando.internal.command.ResultChunks;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.session.ClientConnection;
 import dev.pando.runtime.session.Session;
 import dev.pando.transport.Connection;

@@ -5,9 +5,9 @@ import dev.pando.core.Event;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
+import dev.pando.internal.UnknownAddress;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.LogThrottle;
-import dev.pando.internal.UnknownAddress;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Backoff;
 import dev.pando.transport.Connection;
@@ -353,7 +353,9 @@ final class PeerConnection implements ConnectionHandler {
 
     /** Whether a connection to the leader was lost. One that lasted less than a tick gets the usual back-off. */
     private boolean isRedialUrgent() {
-        return hasOpened && isLeader() && node.loop().nanoTime() - openedNanos >= node.config().tickNanos();
+        return hasOpened
+                && isLeader()
+                && node.loop().nanoTime() - openedNanos >= node.config().tickNanos();
     }
 
     /**

@@ -1,10 +1,10 @@
 package dev.pando.runtime.read;
 
-import dev.pando.runtime.context.Rejections;
-import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.command.QueryOutcome;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.mux.ClientShare;
 import dev.pando.mux.ClientShare.Resource;
+import dev.pando.runtime.context.Rejections;
 import dev.pando.runtime.env.BudgetShare;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;

@@ -1,7 +1,7 @@
 package dev.pando.runtime.read;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.MachineHaltedException;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.command.QueryFailures;
 import dev.pando.internal.command.QueryOutcome;
 import dev.pando.runtime.context.Rejections;
@@ -58,8 +58,7 @@ final class QueryResponses {
     }
 
     static List<Packet> invalid(Packet.Query query, String why) {
-        return List.of(
-                Rejections.response(query.requestId(), Packet.Refusal.Code.INVALID, why));
+        return List.of(Rejections.response(query.requestId(), Packet.Refusal.Code.INVALID, why));
     }
 
     /** A client states the target exactly if its connection supports {@link FeatureLevel#MACHINE_TARGETS}. */

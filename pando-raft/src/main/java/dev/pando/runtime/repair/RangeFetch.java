@@ -1,12 +1,12 @@
 package dev.pando.runtime.repair;
 
-import dev.pando.runtime.env.Cleanup;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.runtime.env.Cleanup;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.snapshot.SnapshotReceiver;
 import dev.pando.storage.CorruptLogException;

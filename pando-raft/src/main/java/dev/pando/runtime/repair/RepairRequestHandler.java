@@ -1,12 +1,12 @@
 package dev.pando.runtime.repair;
 
-import dev.pando.runtime.context.Rejections;
 import dev.pando.core.RaftCore;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.Rejections;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import java.io.IOException;
@@ -96,6 +96,6 @@ public final class RepairRequestHandler {
         return Rejections.response(
                 read.requestId(),
                 Packet.Refusal.Code.INVALID,
-                        "Entry " + read.fromIndex() + " is not stored on this member or cannot be read.");
+                "Entry " + read.fromIndex() + " is not stored on this member or cannot be read.");
     }
 }

@@ -1,10 +1,10 @@
 package dev.pando.runtime.repair;
 
-import dev.pando.runtime.env.Cleanup;
 import dev.pando.internal.limit.Permits.Permit;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.env.Cleanup;
 import dev.pando.runtime.env.HostBudgets;
 import dev.pando.runtime.metrics.NodeMonitor;
 import dev.pando.storage.CorruptLogException;
@@ -118,6 +118,10 @@ final class Scrubber {
 
     void close() {
         endTurn();
-        resources.loops().reader.execute(() -> Cleanup.close(scrub::close, node.log(), "Could not close a file that was being scrubbed: {}"));
+        resources
+                .loops()
+                .reader
+                .execute(() ->
+                        Cleanup.close(scrub::close, node.log(), "Could not close a file that was being scrubbed: {}"));
     }
 }

@@ -1,11 +1,11 @@
 package dev.pando.runtime.repair;
 
-import dev.pando.runtime.env.Cleanup;
 import dev.pando.core.RaftCore;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.env.Cleanup;
 import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.runtime.snapshot.DiskTask;
 import dev.pando.runtime.snapshot.SnapshotReceiver;
@@ -178,7 +178,11 @@ final class SnapshotCopy implements RepairConnection.Handler {
         connection.close();
         SnapshotReceiver download = receiver;
         if (download != null) {
-            resources.loops().snapshots.execute(() -> Cleanup.close(download::close, node.log(), "Could not discard a partly received snapshot: {}"));
+            resources
+                    .loops()
+                    .snapshots
+                    .execute(() -> Cleanup.close(
+                            download::close, node.log(), "Could not discard a partly received snapshot: {}"));
         }
     }
 }

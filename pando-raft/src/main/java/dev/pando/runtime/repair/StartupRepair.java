@@ -1,11 +1,11 @@
 package dev.pando.runtime.repair;
 
-import dev.pando.internal.FailureCause;
-import dev.pando.runtime.env.Cleanup;
 import dev.pando.InvalidDataException;
 import dev.pando.RemovedException;
-import dev.pando.internal.loop.EventLoop;
+import dev.pando.internal.FailureCause;
 import dev.pando.internal.Failures;
+import dev.pando.internal.loop.EventLoop;
+import dev.pando.runtime.env.Cleanup;
 import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.runtime.peer.LoopHandlers;

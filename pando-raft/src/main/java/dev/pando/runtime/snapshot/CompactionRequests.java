@@ -1,13 +1,13 @@
 package dev.pando.runtime.snapshot;
 
-import dev.pando.runtime.context.Rejections;
 import dev.pando.Compaction;
 import dev.pando.NotDoneException;
+import dev.pando.internal.Failures;
 import dev.pando.internal.argument.CompactionIndex;
 import dev.pando.internal.loop.EventLoop;
-import dev.pando.internal.Failures;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.Rejections;
 import dev.pando.storage.LogStore;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;

@@ -1,17 +1,17 @@
 package dev.pando.runtime.snapshot;
 
-import dev.pando.runtime.env.Cleanup;
-import dev.pando.runtime.context.Rejections;
 import dev.pando.CompactedException;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.Failures;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.mux.ClientShare;
 import dev.pando.mux.ClientShare.Resource;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.Rejections;
+import dev.pando.runtime.env.Cleanup;
 import dev.pando.runtime.log.EntryDispatcher;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.snapshot.FileSnapshotReader;

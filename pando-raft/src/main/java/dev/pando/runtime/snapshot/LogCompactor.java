@@ -1,10 +1,10 @@
 package dev.pando.runtime.snapshot;
 
-import dev.pando.internal.call.Futures;
 import dev.pando.NotDoneException;
 import dev.pando.core.FollowerStatus;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.call.Futures;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;

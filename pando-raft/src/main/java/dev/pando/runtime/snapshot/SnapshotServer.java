@@ -1,11 +1,11 @@
 package dev.pando.runtime.snapshot;
 
-import dev.pando.runtime.env.Cleanup;
-import dev.pando.runtime.context.Rejections;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.context.CorruptionListener;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.context.Rejections;
+import dev.pando.runtime.env.Cleanup;
 import dev.pando.runtime.env.HostBudgets;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.snapshot.FileSnapshotReader;

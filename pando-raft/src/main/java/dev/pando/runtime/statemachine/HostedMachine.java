@@ -1,6 +1,5 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.Codec;
 import dev.pando.CommandContext;
 import dev.pando.CommandRejectedException;
@@ -14,10 +13,11 @@ import dev.pando.RegisteredMachine;
 import dev.pando.StateMachine;
 import dev.pando.Usage;
 import dev.pando.core.entry.LogEntry;
-import dev.pando.internal.loop.Async;
-import dev.pando.internal.command.CommandOutcome;
-import dev.pando.internal.argument.DirectoryFactory;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.internal.Failures;
+import dev.pando.internal.argument.DirectoryFactory;
+import dev.pando.internal.command.CommandOutcome;
+import dev.pando.internal.loop.Async;
 import dev.pando.runtime.divergence.ResultChecksums;
 import dev.pando.storage.snapshot.LocalFiles;
 import java.io.IOException;

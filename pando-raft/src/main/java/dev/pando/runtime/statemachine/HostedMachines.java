@@ -1,6 +1,5 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.internal.format.RejectionMarks;
 import dev.pando.InvalidDataException;
 import dev.pando.MachineType;
 import dev.pando.RaftException;
@@ -8,12 +7,13 @@ import dev.pando.RegisteredMachine;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
-import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.LongMap;
+import dev.pando.internal.argument.DirectoryFactory;
 import dev.pando.internal.format.MachineIds;
+import dev.pando.internal.format.OperatorEntries;
+import dev.pando.internal.format.RejectionMarks;
 import dev.pando.runtime.context.MachineRegistry;
 import dev.pando.runtime.context.NodeResources;
-import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.session.ResultCache;
 import dev.pando.runtime.snapshot.AppliedState;
 import dev.pando.runtime.snapshot.SnapshotCodec;

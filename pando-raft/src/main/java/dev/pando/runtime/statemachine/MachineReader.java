@@ -1,6 +1,5 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.internal.format.RejectionMarks;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.pando.ClosedException;
@@ -8,10 +7,11 @@ import dev.pando.ConcurrentQueryable;
 import dev.pando.Member;
 import dev.pando.NotDoneException;
 import dev.pando.RaftException;
-import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.Failures;
 import dev.pando.internal.command.QueryFailures;
 import dev.pando.internal.command.QueryOutcome;
+import dev.pando.internal.format.RejectionMarks;
+import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.context.NodeResources;
 import java.util.LinkedHashMap;
 import java.util.List;

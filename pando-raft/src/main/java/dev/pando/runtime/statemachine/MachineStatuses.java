@@ -1,8 +1,8 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.MachinesStatus;
 import dev.pando.RegisteredMachine;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.pando.runtime.statemachine;
 
 import dev.pando.core.entry.LogEntry;
-import dev.pando.runtime.context.NodeResources;
 import dev.pando.internal.format.OperatorEntries;
+import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.MemberLogger;
 import dev.pando.storage.LogStore;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.runtime.context.Rejections;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.internal.Failures;
@@ -9,6 +8,7 @@ import dev.pando.runtime.append.PendingBytesLimiter;
 import dev.pando.runtime.append.PendingCommand;
 import dev.pando.runtime.context.LeaderRequests;
 import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.Rejections;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal.Code;
 import java.util.List;

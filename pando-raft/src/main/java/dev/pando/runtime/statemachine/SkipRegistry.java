@@ -1,9 +1,9 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.internal.format.OperatorEntries;
 import dev.pando.Codec;
 import dev.pando.MachineType;
 import dev.pando.StateMachine;
+import dev.pando.internal.format.OperatorEntries;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -19,7 +19,8 @@ import java.util.concurrent.ConcurrentSkipListSet;
  */
 final class SkipRegistry {
     /** The name and codecs of {@link OperatorEntries}. */
-    static final MachineType<Long, String> TYPE = new MachineType<>(OperatorEntries.NAME, Codec.longs(), Codec.strings());
+    static final MachineType<Long, String> TYPE =
+            new MachineType<>(OperatorEntries.NAME, Codec.longs(), Codec.strings());
 
     /** The indexes of all skipped commands. They are few. Read by any thread. */
     private final SortedSet<Long> skipped = new ConcurrentSkipListSet<>();

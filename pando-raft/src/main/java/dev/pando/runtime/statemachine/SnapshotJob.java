@@ -2,8 +2,8 @@ package dev.pando.runtime.statemachine;
 
 import dev.pando.StateMachine;
 import dev.pando.core.SnapshotPoint;
-import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.Failures;
+import dev.pando.internal.command.CommandOutcome;
 import dev.pando.runtime.session.ResultCache;
 import dev.pando.runtime.session.SessionTable;
 import dev.pando.runtime.snapshot.AppliedState;

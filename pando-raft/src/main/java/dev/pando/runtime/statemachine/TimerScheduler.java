@@ -1,9 +1,9 @@
 package dev.pando.runtime.statemachine;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.StateMachine;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.Proposal;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.runtime.catalog.CommandValidator;
 import dev.pando.runtime.context.NodeContext;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.pando.internal.loop;
 
-import dev.pando.internal.limit.HeapLimit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.MemberId;
+import dev.pando.internal.limit.HeapLimit;
 import dev.pando.internal.loop.ApplicationLoop.Work;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.pando.internal.loop;
 
-import dev.pando.internal.limit.HeapLimit;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.internal.limit.HeapLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,10 +1,10 @@
 package dev.pando.storage.custom;
 
-import dev.pando.storage.checksum.Checksum;
 import dev.pando.core.HardState;
 import dev.pando.core.membership.MemberId;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.UnknownFormatException;
+import dev.pando.storage.checksum.Checksum;
 import dev.pando.storage.internal.Remedies;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

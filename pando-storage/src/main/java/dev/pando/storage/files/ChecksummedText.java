@@ -1,11 +1,11 @@
 package dev.pando.storage.files;
 
-import java.util.Arrays;
 import dev.pando.storage.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.CRC32C;

@@ -1,9 +1,9 @@
 package dev.pando.storage.files;
 
-import dev.pando.storage.internal.Remedies;
 import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.internal.Remedies;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

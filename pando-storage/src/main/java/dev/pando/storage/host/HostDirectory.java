@@ -1,6 +1,5 @@
 package dev.pando.storage.host;
 
-import dev.pando.storage.internal.DiskCall;
 import dev.pando.core.membership.MemberId;
 import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Disk;
@@ -12,6 +11,7 @@ import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
 import dev.pando.storage.files.DirectoryCheck;
 import dev.pando.storage.files.HostLayout;
+import dev.pando.storage.internal.DiskCall;
 import dev.pando.storage.internal.LockFiles;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.pando.storage.journal;
 
-import dev.pando.storage.internal.DiskCall;
 import dev.pando.storage.Disk;
+import dev.pando.storage.internal.DiskCall;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;

@@ -1,6 +1,5 @@
 package dev.pando.storage.offline;
 
-import dev.pando.storage.files.DurableFiles;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Disk;
@@ -12,6 +11,7 @@ import dev.pando.storage.LogVisitor;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.SurveyedFile;
 import dev.pando.storage.directory.DataDirectory;
+import dev.pando.storage.files.DurableFiles;
 import dev.pando.storage.files.HostLayout;
 import dev.pando.storage.snapshot.SnapshotVerifier;
 import dev.pando.storage.wal.verify.LogVerifier;

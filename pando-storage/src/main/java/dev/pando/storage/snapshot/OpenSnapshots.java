@@ -1,9 +1,9 @@
 package dev.pando.storage.snapshot;
 
-import dev.pando.storage.internal.DiskCall;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.SnapshotStore.Snapshot;
+import dev.pando.storage.internal.DiskCall;
 import dev.pando.storage.snapshot.format.SnapshotHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;

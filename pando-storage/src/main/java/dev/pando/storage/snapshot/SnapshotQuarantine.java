@@ -27,8 +27,7 @@ final class SnapshotQuarantine {
     private final BiConsumer<Snapshot, Manifest> makeCurrent;
 
     /** @param makeCurrent called under the directory lock, once a replacement is durable under its final name */
-    SnapshotQuarantine(
-            SnapshotDirectory directory, BiConsumer<Snapshot, Manifest> makeCurrent) {
+    SnapshotQuarantine(SnapshotDirectory directory, BiConsumer<Snapshot, Manifest> makeCurrent) {
         this.directory = directory;
         this.current = directory.current;
         this.makeCurrent = makeCurrent;

@@ -1,7 +1,5 @@
 package dev.pando.testkit.cluster;
 
-import dev.pando.core.feature.FeatureLevel;
-import dev.pando.internal.FailureCause;
 import static java.util.stream.Collectors.toSet;
 
 import dev.pando.InvalidDataException;
@@ -13,11 +11,13 @@ import dev.pando.RemovedException;
 import dev.pando.Roster;
 import dev.pando.StorageFailedException;
 import dev.pando.core.entry.EntryKind;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.ProtocolLevel;
 import dev.pando.core.membership.Reconfiguration;
 import dev.pando.core.membership.Server;
+import dev.pando.internal.FailureCause;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.env.CoreObserver;
 import dev.pando.runtime.local.LocalMember;
@@ -319,7 +319,8 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
         List<SimulatedMachine> members = running().stream()
                 .filter(machine -> committed.contains(memberOn(machine).self().id()))
                 .toList();
-        int common = members.stream().mapToInt(SimulatedMachine::highestLevel).min().orElse(committed.level());
+        int common =
+                members.stream().mapToInt(SimulatedMachine::highestLevel).min().orElse(committed.level());
         return committed.level() >= Math.min(common, ProtocolLevel.AUTOMATIC)
                 || members.size() < committed.servers().size();
     }
@@ -474,7 +475,11 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
      * @param demoted the voters to turn into read replicas
      * @param victim the member to remove, or null for none
      */
-    public void reconfigure(SimulatedMachine asked, Reconfiguration wanted, Set<SimulatedMachine> demoted, @Nullable SimulatedMachine victim) {
+    public void reconfigure(
+            SimulatedMachine asked,
+            Reconfiguration wanted,
+            Set<SimulatedMachine> demoted,
+            @Nullable SimulatedMachine victim) {
         mayBeReplicas.addAll(demoted);
         CompletableFuture<Void> answer = administration.reconfigure(asked, wanted);
         if (victim != null) {

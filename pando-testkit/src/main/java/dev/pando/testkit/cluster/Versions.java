@@ -1,8 +1,8 @@
 package dev.pando.testkit.cluster;
 
 import dev.pando.core.membership.ProtocolLevel;
-import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
+import dev.pando.testkit.world.SimulatedMachine;
 import java.util.LinkedHashSet;
 import java.util.Set;
 

@@ -87,8 +87,8 @@ final class StepFormatter {
 
     private static String state(RaftCore core) {
         String role = core.role().name().toLowerCase(Locale.ROOT).replace('_', '-');
-        String terms = join(LongStream.rangeClosed(core.baseIndex() + 1, core.lastIndex())
-                .mapToObj(core::termAt));
+        String terms = join(
+                LongStream.rangeClosed(core.baseIndex() + 1, core.lastIndex()).mapToObj(core::termAt));
         return "=> " + name(core.self()) + " " + role + " term=" + core.term() + " commit=" + core.commitIndex()
                 + field("base", core.baseIndex()) + field("log", terms)
                 + (core.durableIndex() < core.lastIndex() ? " durable=" + core.durableIndex() : "");

@@ -82,7 +82,8 @@ final class WorldProperties {
     }
 
     /** State machine safety: all members commit the same entry at each index. */
-    private SafetyHistory committed(World world, SafetyHistory history, int actor, ExploredMember before, ExploredMember after) {
+    private SafetyHistory committed(
+            World world, SafetyHistory history, int actor, ExploredMember before, ExploredMember after) {
         long index = after.core.commitIndex();
         int known = logs.length(history.committed());
         int shared = (int) Math.min(index, known);

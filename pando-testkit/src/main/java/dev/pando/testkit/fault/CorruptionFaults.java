@@ -135,7 +135,8 @@ final class CorruptionFaults {
         }
     }
 
-    private static void corruptBytes(SeededRandom random, SimulatedMachine victim, Place place, int offset) throws IOException {
+    private static void corruptBytes(SeededRandom random, SimulatedMachine victim, Place place, int offset)
+            throws IOException {
         int at = offset + random.nextInt(place.bytes());
         int mask = 1 << random.nextInt(8);
         if (random.nextInt(4) == 0) {
@@ -151,7 +152,9 @@ final class CorruptionFaults {
             return file;
         }
         Place snapshot =
-                injection.kind() == FaultKind.BIT_ROT && injection.random().nextInt(4) == 0 ? Place.snapshot(victim, ROOT) : null;
+                injection.kind() == FaultKind.BIT_ROT && injection.random().nextInt(4) == 0
+                        ? Place.snapshot(victim, ROOT)
+                        : null;
         return snapshot == null ? entry(injection, victim) : snapshot;
     }
 

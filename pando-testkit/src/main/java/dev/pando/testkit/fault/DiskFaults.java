@@ -32,7 +32,8 @@ final class DiskFaults {
                 } else {
                     victim.stallLogFor(injection.lastsNanos());
                 }
-                listener.lasting(victim, isWhole ? "disk stalls" : "disk stalls for the log", injection.lastsNanos(), () -> {});
+                listener.lasting(
+                        victim, isWhole ? "disk stalls" : "disk stalls for the log", injection.lastsNanos(), () -> {});
             }
             case FAILED_WRITE -> {
                 victim.disk().failWrite(1 + injection.random().nextInt(5));

@@ -2,8 +2,8 @@ package dev.pando.testkit.fault;
 
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.plan.PlannedFault;
-import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.SeededRandom;
+import dev.pando.testkit.world.SimulatedMachine;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

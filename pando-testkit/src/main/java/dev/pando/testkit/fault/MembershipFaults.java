@@ -205,9 +205,11 @@ final class MembershipFaults {
         }
         ConfigurationAt current = leading.core().configuration();
         Draft draft = new Draft(current.configuration());
-        cluster.staying().forEach(machine -> draft.add(machine, injection.random().nextInt(4)));
-        List<SimulatedMachine> others =
-                cluster.staying().stream().filter(machine -> machine != draft.victim).toList();
+        cluster.staying()
+                .forEach(machine -> draft.add(machine, injection.random().nextInt(4)));
+        List<SimulatedMachine> others = cluster.staying().stream()
+                .filter(machine -> machine != draft.victim)
+                .toList();
         SimulatedMachine asked = injection.victim(others, leader);
         if (asked == null
                 || draft.changes.isEmpty()

@@ -103,7 +103,8 @@ public final class MistakeFaults implements Observer {
         }
         defects.submit();
         int choice = injection.random().nextInt(4);
-        SimulatedMachine added = choice == 0 ? membership.join(injection) : choice == 1 ? membership.replace(injection) : null;
+        SimulatedMachine added =
+                choice == 0 ? membership.join(injection) : choice == 1 ? membership.replace(injection) : null;
         SimulatedMachine victim = added != null ? added : injection.victim(established(), cluster.leader());
         if (victim == null) {
             return false;
@@ -175,7 +176,8 @@ public final class MistakeFaults implements Observer {
 
     /** Below protocol level 2, the leader may be a version that does not check joiners. */
     private boolean joinMismatched(Injection injection) {
-        List<String> via = cluster.running().stream().map(SimulatedMachine::address).toList();
+        List<String> via =
+                cluster.running().stream().map(SimulatedMachine::address).toList();
         if (via.isEmpty()
                 || (joiner != null && joiner.isUp())
                 || history.committed().stream().noneMatch(MistakeFaults::hasCatalog)

@@ -52,7 +52,8 @@ final class NetworkFaults {
 
     boolean inject(Injection injection) {
         boolean areMembers = injection.kind() == FaultKind.CHAIN || injection.kind() == FaultKind.FALSE_RESETS;
-        List<SimulatedMachine> machines = new ArrayList<>(areMembers ? targets.running() : targets.runningWithClients());
+        List<SimulatedMachine> machines =
+                new ArrayList<>(areMembers ? targets.running() : targets.runningWithClients());
         if (machines.size() < 2) {
             return false;
         }

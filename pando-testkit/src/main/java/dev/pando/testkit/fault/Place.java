@@ -33,7 +33,8 @@ record Place(Path file, int bytes) {
     }
 
     /** Like {@link #find}, in the segments under a directory in which a member can detect this kind of fault. */
-    static @Nullable Place inSegment(@Nullable LogEntry entry, SimulatedMachine victim, Path directory, FaultKind kind) {
+    static @Nullable Place inSegment(
+            @Nullable LogEntry entry, SimulatedMachine victim, Path directory, FaultKind kind) {
         List<Map.Entry<Path, byte[]>> segments = files(victim, directory, ".log");
         // A truncated last segment just looks like a shorter log.
         int spared = kind == FaultKind.TRUNCATED_FILE ? 1 : 0;

@@ -76,7 +76,8 @@ final class ProcessFaults implements Observer {
             return atInstalls.add(injection);
         }
         boolean mayBeClient = injection.kind() == FaultKind.PAUSE || injection.kind() == FaultKind.SLOW_PROCESSOR;
-        SimulatedMachine victim = injection.victim(mayBeClient ? targets.runningWithClients() : targets.running(), targets.leader());
+        SimulatedMachine victim =
+                injection.victim(mayBeClient ? targets.runningWithClients() : targets.running(), targets.leader());
         if (victim == null) {
             return false;
         }

@@ -1,9 +1,9 @@
 package dev.pando.testkit.hosts;
 
-import dev.pando.internal.format.RejectionMarks;
 import dev.pando.HostedGroup;
 import dev.pando.RaftException;
 import dev.pando.core.membership.Server;
+import dev.pando.internal.format.RejectionMarks;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.situation.Situation;

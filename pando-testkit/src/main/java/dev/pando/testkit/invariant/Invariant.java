@@ -18,7 +18,6 @@ abstract class Invariant implements Observer {
         this.name = name;
     }
 
-
     /** Throws a violation unless the condition holds. The message is formatted only on failure. */
     @SuppressWarnings("AnnotateFormatMethod") // the annotation is not on the class path
     final void check(boolean holds, String sentence, @Nullable Object... arguments) {

@@ -399,7 +399,8 @@ public final class Clients implements Load {
         return count;
     }
 
-    private CompletableFuture<Appended> recordWrite(SimulatedMachine machine, long call, CompletableFuture<Appended> append) {
+    private CompletableFuture<Appended> recordWrite(
+            SimulatedMachine machine, long call, CompletableFuture<Appended> append) {
         int[] count = opened(machine);
         SimulatedMachine leader = cluster.leader();
         append.whenComplete((where, failure) -> {

@@ -1,11 +1,11 @@
 package dev.pando.testkit.workload;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.CommandContext;
 import dev.pando.MachineType;
 import dev.pando.StateMachine;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.CatalogEntry;
 import dev.pando.core.membership.Configuration;
 import dev.pando.internal.format.MachineIds;

@@ -1,10 +1,10 @@
 package dev.pando.testkit.workload;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.Consistency;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.local.LocalMember;

@@ -1,13 +1,13 @@
 package dev.pando.testkit.workload;
 
-import dev.pando.internal.FailureCause;
-import dev.pando.internal.format.RejectionMarks;
 import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
 import dev.pando.NotDoneException;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.internal.FailureCause;
+import dev.pando.internal.format.RejectionMarks;
 import dev.pando.testkit.Violation;
 import dev.pando.testkit.cluster.Cluster;
 import dev.pando.testkit.history.ClusterHistory;

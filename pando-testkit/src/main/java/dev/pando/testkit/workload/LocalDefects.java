@@ -1,10 +1,10 @@
 package dev.pando.testkit.workload;
 
-import dev.pando.internal.format.RejectionMarks;
 import dev.pando.MachinesStatus.MachineStatus;
 import dev.pando.MemberEvent;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.format.MachineIds;
+import dev.pando.internal.format.RejectionMarks;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.FaultKind;
 import dev.pando.testkit.Violation;

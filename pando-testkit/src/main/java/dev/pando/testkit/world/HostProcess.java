@@ -17,7 +17,8 @@ final class HostProcess extends SimulatedProcess {
     private final HostObserver observer;
     private final Map<LoopKind, SimulatedPool> pools = new EnumMap<>(LoopKind.class);
 
-    HostProcess(World world, SimulatedMachine machine, SeededRandom random, HostOptions options, HostObserver observer) {
+    HostProcess(
+            World world, SimulatedMachine machine, SeededRandom random, HostOptions options, HostObserver observer) {
         super(world, machine, random, CoreObserver.NONE, machine.highestLevel());
         this.world = world;
         this.machine = machine;

@@ -28,7 +28,8 @@ class SimulatedProcess implements Environment {
     private final List<SimulatedLoop> loops = new ArrayList<>();
     private boolean isStartupOnly;
 
-    SimulatedProcess(World world, SimulatedMachine machine, SeededRandom random, CoreObserver coreObserver, int highestLevel) {
+    SimulatedProcess(
+            World world, SimulatedMachine machine, SeededRandom random, CoreObserver coreObserver, int highestLevel) {
         this.world = world;
         this.machine = machine;
         this.random = random;

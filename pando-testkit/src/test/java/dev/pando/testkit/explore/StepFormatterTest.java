@@ -13,7 +13,8 @@ final class StepFormatterTest {
 
     @Test
     void formattedStepsMatchTheirReplayInTheScenarioRunner() throws IOException {
-        assertThat(Files.readAllLines(REPLAYED)).containsSubsequence(election().lines().toList());
+        assertThat(Files.readAllLines(REPLAYED))
+                .containsSubsequence(election().lines().toList());
     }
 
     /** Always takes the last possible step, which elects C and commits its first entry. */

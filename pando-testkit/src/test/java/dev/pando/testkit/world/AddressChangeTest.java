@@ -34,7 +34,8 @@ final class AddressChangeTest {
 
     /** Asserts that every roster has every member's current address, and that every member can append. */
     private void assertAllAreKnown() {
-        List<String> addresses = machines.stream().map(SimulatedMachine::address).toList();
+        List<String> addresses =
+                machines.stream().map(SimulatedMachine::address).toList();
         cluster.runUntil(
                 () -> machines.stream().allMatch(machine -> known(machine).containsAll(addresses)),
                 30_000,

@@ -86,7 +86,8 @@ final class AddressSwapTest {
         Set<Peer> before = peers(List.copyOf(cluster.machines()));
         SimulatedMachine leader = cluster.leader();
         SimulatedMachine claimant = cluster.othersThan(leader).get(0);
-        SimulatedMachine holder = isLeaders ? leader : cluster.othersThan(leader).get(1);
+        SimulatedMachine holder =
+                isLeaders ? leader : cluster.othersThan(leader).get(1);
         if (!isLeaders) {
             holder.crash();
         }

@@ -2,10 +2,10 @@ package dev.pando.testkit.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.Machine;
 import dev.pando.ClosedException;
 import dev.pando.Codec;
 import dev.pando.CommandContext;
+import dev.pando.Machine;
 import dev.pando.MachineHaltedException;
 import dev.pando.MachineType;
 import dev.pando.NotDoneException;
@@ -95,7 +95,8 @@ final class AwaitTest {
     }
 
     static ThreadlessClient clientOf(SimulatedCluster cluster, SimulatedMachine... members) {
-        List<String> via = List.of(members).stream().map(SimulatedMachine::address).toList();
+        List<String> via =
+                List.of(members).stream().map(SimulatedMachine::address).toList();
         List<ThreadlessClient> clients = new ArrayList<>();
         cluster.machine()
                 .startClient((loop, transport) ->

@@ -18,7 +18,8 @@ final class ClientFailoverTest {
 
     private final SimulatedCluster cluster = SimulatedCluster.of(
             3, 1, Raft.options().segmentBytes(64 << 10).electionTimeout(Duration.ofMillis(ELECTION_TIMEOUT_MS)));
-    private final SimulatedMachine follower = cluster.othersThan(cluster.leader()).get(0);
+    private final SimulatedMachine follower =
+            cluster.othersThan(cluster.leader()).get(0);
 
     @Test
     void anAppendCommitsThroughAnotherMemberWithinTwoElectionTimeouts() {

@@ -98,7 +98,8 @@ final class CorruptionInUseTest {
     }
 
     private static void awaitRepair(SimulatedCluster cluster, SimulatedMachine machine) {
-        cluster.runUntil(() -> count(machine, MemberEvent.Kind.MENDED) == 1, 30_000, machine + " has repaired the corruption");
+        cluster.runUntil(
+                () -> count(machine, MemberEvent.Kind.MENDED) == 1, 30_000, machine + " has repaired the corruption");
         assertThat(count(machine, MemberEvent.Kind.DAMAGED)).isEqualTo(1);
         assertThat(SimulatedCluster.member(machine).status().vitals().storage().repairs())
                 .isEqualTo(1);
@@ -527,8 +528,9 @@ final class CorruptionInUseTest {
         assertThat(closed.handle((done, cause) -> cause).join()).hasMessageContaining(".snapshot is corrupt at offset");
         machine.kill();
 
-        List<String> others =
-                cluster.othersThan(machine).stream().map(SimulatedMachine::address).toList();
+        List<String> others = cluster.othersThan(machine).stream()
+                .map(SimulatedMachine::address)
+                .toList();
         assertThat(machine.start(MemberBootstrap.Intent.RESUME, others))
                 .isNotNull()
                 .matches(MemberBootstrap::isRepairable);

@@ -65,7 +65,9 @@ final class FullDiskTest {
     private static void assertLogsConverge(SimulatedCluster cluster) {
         long last = status(cluster.leader()).lastIndex();
         cluster.runUntil(
-                () -> cluster.machines().stream().allMatch(machine -> has(machine, last)), 20_000, "all members have the log");
+                () -> cluster.machines().stream().allMatch(machine -> has(machine, last)),
+                20_000,
+                "all members have the log");
         for (SimulatedMachine machine : cluster.machines()) {
             assertThat(cluster.readAll(machine)).isEqualTo(cluster.readAll(cluster.leader()));
         }

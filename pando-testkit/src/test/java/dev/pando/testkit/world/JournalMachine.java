@@ -51,7 +51,8 @@ final class JournalMachine implements StateMachine<String, String> {
         };
     }
 
-    static CompletableFuture<String> submit(SimulatedMachine through, MachineType<String, String> type, String command) {
+    static CompletableFuture<String> submit(
+            SimulatedMachine through, MachineType<String, String> type, String command) {
         return member(through).machine(type).submitAsync(command);
     }
 

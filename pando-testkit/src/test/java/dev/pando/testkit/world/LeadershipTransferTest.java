@@ -280,7 +280,8 @@ final class LeadershipTransferTest {
             for (SimulatedMachine machine : cluster.machines()) {
                 keepInFlight(payload -> SimulatedCluster.append(machine, payload));
             }
-            List<String> via = cluster.machines().stream().map(SimulatedMachine::address).toList();
+            List<String> via =
+                    cluster.machines().stream().map(SimulatedMachine::address).toList();
             cluster.machine().startClient((loop, transport) -> {
                 ThreadlessClient client = new ThreadlessClient(loop, transport, new SeededRandom(1), via);
                 keepInFlight(payload -> client.append(payload.getBytes(UTF_8)));

@@ -73,8 +73,9 @@ final class LogRepairTest {
 
     /** Asserts that the start fails, and runs a repair. Returns the repair's failure, or null. */
     private @Nullable Throwable tryRepair(SimulatedMachine machine) {
-        List<String> others =
-                cluster.othersThan(machine).stream().map(SimulatedMachine::address).toList();
+        List<String> others = cluster.othersThan(machine).stream()
+                .map(SimulatedMachine::address)
+                .toList();
         RaftException rejection = machine.start(MemberBootstrap.Intent.RESUME, others);
         assertThat(rejection).isNotNull().matches(MemberBootstrap::isRepairable);
         List<@Nullable Throwable> outcomes = new ArrayList<>();

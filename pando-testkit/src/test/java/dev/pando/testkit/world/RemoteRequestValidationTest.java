@@ -37,7 +37,8 @@ final class RemoteRequestValidationTest {
     }
 
     /** Sends one payload in a client session, which is opened if necessary. */
-    private static Packet append(SimulatedCluster cluster, SimulatedMachine via, long sequence, int machine, byte[] payload) {
+    private static Packet append(
+            SimulatedCluster cluster, SimulatedMachine via, long sequence, int machine, byte[] payload) {
         Packet open = new Packet.OpenSession(1, SESSION, null, 60_000, false);
         long opened = ((Packet.SessionOpened) firstResponse(cluster, Requester.sendFrom(cluster.machine(), via, open)))
                 .index();

@@ -21,7 +21,8 @@ final class Requester implements ConnectionHandler {
 
     /** Connects as a client from the host {@code own}. */
     static Requester sendFrom(SimulatedMachine own, SimulatedMachine member, Packet... requests) {
-        return sendFrom(own, Hello.client(SimulatedCluster.member(member).status().cluster()), member, requests);
+        return sendFrom(
+                own, Hello.client(SimulatedCluster.member(member).status().cluster()), member, requests);
     }
 
     /** Connects with the identity in {@code hello}. */

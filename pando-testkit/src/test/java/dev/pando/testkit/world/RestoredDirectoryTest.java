@@ -73,14 +73,15 @@ final class RestoredDirectoryTest implements SimulatedMachine.Owner {
      */
     @Test
     void rolledBackMemberDoesNotCountTowardsTheQuorum() throws IOException {
-        SimulatedCluster four =
-                SimulatedCluster.of(4, 1, Raft.options().segmentBytes(64 << 10).electionTimeout(Duration.ofSeconds(10)));
+        SimulatedCluster four = SimulatedCluster.of(
+                4, 1, Raft.options().segmentBytes(64 << 10).electionTimeout(Duration.ofSeconds(10)));
         four.runFor(30_000); // until the cluster appends no more entries of its own
         SimulatedMachine leading = four.leader();
         List<SimulatedMachine> followers = four.othersThan(leading);
         SimulatedMachine rolledBack = followers.get(0);
         SavedDirectory saved = SavedDirectory.of(rolledBack);
-        long committed = four.await(SimulatedCluster.append(leading, "committed")).index();
+        long committed =
+                four.await(SimulatedCluster.append(leading, "committed")).index();
         followers.get(1).kill();
         followers.get(2).kill();
         var pending = SimulatedCluster.append(leading, "needs three");

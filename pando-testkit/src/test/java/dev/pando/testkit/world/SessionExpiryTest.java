@@ -92,7 +92,8 @@ final class SessionExpiryTest {
     @Test
     void anIdleClientKeepsItsSessionUnderAnyLeader() {
         List<ThreadlessClient> clients = new ArrayList<>();
-        List<String> via = cluster.machines().stream().map(SimulatedMachine::address).toList();
+        List<String> via =
+                cluster.machines().stream().map(SimulatedMachine::address).toList();
         cluster.machine()
                 .startClient((loop, transport) ->
                         clients.add(new ThreadlessClient(loop, transport, new SeededRandom(1), via, 3 * TTL_MS)));

@@ -1,8 +1,8 @@
 package dev.pando.testkit.world;
 
-import dev.pando.Machine;
 import dev.pando.Codec;
 import dev.pando.CommandContext;
+import dev.pando.Machine;
 import dev.pando.MachineType;
 import dev.pando.StateMachine;
 import java.io.DataInputStream;

@@ -94,7 +94,9 @@ final class UnresponsiveMembersTest {
             cluster.up(machine, MemberBootstrap.Intent.RESUME);
         }
         cluster.runUntil(
-                () -> SimulatedCluster.member(anyRunningHost()).term().leader().isPresent(), 20_000, "a leader is known");
+                () -> SimulatedCluster.member(anyRunningHost()).term().leader().isPresent(),
+                20_000,
+                "a leader is known");
         SimulatedMachine joiner = cluster.machine();
         SimulatedMachine leader = cluster.leader();
         cluster.whenConfigurationIsAppended(leader, joiner::crash);

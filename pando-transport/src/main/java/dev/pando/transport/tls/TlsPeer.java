@@ -1,9 +1,9 @@
 package dev.pando.transport.tls;
 
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLEngine;
-import java.util.Arrays;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
  * The peer of a connection, as identified by its certificate.
@@ -20,7 +20,6 @@ public record TlsPeer(X509Certificate[] chain, boolean wasDialled) {
                 .toArray(X509Certificate[]::new);
         return new TlsPeer(chain, engine.getUseClientMode());
     }
-
 
     public X509Certificate certificate() {
         return chain[0];

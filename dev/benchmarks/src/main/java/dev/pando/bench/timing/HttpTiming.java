@@ -1,8 +1,8 @@
 package dev.pando.bench.timing;
 
-import dev.pando.http.HttpServer;
 import dev.pando.Member;
 import dev.pando.Vitals;
+import dev.pando.http.HttpServer;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;

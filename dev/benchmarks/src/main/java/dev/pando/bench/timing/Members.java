@@ -21,7 +21,9 @@ final class Members {
     }
 
     Member join(Member via) {
-        return Raft.options().dataDir(nextDirectory()).join(":0", List.of(via.self().address()));
+        return Raft.options()
+                .dataDir(nextDirectory())
+                .join(":0", List.of(via.self().address()));
     }
 
     /** Returns a mutable list of the seed and two members that have joined it. */

@@ -1,8 +1,8 @@
 package dev.pando.bench.timing;
 
-import dev.pando.Member;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pando.Member;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

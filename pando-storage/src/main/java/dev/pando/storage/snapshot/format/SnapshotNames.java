@@ -1,11 +1,11 @@
 package dev.pando.storage.snapshot.format;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import dev.pando.storage.files.DurableFiles;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.files.DurableFiles;
 import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The file names in a group's snapshot directory. */

@@ -1,7 +1,7 @@
 package dev.pando.storage.wal.format;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.Configuration;
 import dev.pando.storage.UnknownFormatException;
 import dev.pando.storage.internal.Failures;

@@ -1,7 +1,7 @@
 package dev.pando.storage.wal.format;
 
-import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.SnapshotPoint;
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.ProtocolLevel;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package dev.pando.storage.wal.repair;
 
-import dev.pando.storage.internal.DiskCall;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.Disk;
+import dev.pando.storage.internal.DiskCall;
 import dev.pando.storage.wal.format.FrameHeader;
 import dev.pando.storage.wal.format.IndexFile;
 import dev.pando.storage.wal.format.LogEnd;
@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param toRead opens the segment for repair
  * @param toWrite does the same, after anything that must be durable before the segment changes
  */
-record SegmentPatcher(Disk disk, Path path, SegmentKey key, DiskCall<SegmentFile> toRead, DiskCall<SegmentFile> toWrite) {
+record SegmentPatcher(
+        Disk disk, Path path, SegmentKey key, DiskCall<SegmentFile> toRead, DiskCall<SegmentFile> toWrite) {
     interface EntryReader {
         /** Returns an entry; null if it is unreadable. */
         @Nullable LogEntry read(long index) throws IOException;
