@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Lists, creates, deletes and replaces groups on real hosts. */
 @Timeout(60)
+@Tag("slow")
 final class GroupsTest {
     private LoopbackHosts hosts;
 
@@ -79,7 +80,6 @@ final class GroupsTest {
     }
 
     @Test
-    @Tag("slow")
     void deletingAlsoRemovesStoppedReplicasAndFreesTheName() {
         List<Host> three = hosts.add(3);
         Groups groups = hosts.groups(three);
@@ -101,7 +101,6 @@ final class GroupsTest {
     }
 
     @Test
-    @Tag("slow")
     void aNameStartedTwiceIsTwoClustersThatAreNeverMixed() {
         List<Host> three = hosts.add(3);
         Groups groups = hosts.groups(three);
@@ -149,7 +148,6 @@ final class GroupsTest {
     }
 
     @Test
-    @Tag("slow")
     void aStoppedReplicaIsResumedOrReplacedButARunningOneIsNot() {
         List<Host> three = hosts.add(3);
         Groups groups = hosts.groups(three);
@@ -190,7 +188,6 @@ final class GroupsTest {
     }
 
     @Test
-    @Tag("slow")
     void aListingContinuesBeyondOnePage() {
         List<String> names =
                 IntStream.range(1_000, 1_260).mapToObj(i -> "g" + i).toList();

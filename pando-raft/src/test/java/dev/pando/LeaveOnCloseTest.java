@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Closing a durable member that has {@link RaftOptions#leaveOnClose}, and what its directory allows afterwards. */
 @Timeout(120)
+@Tag("slow")
 final class LeaveOnCloseTest {
     @TempDir
     Path dir;
@@ -106,7 +107,6 @@ final class LeaveOnCloseTest {
     }
 
     @Test
-    @Tag("slow")
     void withoutAQuorumTheMemberClosesAndKeepsItsData() {
         Member seed = staying("1").start(":0");
         Member joined = staying("2").join(":0", via(seed));

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
  * frame fits into the sockets' buffers, so its sender cannot see the progress by itself.
  */
 @Timeout(30)
+@Tag("slow")
 class SlowLinkTest {
     private static final int ELECTION_TIMEOUT_MS = 400;
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The failures that users of other Raft libraries have reported with state on disk. Each test names its report. */
+@Tag("slow")
 final class KnownFailuresTest extends OnDiskFixture {
 
     private static final MachineType<String, Long> OTHER =
@@ -55,7 +56,6 @@ final class KnownFailuresTest extends OnDiskFixture {
 
     /** Dragonboat issue 410. */
     @Test
-    @Tag("slow")
     void missingCheckpointFileIsFetchedFromAPeer() throws IOException {
         Member leader = compact(add(start(options("a")), 3));
         Member replica = join(options("b"), leader);

@@ -13,11 +13,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the tutorial as a reader does: copies its code, makes its edits, and compares each step's output. */
+@Tag("slow")
 final class TutorialTest {
     private static final Path PAGE = Path.of("../docs/guide/tutorial.md");
     private static final String SNAPSHOT_METHOD = "    @Override\n    public void snapshot(";
