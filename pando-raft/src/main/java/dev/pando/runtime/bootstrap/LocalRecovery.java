@@ -123,7 +123,7 @@ public final class LocalRecovery implements Recovery {
     }
 
     /**
-     * Like {@link #open(Path, RaftOptions)}, but with the built-in log on the given disk.
+     * Like {@link #open(RaftOptions)}, but with the built-in log on the given disk.
      *
      * @param highestLevel the highest supported protocol level; a log at a higher level is rejected
      * @throws InvalidDataException if the directory holds no member of a cluster, the member is running, or its log is
