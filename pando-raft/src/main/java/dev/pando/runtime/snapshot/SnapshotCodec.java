@@ -102,7 +102,7 @@ public final class SnapshotCodec {
             } catch (StorageException e) {
                 throw e;
             } catch (IOException e) {
-                throw new UncheckedIOException("State machine '" + name + "' failed to write its snapshot.", e);
+                throw new UncheckedIOException("State machine '" + name + "' failed to write its snapshot: " + e, e);
             }
             blocks.end();
         }
