@@ -100,7 +100,8 @@ public final class Main implements Runnable {
 
     private static CommandLine root(CliContext environment, List<CommandLine> commands) {
         CommandLine root = new CommandLine(new Main());
-        commands.forEach(root::addSubcommand);
+        // A reference to a method of picocli can exclude its class from the start-up cache.
+        commands.forEach(command -> root.addSubcommand(command));
         return prepared(root, environment);
     }
 

@@ -102,6 +102,7 @@ final class ArchiveTest {
                 .content()
                 .contains(
                         " picocli.CommandLine source: shared",
+                        " picocli.CommandLine$Model$OptionSpec source: shared",
                         ".RaftNode source: shared",
                         ".jetty.server.Server source: shared")
                 .doesNotContain(

@@ -112,8 +112,9 @@ public abstract class HoldCommand extends LockTableCommand {
         if (typed.get(start).equals(name) && (name.startsWith("-") || name.startsWith("@"))) {
             return words.indexOf(END_OF_OPTIONS) == 0 ? words.subList(1, words.size()) : words;
         }
-        List<String> labels =
-                spec.positionalParameters().stream().map(ArgSpec::paramLabel).toList();
+        List<String> labels = spec.positionalParameters().stream()
+                .map(parameter -> parameter.paramLabel())
+                .toList();
         int names = labels.size() - 1;
         List<String> missing = labels.subList(Math.max(0, names - namesAfter), names);
         throw usageError("missing " + String.join(" and ", missing) + " before --");
