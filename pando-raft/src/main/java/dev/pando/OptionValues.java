@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of a {@link RaftOptions}, their defaults, and the rules for combining them. Never modified once that
+ * The values of a {@link RaftOptions}, their defaults, and their valid combinations. Never modified once that
  * instance has been created.
  */
 final class OptionValues implements Cloneable {
