@@ -7,9 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
+import com.microsoft.playwright.options.WaitUntilState;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -23,11 +28,17 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @Tag("browser")
 final class ConsoleStatesTest {
-    /** Sums the page's cumulative layout shift, which users notice from 0.1 upward. */
+    /** Sums the page's cumulative layout shift, which users notice from 0.1 upward, and lists the moved elements. */
     private static final String COUNT_SHIFTS = """
             window.shifted = 0;
-            new PerformanceObserver((list) => list.getEntries().forEach((shift) => (window.shifted += shift.value)))
-              .observe({ type: "layout-shift", buffered: true });""";
+            window.moved = [];
+            new PerformanceObserver((list) => list.getEntries().forEach((shift) => {
+              window.shifted += shift.value;
+              window.moved.push(...shift.sources.map(({ node }) => node?.id || node?.nodeName));
+            })).observe({ type: "layout-shift", buffered: true });""";
+
+    private static final String AWAIT_PAINT =
+            "new Promise((painted) => requestAnimationFrame(() => requestAnimationFrame(painted)))";
 
     private static Chromium chromium;
 
@@ -96,7 +107,37 @@ final class ConsoleStatesTest {
         member.members(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "ok"));
         assertThat(verdict()).hasText("The cluster is healthy");
 
-        assertThat(((Number) page.evaluate("window.shifted")).doubleValue()).isLessThan(0.01);
+        assertLayoutDidNotMove();
+    }
+
+    /** A slow network or a busy CPU pauses the parser. Here, a script does so until the browser has painted. */
+    @Test
+    void layoutDoesNotMoveWhenThePageArrivesInParts() throws IOException {
+        String pauseAt = "<section id=\"charts\"";
+        String html = Files.readString(Path.of("src/main/resources/dev/pando/http/console/index.html"))
+                .replace(pauseAt, "<script id=pause src=/pause.js></script>" + pauseAt);
+        List<Route> paused = new ArrayList<>();
+        threeVoters().serve(page);
+        page.route(FakeMember.URL, route -> FakeMember.fulfil(route, 200, "text/html", html));
+        page.route("**/pause.js", paused::add);
+        page.addInitScript(COUNT_SHIFTS);
+
+        page.navigate(FakeMember.URL, new Page.NavigateOptions().setWaitUntil(WaitUntilState.COMMIT));
+        page.waitForCondition(() -> !paused.isEmpty());
+        assertThat(page.locator("#pause")).isAttached();
+        page.evaluate(AWAIT_PAINT);
+        FakeMember.fulfil(paused.get(0), 200, "text/javascript", "");
+
+        assertThat(verdict()).hasText("The cluster is healthy");
+        assertThat(verdict()).isVisible();
+        assertLayoutDidNotMove();
+    }
+
+    private void assertLayoutDidNotMove() {
+        page.evaluate(AWAIT_PAINT);
+        assertThat(((Number) page.evaluate("window.shifted")).doubleValue())
+                .as("layout shift of %s", page.evaluate("window.moved"))
+                .isLessThan(0.01);
     }
 
     @Test
@@ -115,8 +156,8 @@ final class ConsoleStatesTest {
 
     @Test
     void leaderThatTheFollowerCannotReachIsNotShownAsLeading() {
-        FakeMember member = FakeMember.of(
-                member(1, "leader", "unknown"), member(2, "voter", "ok"), member(3, "voter", "unknown"));
+        FakeMember member =
+                FakeMember.of(member(1, "leader", "unknown"), member(2, "voter", "ok"), member(3, "voter", "unknown"));
         member.overrideStatus("{\"canCommit\": false, \"spareVoters\": 0}");
 
         open(member);
@@ -138,7 +179,8 @@ final class ConsoleStatesTest {
     void lostQuorumTakesPrecedenceOverAHalt() {
         FakeMember member = FakeMember.of(
                 member(1, "leader", "ok"), member(2, "voter", "unreachable"), member(3, "voter", "unreachable"));
-        member.overrideStatus("{\"canCommit\": false, \"machines\": {\"haltedIndex\": 9, \"trouble\": \"no such seat\"}}");
+        member.overrideStatus(
+                "{\"canCommit\": false, \"machines\": {\"haltedIndex\": 9, \"trouble\": \"no such seat\"}}");
 
         open(member);
 
@@ -275,8 +317,7 @@ final class ConsoleStatesTest {
 
     @Test
     void theOnlyVoterLearnersAndReplicasHaveFewerActions() {
-        open(FakeMember.of(
-                member(1, "leader", "ok"), member(2, "learner", "ok"), member(3, "replica", "unreachable")));
+        open(FakeMember.of(member(1, "leader", "ok"), member(2, "learner", "ok"), member(3, "replica", "unreachable")));
 
         assertThat(button("Remove: :10003")).isEnabled();
         assertThat(reasons())

@@ -188,7 +188,7 @@ final class FakeMember {
         }
     }
 
-    private static void fulfil(Route route, int status, String type, String body) {
+    static void fulfil(Route route, int status, String type, String body) {
         route.fulfill(new Route.FulfillOptions()
                 .setStatus(status)
                 .setContentType(type)
