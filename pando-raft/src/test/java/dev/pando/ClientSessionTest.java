@@ -3,6 +3,7 @@ package dev.pando;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.time.Duration;
 import java.util.Collections;
@@ -51,6 +52,24 @@ final class ClientSessionTest {
             long first = session.append(1, payloads("a")).join().get(0).index();
 
             assertThat(second.join().get(0).index()).isEqualTo(first + 1);
+        }
+    }
+
+    @Test
+    void interruptEndsTheWaitForACommandWhoseRetryTakesEffectOnce() {
+        try (Member member = start(Raft.options().machine(WordCount.TYPE, WordCount::new))) {
+            ClientSession session = member.openClientSession(HOUR).join();
+            Machine<String, Long> waitingForNumberOne = session.machine(WordCount.TYPE, 2);
+
+            Thread.currentThread().interrupt();
+            Throwable failure = catchThrowable(() -> waitingForNumberOne.submit("tree"));
+
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(failure)
+                    .isInstanceOf(OutcomeUnknownException.class)
+                    .hasCauseInstanceOf(InterruptedException.class);
+            assertThat(session.machine(WordCount.TYPE, 1).submit("tree")).isEqualTo(1);
+            assertThat(session.machine(WordCount.TYPE, 2).submit("tree")).isEqualTo(2);
         }
     }
 

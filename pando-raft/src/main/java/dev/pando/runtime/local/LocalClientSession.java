@@ -16,10 +16,10 @@ import dev.pando.internal.command.CommandOutcome;
 import dev.pando.internal.command.Commands;
 import dev.pando.runtime.node.ProxiedAppend;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -136,8 +136,7 @@ final class LocalClientSession implements ClientSession {
 
         @Override
         public R submit(C command) {
-            sessions.guard().check();
-            return join(submitAsync(command));
+            return submit(command, ChronoUnit.FOREVER.getDuration()); // the future fails at the append timeout
         }
 
         @Override
@@ -150,14 +149,6 @@ final class LocalClientSession implements ClientSession {
                     timeoutMs,
                     () -> new OutcomeUnknownException("No response arrived within " + timeoutMs + " ms." + remedy),
                     e -> new OutcomeUnknownException("The thread was interrupted." + remedy, e));
-        }
-
-        private static <T> T join(CompletableFuture<T> future) {
-            try {
-                return future.join();
-            } catch (CompletionException e) {
-                throw e.getCause() instanceof RaftException cause ? cause : e;
-            }
         }
 
         @Override
