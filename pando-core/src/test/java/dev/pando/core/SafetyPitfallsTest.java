@@ -220,6 +220,18 @@ class SafetyPitfallsTest {
     }
 
     @Test
+    void s12_voteIsNotSentWhenOnlyTheVoteOfAnEarlierTermIsDurable() {
+        Member member = Member.withLog(A, voters(A, B, C), 1);
+        member.receive(vote(B, A, 2, 1, 1));
+        member.drain();
+        member.receive(vote(C, A, 3, 1, 1));
+        member.drain();
+        member.core.step(new Event.Voted(new HardState(2, B)));
+        member.receive(vote(C, A, 3, 1, 1)); // a retry
+        member.assertReady(ready(0).sendAfterPersist(voted(A, C, 3, true)));
+    }
+
+    @Test
     void s12_ownVoteIsNotCountedWhenOnlyAnEarlierWriteIsDurable() {
         Member member = Member.following(A, B, C);
         member.receive(append(B, A, 2, 1, 1, 0, data(2, 2)));

@@ -125,7 +125,7 @@ final class LifecycleTest extends OnDiskFixture {
 
         halt(member);
 
-        assertThatThrownBy(compaction::join).hasMessageContaining("is being closed");
+        assertThatThrownBy(compaction::get).hasMessageContaining("is being closed");
         assertThat(calls).containsExactly("open", "task ended", "close", "open");
     }
 

@@ -65,7 +65,11 @@ final class ContainmentMutants {
                     RAFT.edit(
                             "runtime/statemachine/SnapshotScheduler",
                             "} catch (Exception | Error e) {",
-                            "} catch (Exception e) {")),
+                            "} catch (Exception e) {"),
+                    RAFT.edit(
+                            "runtime/statemachine/SnapshotJob",
+                            "| Error e) {\nfailure = e;\n}\nreturn",
+                            "e) { failure = e; } return")),
             Mutant.of(
                     "start-does-not-check-machines",
                     "A member resumes with state machines that contradict its data.",

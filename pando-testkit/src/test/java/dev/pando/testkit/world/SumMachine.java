@@ -12,7 +12,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 
 /** Sums its commands. Every command and query returns the current sum. */
-final class SumMachine implements StateMachine<Long, Long> {
+class SumMachine implements StateMachine<Long, Long> {
     static final MachineType<Long, Long> TYPE = new MachineType<>("sum", Codec.longs(), Codec.longs());
 
     private long sum;
