@@ -23,9 +23,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks and starts the operations that clients and the controller request.
- * A caller acts on a listing that may be old, so each operation
- * is bound to the cluster or member that it means. Never blocks. Stateless.
+ * Checks and starts the operations that clients and the controller request. A caller acts on a listing that may be
+ * old, so a discard, and each operation on a running replica, is bound to the cluster or member that it means. Never
+ * blocks. Stateless.
  */
 record ReplicaOperations(HostRuntime host, Uploads uploads) {
 
