@@ -6,7 +6,7 @@
 
   <groupId>dev.pando</groupId>
   <artifactId>pando-parent</artifactId>
-  <version>0.3.0-SNAPSHOT</version>
+  <version>0.4.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Pando (parent)</name>
@@ -23,6 +23,7 @@
   <!-- Each module may use those above it and none below (docs/internals/architecture.md). -->
   <modules>
     <module>pando-bom</module>
+    <module>dev/test-support</module>
     <module>pando-core</module>
     <module>pando-storage</module>
     <module>pando-transport</module>
@@ -93,6 +94,8 @@
     <pando.testJvm>${pando.quickJvm}</pando.testJvm>
     <!-- Whether tests try only a sample of their seeds and offsets. -->
     <pando.quick>true</pando.quick>
+    <!-- Chooses that sample. CI derives it from the commit. -->
+    <pando.sampleOffset>0</pando.sampleOffset>
     <!-- The JVMs that share a module's test classes. Each has to warm up, so small modules use one. -->
     <pando.testForks>2</pando.testForks>
     <!-- The same for modules whose tests often wait for timers, sockets or fsyncs. -->
@@ -171,6 +174,11 @@
       <dependency>
         <groupId>dev.pando</groupId>
         <artifactId>pando-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pando</groupId>
+        <artifactId>pando-test-support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -350,10 +358,13 @@
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${pando.testForks}</forkCount>
+            <!-- The last resort. Tests that hang fail sooner and by name: see dev/test-support. -->
+            <forkedProcessTimeoutInSeconds>1500</forkedProcessTimeoutInSeconds>
             <excludedGroups>${pando.excludedTags}</excludedGroups>
             <argLine>-Xmx1g -ea -Djava.net.preferIPv4Stack=true ${pando.testJvm}</argLine>
             <systemPropertyVariables>
               <pando.quick>${pando.quick}</pando.quick>
+              <pando.sampleOffset>${pando.sampleOffset}</pando.sampleOffset>
             </systemPropertyVariables>
           </configuration>
         </plugin>

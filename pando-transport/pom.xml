@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.pando</groupId>
     <artifactId>pando-parent</artifactId>
-    <version>0.3.0-SNAPSHOT</version>
+    <version>0.4.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>pando-transport</artifactId>
@@ -31,6 +31,11 @@
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
+      <artifactId>pando-test-support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -73,13 +78,6 @@
             <!-- The tests open many invalid connections, each of which would be logged. -->
             <org.slf4j.simpleLogger.defaultLogLevel>off</org.slf4j.simpleLogger.defaultLogLevel>
           </systemPropertyVariables>
-          <properties>
-            <!-- A test that hangs fails, even if nothing interrupts it. -->
-            <configurationParameters>
-              junit.jupiter.execution.timeout.default = 120 s
-              junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
-            </configurationParameters>
-          </properties>
         </configuration>
       </plugin>
       <plugin>

@@ -1,5 +1,5 @@
 # Container image of the pando CLI. Run `mvn package` first, then:
-#   docker build --file deploy/image/Dockerfile --tag pando:0.3.0 .
+#   docker build --file deploy/image/Dockerfile --tag pando:0.4.0 .
 FROM eclipse-temurin:17-jre
 
 # ADD unpacks the archive. If the ln fails, deploy/target holds several versions: run `mvn clean package`.

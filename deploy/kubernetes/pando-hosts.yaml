@@ -75,7 +75,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: pando-host}
       containers:
         - name: host
-          image: pando:0.3.0
+          image: pando:0.4.0
           command: [pando, host]
           env:
             - name: POD

@@ -16,13 +16,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Closing a member abandons a snapshot that would never finish: no buffer fills, and no stream ends. */
-@Timeout(120)
 final class AbandonedSnapshotTest {
     private static final String LOOPBACK = "127.0.0.1:0";
 

@@ -15,11 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members restart at new addresses, and copied data directories are rejected. Uses real sockets and files. */
-@Timeout(120)
 @Tag("slow")
 final class AddressChangeTest {
     @TempDir

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pando.storage.Sweep;
+import dev.pando.testsupport.Sweep;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,11 +15,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backs up a running cluster's log to a file, and restores the file as a new cluster. */
-@Timeout(120)
 @Tag("slow")
 final class BackupTest {
     @TempDir
@@ -100,7 +98,7 @@ final class BackupTest {
         byte[] whole = backup(member, last);
         member.close();
         Path file = dir.resolve("backup");
-        for (int length = 0; length < whole.length; length += Sweep.step(1)) {
+        for (int length = Sweep.first(1); length < whole.length; length += Sweep.step(1)) {
             Files.write(file, Arrays.copyOf(whole, length));
             assertRejected(file);
         }

@@ -9,11 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An append that is blocked on {@code maxPendingBytes} when its thread is interrupted or the member is closed. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class BlockedAppendTest {
     private static final int MAX_PENDING_BYTES = 64 << 10;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

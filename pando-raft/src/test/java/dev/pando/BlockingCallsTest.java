@@ -18,11 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Blocking calls on Pando's own threads either work or fail at once. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class BlockingCallsTest {
     private static final String ANY_PORT = "127.0.0.1:0";
     private static final String FROM_MEMBER_CONTINUATION = "a continuation of one of this member's futures";

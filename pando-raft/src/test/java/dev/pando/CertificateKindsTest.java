@@ -17,11 +17,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs clusters over sockets with each kind of certificate that keytool and OpenSSL make. */
-@Timeout(120)
 @Tag("slow")
 final class CertificateKindsTest {
     @TempDir

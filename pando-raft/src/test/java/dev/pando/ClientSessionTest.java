@@ -10,10 +10,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Sessions that real members open and use on behalf of external clients. */
-@Timeout(60)
 final class ClientSessionTest {
     private static final Duration HOUR = Duration.ofHours(1);
 

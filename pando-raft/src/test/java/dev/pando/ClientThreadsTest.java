@@ -15,11 +15,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How command results reach a client over real threads and sockets. */
-@Timeout(120)
 final class ClientThreadsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

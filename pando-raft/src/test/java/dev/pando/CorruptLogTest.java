@@ -20,11 +20,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members with corrupt logs or votes repair them from their peers when they resume. */
-@Timeout(120)
 @Tag("slow")
 final class CorruptLogTest {
     private static final int ENTRIES = 40;

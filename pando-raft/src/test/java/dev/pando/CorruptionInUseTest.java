@@ -16,11 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A running member detects corruption in its real data directory and repairs it from a peer. */
-@Timeout(120)
 final class CorruptionInUseTest {
     private static final List<String> LINES =
             IntStream.range(0, 500).mapToObj(i -> "line number " + i).toList();

@@ -22,11 +22,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real members with a custom log store or disk, and the mistakes that are possible with them. */
-@Timeout(120)
 @Tag("slow")
 final class CustomStorageTest {
     private static final String ANY_PORT = "127.0.0.1:0";

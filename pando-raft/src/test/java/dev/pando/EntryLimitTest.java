@@ -9,11 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Data that was written under a higher maximum entry size is rejected at the start, or can be replicated. */
-@Timeout(120)
 final class EntryLimitTest {
     private static final String ANY_PORT = "127.0.0.1:0";
 

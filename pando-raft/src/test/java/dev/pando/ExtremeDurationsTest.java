@@ -10,13 +10,11 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.function.Function;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A very long duration means no timeout. A zero or negative one has already expired, or is rejected as an option. */
-@Timeout(60)
 final class ExtremeDurationsTest {
     @TempDir
     Path dir;

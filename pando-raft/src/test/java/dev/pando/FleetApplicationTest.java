@@ -13,11 +13,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fleets of real hosts that are ephemeral, or whose application hangs. */
-@Timeout(60)
 @Tag("slow")
 final class FleetApplicationTest {
     private static final MachineType<String, String> TYPE = new MachineType<>("m", Codec.strings(), Codec.strings());

@@ -18,11 +18,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fleets of real hosts: racing callers, operations that outlive their caller or controller, and lost hosts. */
-@Timeout(120)
 @Tag("slow")
 final class FleetTest {
     private static final List<String> NAMES =

@@ -24,11 +24,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients of real hosts on loopback. */
-@Timeout(60)
 @Tag("slow")
 final class GroupClientTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -24,11 +24,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores backups as groups of real hosts. */
-@Timeout(60)
 @Tag("slow")
 final class GroupRestoreTest {
     private static final RaftOptions WORDS = Raft.options().machine(WordCount.TYPE, WordCount::new);

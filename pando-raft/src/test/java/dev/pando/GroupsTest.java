@@ -21,11 +21,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lists, creates, deletes and replaces groups on real hosts. */
-@Timeout(60)
 @Tag("slow")
 final class GroupsTest {
     private LoopbackHosts hosts;

@@ -8,12 +8,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.spi.LocationAwareLogger;
 
 /** What a host logs when many of its groups have the same event. */
-@Timeout(60)
 @Tag("slow")
 final class HostLoggingTest {
     private static final String LEADER = "This member is the leader.";

@@ -35,11 +35,9 @@ import javax.management.ObjectName;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the replicas of real hosts keep in memory. */
-@Timeout(60)
 @Tag("slow")
 final class HostMemoryTest {
     private static final String LOOPBACK = "127.0.0.1:0";
@@ -65,7 +63,6 @@ final class HostMemoryTest {
     }
 
     @Test
-    @Timeout(20)
     void creatingAndDeletingGroupsLeaksNoMemory() {
         List<WeakReference<Object>> remains = new CopyOnWriteArrayList<>();
         RaftOptions words = Raft.options().machine(WordCount.TYPE, () -> {

@@ -9,11 +9,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@link Host#onMember} with real threads. */
-@Timeout(60)
 final class HostSubscribersTest {
     private final BlockingQueue<Member> received = new LinkedBlockingQueue<>();
 

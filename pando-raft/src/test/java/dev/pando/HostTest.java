@@ -23,13 +23,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Hosts with real threads, sockets and files. */
-@Timeout(120)
 final class HostTest {
     private static final String LOOPBACK = "127.0.0.1:0";
     private static final RaftOptions WORDS = Raft.options().machine(WordCount.TYPE, WordCount::new);
@@ -315,7 +313,6 @@ final class HostTest {
     }
 
     @Test
-    @Timeout(20)
     void anErrorInOneGroupsCodeStopsNeitherTheHostNorItsStart() {
         Host first = host("a");
         first.start("good");

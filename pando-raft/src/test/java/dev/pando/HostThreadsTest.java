@@ -14,11 +14,9 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How the groups of a host share its threads. */
-@Timeout(60)
 final class HostThreadsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

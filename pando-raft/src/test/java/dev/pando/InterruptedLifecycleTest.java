@@ -18,11 +18,9 @@ import java.util.stream.Collectors;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starting and closing on an interrupted thread, with real files and sockets. */
-@Timeout(60)
 final class InterruptedLifecycleTest {
     @TempDir
     Path dir;

@@ -8,7 +8,6 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A client reads an entry of the largest size that a cluster can allow. */
 @Tag("slow")
@@ -16,7 +15,6 @@ final class LargestEntryTest {
     private static final int LARGEST = 64 << 20;
 
     @Test
-    @Timeout(40)
     void aClientTailsAndBacksUpWhatItAppended() throws IOException {
         byte[] payload = new byte[LARGEST];
         Arrays.fill(payload, (byte) 7);

@@ -16,11 +16,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Closing a durable member that has {@link RaftOptions#leaveOnClose}, and what its directory allows afterwards. */
-@Timeout(120)
 @Tag("slow")
 final class LeaveOnCloseTest {
     @TempDir

@@ -9,10 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Index 0 means the beginning of the log, for listeners, publishers and tails. */
-@Timeout(60)
 final class ListenFromZeroTest {
     private final Member member =
             Raft.options().ephemeral().segmentBytes(8 << 10).start(":0");

@@ -21,13 +21,11 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A cluster of state machines is backed up and restored, with and without advancing its index. */
-@Timeout(120)
 @Tag("slow")
 final class MachineBackupTest {
     private static final String LISTEN = "127.0.0.1:0";

@@ -29,11 +29,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Passes null for each parameter of each public method in turn, and expects the call itself to throw. */
-@Timeout(60)
 final class NullArgumentsTest {
     @TempDir
     Path dir;

@@ -15,11 +15,9 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Bugs of other Raft implementations that only a test with complete members can detect. */
-@Timeout(60)
 final class PitfallsTest {
     @TempDir
     Path dir;

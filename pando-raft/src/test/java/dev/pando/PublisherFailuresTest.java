@@ -13,10 +13,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The Reactive Streams rules on failing executors and subscribers, which the TCK does not test. */
-@Timeout(60)
 final class PublisherFailuresTest {
     private final Member member = Raft.options().ephemeral().start(":0");
     private final ExecutorService executor = Executors.newSingleThreadExecutor();

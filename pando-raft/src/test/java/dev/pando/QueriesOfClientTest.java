@@ -19,10 +19,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Queries through a client and through a member, over real threads and sockets. */
-@Timeout(60)
 @Tag("slow")
 final class QueriesOfClientTest {
     private static final int MAX_ENTRY_BYTES = 5 << 20;

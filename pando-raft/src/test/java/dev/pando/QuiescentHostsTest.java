@@ -23,11 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Quiescence with real threads, sockets and files. */
-@Timeout(60)
 @Tag("slow")
 final class QuiescentHostsTest {
     private static final String GROUP = "idle";

@@ -19,11 +19,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Moves groups between real hosts. */
-@Timeout(60)
 @Tag("slow")
 final class RebalanceTest {
     private static final List<String> NAMES = List.of("g0", "g1", "g2", "g3");

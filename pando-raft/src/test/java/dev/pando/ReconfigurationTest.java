@@ -16,11 +16,9 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Multi-member changes, read replicas and member replacement, on real sockets and files. */
-@Timeout(120)
 @Tag("slow")
 final class ReconfigurationTest {
     @TempDir

@@ -18,11 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Recovery turns one member's data into a new cluster after its peers are lost. Uses real files. */
-@Timeout(120)
 @Tag("slow")
 final class RecoveryTest {
     @TempDir

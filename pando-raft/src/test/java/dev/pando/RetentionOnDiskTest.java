@@ -15,11 +15,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Retention and compaction on request with real files, threads and sockets. */
-@Timeout(120)
 final class RetentionOnDiskTest {
     private static final String LISTEN = "127.0.0.1:0";
     private static final int RETAINED_BYTES = 256 << 10;

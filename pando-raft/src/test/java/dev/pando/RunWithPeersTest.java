@@ -24,11 +24,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@link RaftOptions#run} with real sockets, files and threads. */
-@Timeout(120)
 @Tag("slow")
 final class RunWithPeersTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();

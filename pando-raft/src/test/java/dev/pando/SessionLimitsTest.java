@@ -13,12 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The limits on client sessions and command results, with real members and sockets. */
-@Timeout(120)
 @Tag("slow")
 final class SessionLimitsTest {
     private static final Duration HOUR = Duration.ofHours(1);

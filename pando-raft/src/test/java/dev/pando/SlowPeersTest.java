@@ -8,10 +8,8 @@ import java.net.ServerSocket;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Two members on real sockets, with an entry that takes three election timeouts to cross the link between them. */
-@Timeout(60)
 @Tag("slow")
 final class SlowPeersTest {
     private static final int ENTRY_BYTES = 2 << 20;

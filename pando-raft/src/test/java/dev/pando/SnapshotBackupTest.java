@@ -17,11 +17,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients back up and replay a raw log that the application compacts. */
-@Timeout(120)
 @Tag("slow")
 final class SnapshotBackupTest {
     private static final String LISTEN = "127.0.0.1:0";

@@ -5,11 +5,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Application code that holds a real thread of a member or client is logged with its stack. */
-@Timeout(60)
 @Tag("slow")
 final class StallLoggingTest {
     @TempDir

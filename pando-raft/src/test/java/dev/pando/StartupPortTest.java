@@ -16,11 +16,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A start binds its port once, however many phases it has. */
-@Timeout(120)
 final class StartupPortTest {
     private final List<String> calls = new CopyOnWriteArrayList<>();
 

@@ -8,11 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code onTerm}, {@code onRoster} and {@code onEvent} subscribers may do, with real threads. */
-@Timeout(60)
 final class SubscribersTest {
     private static final String ANY_PORT = "127.0.0.1:0";
 

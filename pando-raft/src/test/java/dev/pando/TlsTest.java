@@ -16,11 +16,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members and clients that use mutual TLS. */
-@Timeout(120)
 final class TlsTest {
     private static final TestAuthority OLD_CA = new TestAuthority("old authority");
     private static final TestAuthority NEW_CA = new TestAuthority("next authority");

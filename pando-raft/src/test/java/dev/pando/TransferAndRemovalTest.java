@@ -17,11 +17,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members and clients transfer leadership and remove members, on real sockets and files. */
-@Timeout(120)
 @Tag("slow")
 final class TransferAndRemovalTest {
     /** The election timeout is long, so that a stalled host neither starts an election nor aborts a transfer. */

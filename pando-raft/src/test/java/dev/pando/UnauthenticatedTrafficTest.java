@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Unauthenticated connections use few threads and block no member. {@link UnauthenticatedTrafficTiming} measures their
  * cost at a larger scale.
  */
-@Timeout(120)
 final class UnauthenticatedTrafficTest {
     private static final int IDLE_CONNECTIONS = 500;
     private static final int GARBAGE_BYTES = 32 << 20;

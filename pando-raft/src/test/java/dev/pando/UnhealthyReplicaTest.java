@@ -9,11 +9,9 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Halted members on real sockets and files. */
-@Timeout(60)
 @Tag("slow")
 final class UnhealthyReplicaTest {
     private static final MachineType<byte[], Long> FRAGILE = new MachineType<>("fragile", Codec.bytes(), Codec.longs());

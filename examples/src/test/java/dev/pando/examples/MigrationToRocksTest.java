@@ -20,11 +20,9 @@ import java.util.Properties;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
-@Timeout(60)
 final class MigrationToRocksTest {
     private static final QueryType<String, String> HOLDER = new QueryType<>(Codec.strings(), Codec.strings());
 

@@ -11,6 +11,7 @@ import dev.pando.testkit.Simulation;
 import dev.pando.testkit.SimulationOptions;
 import dev.pando.testkit.SimulationResult;
 import dev.pando.testkit.trace.Trace;
+import dev.pando.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +22,6 @@ import org.junit.jupiter.api.Test;
 
 /** Shows how to test an application in the simulator, which finds a bug that a healthy cluster never triggers. */
 final class SimulatedTicketDeskTest {
-    private static final boolean QUICK = Boolean.getBoolean("pando.quick");
-
     private static final SimulationOptions OPTIONS =
             SimulationOptions.DEFAULT.members(3, 3).faultTime(Duration.ofSeconds(10));
 
@@ -67,7 +66,7 @@ final class SimulatedTicketDeskTest {
 
     @Test
     void allDesksIssueTheSameTicketsUnderFaults() {
-        for (long seed = 1; seed <= (QUICK ? 1 : 10); seed++) {
+        for (long seed : Sweep.seeds(10, 1)) {
             SimulationResult result = Simulation.run(OPTIONS, seed, Trace.NONE, new Desks());
             assertThat(result.violation()).as("seed %s", seed).isNull();
             assertThat(result.operations()).as("seed %s", seed).isGreaterThan(50);

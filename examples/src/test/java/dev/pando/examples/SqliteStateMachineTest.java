@@ -29,12 +29,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a store that has one mutable file, and therefore copies it for a checkpoint. */
 @Tag("slow")
-@Timeout(60)
 final class SqliteStateMachineTest {
     private static final MachineType<String, Long> TYPE = new MachineType<>("visits", Codec.strings(), Codec.longs());
 

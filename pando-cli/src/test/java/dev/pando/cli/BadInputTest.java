@@ -20,13 +20,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Invalid arguments fail with a one-line error. Neither they nor malformed traffic harm a running member. */
-@Timeout(120)
 @SuppressWarnings("AddressSelection") // loopback has one address
 @Tag("slow")
 final class BadInputTest {

@@ -27,7 +27,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -36,7 +35,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Runs the commands on the data of a {@link FileStateMachine}, with "first" in its checkpoint and "second" in its log.
  */
 @Tag("slow")
-@Timeout(120)
 final class CheckpointFilesTest {
     private static final MachineType<String, String> TYPE =
             new MachineType<>("notes", Codec.strings(), Codec.strings());

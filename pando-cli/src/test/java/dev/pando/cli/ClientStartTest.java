@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Guards the start-up time of client commands, which is mostly class loading. */
@@ -19,7 +18,6 @@ final class ClientStartTest {
 
     @Test
     @Tag("slow")
-    @Timeout(120)
     void getWithAMembersSettingsLoadsNoServerClassOrOtherCommand(@TempDir Path dir) throws Exception {
         try (MemberInProcess member = MemberInProcess.run("start", dir.resolve("data"), "--map", "m")) {
             Path config = Files.writeString(dir.resolve("conf"), "map = m\nhttp = :0\npeers = " + member.address());

@@ -13,13 +13,11 @@ import dev.pando.recipes.ReplicatedMap;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code pando compact} and the retention flags, against real members. */
-@Timeout(120)
 final class CompactCommandTest {
     private static final String SEGMENT = "--segment=64KiB";
 

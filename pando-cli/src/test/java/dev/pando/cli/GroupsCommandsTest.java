@@ -18,11 +18,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands for hosts and groups, against real hosts in this process. */
-@Timeout(60)
 @Tag("slow")
 final class GroupsCommandsTest {
     @TempDir

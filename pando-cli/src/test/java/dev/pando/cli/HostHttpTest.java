@@ -22,11 +22,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code pando host --http}, and the flags that a host shares with a member. */
-@Timeout(60)
 @Tag("slow")
 final class HostHttpTest {
     private static final String TOKEN = "0123456789abcdef";

@@ -11,14 +11,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code pando host} as a process. */
 @EnabledOnOs(OS.LINUX)
-@Timeout(120)
 @Tag("slow")
 final class HostProcessTest {
     @Test

@@ -24,11 +24,9 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The HTTP flags of the commands that run a member. */
-@Timeout(120)
 final class HttpServerOptionsTest {
     private static final String TOKEN = "0123456789abcdef";
 

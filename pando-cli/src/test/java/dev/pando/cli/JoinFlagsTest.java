@@ -18,11 +18,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The flags that {@code GET /status} offers for the console's "Add a member" command must work in the CLI. */
-@Timeout(120)
 final class JoinFlagsTest {
     @Test
     void aMemberJoinsAMapClusterWithTlsAndOtherOptionsByTheFlagsInItsStatus(@TempDir Path dir) throws Exception {

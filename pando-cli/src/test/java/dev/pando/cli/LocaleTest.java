@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Non-ASCII paths in a JVM whose locale cannot represent them. The shell builds the names, whatever this JVM's locale.
  */
 @EnabledOnOs(OS.LINUX)
-@Timeout(120)
 @Tag("slow")
 final class LocaleTest {
     private static final String UTF_8_NAME = "d\\303\\251";

@@ -18,12 +18,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code pando lock} as a real process. Its output ends only when all descendants have closed the pipe. */
 @Tag("slow")
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class LockProcessTest {
     /** Ignores SIGTERM, as its child does. */
     private static final String STUBBORN = "trap '' TERM; sleep 200 & echo $PANDO_LOCK_TOKEN; wait";

@@ -26,11 +26,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code skip}, {@code retire} and the commands that show state machines against a real member. */
-@Timeout(120)
 @SuppressWarnings("NullAway.Init")
 final class MachineCommandsTest {
     private static final MachineType<String, String> LEDGER =

@@ -10,10 +10,8 @@ import dev.pando.cli.support.PandoFacade;
 import dev.pando.recipes.ReplicatedMap;
 import dev.pando.recipes.ReplicatedQueue;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** How the map commands find their map on real members. */
-@Timeout(120)
 final class MapChoiceTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 

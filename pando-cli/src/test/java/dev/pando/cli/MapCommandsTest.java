@@ -22,7 +22,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Runs {@code get}, {@code put}, {@code delete} and {@code list} against one real member. Each test has its own keys.
  */
-@Timeout(120)
 @SuppressWarnings("NullAway.Init")
 final class MapCommandsTest {
     private static final byte[] BINARY = {0, (byte) 0xff, '\r', '\n', (byte) 0xc3};

@@ -9,11 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A wrong or missing {@code --map} fails one command with one line, and harms no real member. */
-@Timeout(120)
 final class MismatchedMapTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 

@@ -10,11 +10,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands against members with real sockets and files. */
-@Timeout(120)
 final class RealMembersTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 

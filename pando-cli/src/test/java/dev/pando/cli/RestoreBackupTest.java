@@ -18,11 +18,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code pando start --restore --advance-index} with backups that it cannot replay. */
-@Timeout(60)
 final class RestoreBackupTest {
     @TempDir
     Path dir;

@@ -20,7 +20,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,7 +76,6 @@ final class SettingsTest {
     }
 
     @Test
-    @Timeout(60)
     void aMemberItsClientsAndTheOfflineCommandsShareOneFile() throws Exception {
         String settings = "data = member\nmap = settings\nsegment = 64KiB\n";
         Path file = configure(settings);

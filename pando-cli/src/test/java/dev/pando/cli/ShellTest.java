@@ -12,7 +12,6 @@ import java.util.Map;
 import org.jline.reader.Candidate;
 import org.jline.reader.impl.DefaultParser;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code pando shell} against a fake cluster, and against a real member with a map. */
@@ -78,7 +77,6 @@ final class ShellTest {
     }
 
     @Test
-    @Timeout(60)
     void getsPutsAndDeletesMapKeys(@TempDir Path data) throws Exception {
         try (MemberInProcess member = MemberInProcess.run("start", data.resolve("1"), "--map", "settings")) {
             Cli real = new Cli(PandoFacade.PANDO);

@@ -14,11 +14,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code tail} against a real member whose log no longer starts at index 1. */
-@Timeout(120)
 final class TailCompactedLogTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 

@@ -30,7 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,7 +38,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Runs real members and client commands with {@code --tls-dir} and the files of {@code pando certs}. */
-@Timeout(180)
 @Tag("slow")
 final class TlsDirTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);

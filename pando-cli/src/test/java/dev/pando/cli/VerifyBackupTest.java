@@ -14,11 +14,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code pando verify} on a backup of a real member. */
-@Timeout(60)
 final class VerifyBackupTest {
     @TempDir
     Path dir;

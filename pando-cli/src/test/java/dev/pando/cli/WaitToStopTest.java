@@ -13,11 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code pando status --wait-to-stop}. In the fake cluster, the voter at port 10241 is unreachable. */
-@Timeout(60)
 @Tag("slow")
 final class WaitToStopTest {
     private final FakeCluster cluster = new FakeCluster();

@@ -12,10 +12,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Runs {@code watch} against real members. */
-@Timeout(120)
 final class WatchCommandTest {
     private static final byte[] VALUE = "v".getBytes(UTF_8);
 

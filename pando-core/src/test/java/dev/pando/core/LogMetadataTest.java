@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
+import dev.pando.testsupport.Sweep;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -16,11 +17,9 @@ import org.junit.jupiter.api.Test;
 
 /** Compares {@link TermRuns} and {@link EntryCache} with plain lists. */
 class LogMetadataTest {
-    private static final boolean QUICK = Boolean.getBoolean("pando.quick");
-
     @Test
     void termRunsAgreeWithAPlainListOfTerms() {
-        for (int seed = 0; seed < (QUICK ? 8 : 200); seed++) {
+        for (int seed : Sweep.seeds(200, 8)) {
             Random random = new Random(seed);
             TermRuns runs = new TermRuns(0, 0, List.of(), 0);
             List<Long> terms = new ArrayList<>();
@@ -124,7 +123,7 @@ class LogMetadataTest {
 
     @Test
     void theCacheAgreesWithAPlainListOfEntries() {
-        for (int seed = 0; seed < (QUICK ? 12 : 100); seed++) {
+        for (int seed : Sweep.seeds(100, 12)) {
             Random random = new Random(seed);
             EntryCache cache = new EntryCache(11);
             List<LogEntry> entries = new ArrayList<>();

@@ -6,11 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code POST /compaction}, and reading a log whose beginning is gone. */
-@Timeout(120)
 class CompactionEndpointTest {
     @TempDir
     Path dir;

@@ -13,12 +13,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code If-Match} and {@code If-None-Match} on the map's keys. */
-@Timeout(60)
 @Tag("slow")
 class ConditionalRequestsTest {
     private static ServedCluster cluster;

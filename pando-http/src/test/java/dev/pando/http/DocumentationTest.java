@@ -18,11 +18,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs every curl command in the documentation with the real curl, and compares the response with the one shown. */
-@Timeout(120)
 @Tag("slow")
 class DocumentationTest {
     private static final Path ROOT = Path.of("..");

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -45,7 +44,6 @@ class FollowersTest {
     }
 
     @Test
-    @Timeout(60)
     void manyIdleStreamsUseLittleHeapAndAllReceiveTheNextEntry() throws IOException {
         List<SocketChannel> followers = new ArrayList<>();
         try {
@@ -83,7 +81,6 @@ class FollowersTest {
     /** The server periodically sends a keep-alive, which is a comment or a blank line. */
     @ParameterizedTest
     @EnumSource(Format.class)
-    @Timeout(30)
     void keepAliveDetectsADisconnectedClient(Format format) throws IOException {
         try (SocketChannel follower = follow(format.contentType())) {
             readUntil(follower, "\r\n\r\n");

@@ -22,11 +22,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The probes of real members. */
-@Timeout(60)
 class HealthTest {
     private static final MachineType<byte[], Long> TYPE = new MachineType<>("gated", Codec.bytes(), Codec.longs());
 

@@ -23,11 +23,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A host's own routes, and a member's routes for each of its replicas. */
-@Timeout(60)
 @Tag("slow")
 class HostRoutesTest {
     private static final String TOKEN = "0123456789abcdef";

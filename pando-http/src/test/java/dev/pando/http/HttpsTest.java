@@ -35,11 +35,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** HTTPS authenticates clients with the same TLS files as the member's own port. */
-@Timeout(60)
 @Tag("slow")
 class HttpsTest {
     private static final String TOKEN = "0123456789abcdef";
@@ -182,7 +180,6 @@ class HttpsTest {
     }
 
     @Test
-    @Timeout(20) // below the 30 s after which the server closes the connections anyway
     void totalSizeOfIncompleteHeadersIsBoundedOverTls() throws Exception {
         try (HttpServer server = options().start(member, ":0")) {
             SlowClientTest.assertLargestHeadersAreDisconnected(

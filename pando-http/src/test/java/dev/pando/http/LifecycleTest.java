@@ -18,10 +18,8 @@ import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Null arguments, extreme timeouts and interrupted threads. */
-@Timeout(60)
 final class LifecycleTest {
     private final Member member = Raft.options().ephemeral().start(":0");
 

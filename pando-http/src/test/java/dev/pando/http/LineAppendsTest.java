@@ -24,12 +24,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** NDJSON appends that overlap with a timeout or with other requests. */
-@Timeout(20)
 @Tag("slow")
 class LineAppendsTest {
     private static final String LINES = "application/x-ndjson";

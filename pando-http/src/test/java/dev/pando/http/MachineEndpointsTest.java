@@ -19,10 +19,8 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Skipping, retiring, and requests for state machines that are halted, retired or pending. */
-@Timeout(120)
 class MachineEndpointsTest {
     private static final MachineType<String, String> LEDGER =
             new MachineType<>("../<b>ö?#%", Codec.strings(), Codec.strings(), "ledger");

@@ -19,11 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Without a quorum, an NDJSON append times out and reports whether its lines may still be committed. */
-@Timeout(60)
 class NoQuorumTest {
     private static final String LINES = "application/x-ndjson";
     private static final int MAX_PENDING_BYTES = 2 << 20;

@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,7 +49,6 @@ final class OpenFilesTest {
     }
 
     @Test
-    @Timeout(120)
     void idleConnectionsToBothPortsLeaveDescriptorsForStorage(@TempDir Path directory) throws Exception {
         Path errors = directory.resolve("errors");
         Process server = start(directory, false);
@@ -82,7 +80,6 @@ final class OpenFilesTest {
     }
 
     @Test
-    @Timeout(120)
     void waitersLeaveDescriptorsForOtherRequests(@TempDir Path directory) throws Exception {
         Process server = start(directory, true);
         List<Socket> waiters = new ArrayList<>();

@@ -12,10 +12,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The read-only token. {@link HttpsTest} combines it with certificates. */
-@Timeout(60)
 class ReadTokenTest {
     private static final String FULL = "full-0123456789abcdef";
     private static final String READ = "read-0123456789abcdef";

@@ -6,9 +6,7 @@ import dev.pando.Host;
 import dev.pando.Raft;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
 class RecipePathsTest {
     @Test
     void nameEndsAtTheFirstUnencodedSlash() {

@@ -16,10 +16,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Locks, elections, queues and counters over HTTP. JSON is written with single quotes. */
-@Timeout(30)
 class RecipeRoutesTest {
     private static final String ANN = "{'owner': 'ann', 'leaseMs': 600000}";
     private static final String TAKE = "{'leaseMs': 600000}";

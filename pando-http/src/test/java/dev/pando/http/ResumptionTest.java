@@ -15,11 +15,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With {@code Last-Event-ID}, each stream resumes without loss or reports that it cannot. */
-@Timeout(60)
 class ResumptionTest {
     private static final String ID = "Last-Event-ID";
 

@@ -6,11 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An {@code Idempotency-Key} that is used for a different request never reports success. */
-@Timeout(60)
 class ReusedKeyTest {
     private static final String KEY = "Idempotency-Key";
 

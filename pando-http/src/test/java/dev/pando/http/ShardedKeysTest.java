@@ -17,11 +17,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The keys of a sharded map, through a host that has only some of the shards. */
-@Timeout(60)
 @Tag("slow")
 class ShardedKeysTest {
     private static final String HERE = "data-0-of-2";

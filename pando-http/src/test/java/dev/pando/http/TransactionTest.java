@@ -12,11 +12,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code POST /transaction}. The bodies here have single quotes in place of double quotes. */
-@Timeout(60)
 class TransactionTest {
     private static final String KEY = "Idempotency-Key";
 

@@ -18,9 +18,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 final class UsageMetersTest {
     private static final MachineType<Long, Long> TYPE = new MachineType<>("sized", Codec.longs(), Codec.longs());
     static final RaftOptions OPTIONS = Raft.options().machine(TYPE, Sized::new);

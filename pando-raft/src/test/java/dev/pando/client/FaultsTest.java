@@ -7,6 +7,7 @@ import dev.pando.Appended;
 import dev.pando.Entry;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.call.BufferedListener;
+import dev.pando.testsupport.Sweep;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Packet.Refusal.Code;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Members reject requests, lose responses and crash at random. Each append still takes effect once and in order. */
 class FaultsTest {
     private static final int APPENDS = 3000;
-    private static final int SEEDS_PER_RUN = Boolean.getBoolean("pando.quick") ? 2 : 15;
+    private static final int SEEDS_PER_RUN = 15;
     private static final Code[] RETRYABLE = {
         Code.NO_LEADER, Code.BUSY, Code.OUT_OF_SEQUENCE, Code.NOT_LEADER, Code.CLOSED
     };
@@ -32,8 +33,8 @@ class FaultsTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
     void everyAppendTakesEffectOnceAndInOrder(int run) {
-        for (int seed = run * SEEDS_PER_RUN; seed < (run + 1) * SEEDS_PER_RUN; seed++) {
-            new Run(seed).play();
+        for (int seed : Sweep.seeds(SEEDS_PER_RUN, 2)) {
+            new Run(run * SEEDS_PER_RUN + seed).play();
         }
     }
 

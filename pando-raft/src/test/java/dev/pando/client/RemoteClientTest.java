@@ -36,10 +36,8 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The client as callers see it, over real sockets and with real threads. */
-@Timeout(60)
 class RemoteClientTest {
     private final FakeCluster cluster = new FakeCluster(new ClusterId(7, 7));
     private final List<Transport> transports = new ArrayList<>();

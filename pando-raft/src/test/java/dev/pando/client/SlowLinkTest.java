@@ -14,13 +14,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * A member behind a real, slow link is not taken for unresponsive while one frame takes several election timeouts. The
  * frame fits into the sockets' buffers, so its sender cannot see the progress by itself.
  */
-@Timeout(30)
 @Tag("slow")
 class SlowLinkTest {
     private static final int ELECTION_TIMEOUT_MS = 400;

@@ -21,11 +21,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts members with a {@link FileCounter} on real files and sockets. */
-@Timeout(60)
 abstract class OnDiskFixture {
 
     static final String LISTEN = "127.0.0.1:0";

@@ -29,13 +29,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The recipes of a cluster that went on after its backup, and of a cluster restored with an advanced index. */
-@Timeout(120)
 final class AdvancedRestoreTest {
     private static final String LISTEN = "127.0.0.1:0";
     private static final long ADVANCE = 1_000_000_000_000L;

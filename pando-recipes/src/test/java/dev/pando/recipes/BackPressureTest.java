@@ -17,12 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Leases on a client or member whose limit on pending commands is reached. */
-@Timeout(60)
 class BackPressureTest {
     private static final Duration LONG = Duration.ofMinutes(1);
 

@@ -25,12 +25,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The waiting lock and queue with real threads and sockets. */
-@Timeout(120)
 @Tag("slow")
 final class BlockingRecipesTest {
     private static final Duration LONG = Duration.ofMinutes(10);

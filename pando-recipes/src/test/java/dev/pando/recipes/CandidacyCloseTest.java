@@ -19,12 +19,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Closes candidacies on real threads, against a real member. */
-@Timeout(60)
 final class CandidacyCloseTest {
     private final Member member =
             LeaderElection.register(Raft.options().ephemeral(), "elections").start("127.0.0.1:0");

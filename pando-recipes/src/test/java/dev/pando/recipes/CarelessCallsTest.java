@@ -25,12 +25,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Cancellation, interrupts and bad arguments, for every method of the recipes that they concern. */
-@Timeout(60)
 final class CarelessCallsTest {
     private static final ElectionListener NO_LISTENER = fake(ElectionListener.class, () -> true);
 

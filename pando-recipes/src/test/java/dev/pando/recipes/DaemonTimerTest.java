@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The timers of locks, elections and queues, on real threads. */
-@Timeout(60)
 final class DaemonTimerTest {
     @Test
     void aTaskThatBlocksDelaysNoOtherTimerAndTheThreadEndsWithItsTimer() throws Exception {

@@ -27,11 +27,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The {@link Lock} contract, with real threads and a real member. */
-@Timeout(60)
 @SuppressWarnings("LockNotBeforeTry") // closing the member ends all locks
 final class FencedLockTest {
     private static final Duration LONG = Duration.ofMinutes(10);

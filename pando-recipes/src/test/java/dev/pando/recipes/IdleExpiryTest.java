@@ -13,10 +13,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Expiry on a real member that receives no further commands. */
-@Timeout(20)
 final class IdleExpiryTest {
     private static final long LEASE_MS = 200;
 

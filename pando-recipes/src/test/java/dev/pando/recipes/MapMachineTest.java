@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.testsupport.Sweep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -14,8 +15,6 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 final class MapMachineTest {
-    private static final boolean QUICK = Boolean.getBoolean("pando.quick");
-
     private final List<String> seen = new ArrayList<>();
     private final MapMachine machine = new MapMachine(new MapWatch() {
         @Override
@@ -153,7 +152,7 @@ final class MapMachineTest {
 
     @Test
     void restoredReplicaMatchesAfterEveryCommand() {
-        for (long seed = 0; seed < (QUICK ? 3 : 20); seed++) {
+        for (long seed : Sweep.seeds(20, 3)) {
             new Twins<>(
                             ReplicatedMap.type("m"),
                             () -> new MapMachine(new WatchOnExecutor("m", new NoOpWatch(), task -> {})))

@@ -14,9 +14,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 final class MapWriteTest {
     /** Logs and snapshots hold these bytes, and later versions must compute the same fingerprint for a retry. */
     @Test

@@ -22,11 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The open calls of a client whose real cluster or hosted group is restored from a backup. */
-@Timeout(60)
 final class ReplacedClusterRecipesTest {
     private static final Duration HOUR = Duration.ofHours(1);
 

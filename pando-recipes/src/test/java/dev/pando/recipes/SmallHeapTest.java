@@ -17,12 +17,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members in a JVM of their own, which has a small heap and exits when it runs out of memory. */
 @Tag("slow")
-@Timeout(120)
 final class SmallHeapTest {
     private static final RaftOptions MAP = ReplicatedMap.register(Raft.options().segmentBytes(4 << 20), "m");
     private static final String LOOPBACK = "127.0.0.1:0";

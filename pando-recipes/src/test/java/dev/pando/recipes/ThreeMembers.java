@@ -19,10 +19,12 @@ import dev.pando.runtime.local.LocalMember;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
+import dev.pando.testsupport.Sweep;
 import dev.pando.transport.testing.MemoryOptions;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -327,6 +329,6 @@ final class ThreeMembers<C, R> implements SimulatedMachine.Owner {
 
     /** Returns the seeds for a test that crashes members at random. */
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Boolean.getBoolean("pando.quick") ? 1 : 3);
+        return Arrays.stream(Sweep.seeds(3, 1)).mapToLong(seed -> seed + 1L);
     }
 }

@@ -26,7 +26,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,7 +36,6 @@ import org.rocksdb.DbPath;
 import org.rocksdb.LRUCache;
 import org.rocksdb.WriteBufferManager;
 
-@Timeout(60)
 final class RocksStateMachineTest {
     @TempDir
     Path dir;

@@ -2,6 +2,7 @@ package dev.pando.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.Sweep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -10,6 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Runs fixed seeds, each a whole cluster with its faults. For more seeds, run {@code ./pando sim --seeds N}, or {@code
@@ -17,7 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 final class SeedsTest {
     private static final int SEEDS = Integer.getInteger("pando.seeds", 100);
-    private static final int SHORT_SIMULATION_SEEDS = Boolean.getBoolean("pando.quick") ? 2 : 12;
+    private static final int SHORT_SIMULATION_SEEDS = Sweep.isSampled() ? 2 : 12;
     private static final long FIRST_SEED = Long.getLong("pando.seed", 1);
 
     @Test
@@ -29,6 +31,7 @@ final class SeedsTest {
 
     @Test
     @Tag("slow")
+    @Timeout(900)
     void noSeedFindsAViolation() {
         List<SimulationResult> results = simulate(SEEDS);
         assertThat(violations(results)).isEmpty();

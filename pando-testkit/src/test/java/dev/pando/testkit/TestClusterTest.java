@@ -31,10 +31,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests the cluster that applications use in their own tests. */
-@Timeout(120)
 final class TestClusterTest {
     private static final MachineType<String, String> TYPE = new MachineType<>("text", Codec.strings(), Codec.strings());
     private static final RaftOptions BASE = Raft.options().electionTimeout(Duration.ofMillis(500));

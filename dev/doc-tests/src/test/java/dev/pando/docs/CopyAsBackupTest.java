@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -28,7 +27,6 @@ final class CopyAsBackupTest {
     private static final String MAP = "settings";
 
     @Test
-    @Timeout(60)
     void aCopyOfAClosedReplicaMakesANewClusterWithItsMap(@TempDir Path folder) throws IOException {
         RaftOptions options = ReplicatedMap.register(Raft.options(), MAP)
                 .segmentBytes(SEGMENT_BYTES)

@@ -14,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the application from the getting-started guide as two processes, twice, and checks that they replicate. */
@@ -27,7 +26,6 @@ final class GettingStartedTest {
     private Path folder;
 
     @Test
-    @Timeout(120)
     void tenLinesMakeAClusterThatReplicatesAndRunsAgainInTheSameDirectory() throws Exception {
         String program = program();
         assertThat(program.lines().filter(line -> !line.isBlank())).hasSizeLessThanOrEqualTo(LINES_AT_MOST);

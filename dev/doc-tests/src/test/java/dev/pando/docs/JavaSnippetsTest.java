@@ -20,7 +20,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -81,7 +80,6 @@ final class JavaSnippetsTest {
 
     @ParameterizedTest
     @MethodSource("statements")
-    @Timeout(60)
     @Tag("slow")
     void snippetRunsWithoutError(String name, @TempDir Path folder) throws Exception {
         Scene scene = (Scene) loader.loadClass(name).getDeclaredConstructor().newInstance();

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The archive, as a user who has no checkout gets it. */
-@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class ArchiveTest {
     @TempDir
     Path dir;
@@ -87,7 +86,7 @@ final class ArchiveTest {
     /** The JVM's flags are in a file, because the launcher would otherwise leave class data sharing to them. */
     @Test
     @Tag("slow")
-    @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Timeout(600)
     void installedCacheHoldsTheClassesOfAMember() throws Exception {
         // Java 17 archives no class from a path with a space.
         Files.copy(installed.home().resolve("lib/pando.jar"), dir.resolve("pando.jar"));

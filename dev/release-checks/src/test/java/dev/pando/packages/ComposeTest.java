@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Compose file's command, environment and health check, run as local processes. */
-@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(300)
 final class ComposeTest {
     private static final List<String> SERVICES = List.of("pando-1", "pando-2", "pando-3");
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The StatefulSet's command, environment and preStop hook, run as local processes. */
 @Tag("slow")
-@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(600)
 final class PodsTest {
     private static final String CONTAINER = "spec/template/spec/containers/0/";
 

@@ -6,11 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The executable jar leaves out most of Bouncy Castle, but keeps what {@code pando certs} needs. */
-@Timeout(120)
 @Tag("slow")
 final class ShadedCertsTest {
     private static final Path JAR = Project.root().folder().resolve("pando-lab/target/pando.jar");

@@ -15,7 +15,6 @@ import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the tutorial as a reader does: copies its code, makes its edits, and compares each step's output. */
@@ -28,7 +27,6 @@ final class TutorialTest {
     Path project;
 
     @Test
-    @Timeout(120)
     void eachStepPrintsTheDocumentedOutput() throws Exception {
         List<String> outputs = List.of(
                 run("Reserve", block("class Seats")),

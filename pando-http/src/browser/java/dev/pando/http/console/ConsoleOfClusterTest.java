@@ -20,11 +20,9 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console of a live cluster that loses its leader while the page is open. */
-@Timeout(180)
 @Tag("browser")
 final class ConsoleOfClusterTest {
     @TempDir

@@ -15,11 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The overview of a live fleet. */
-@Timeout(180)
 @Tag("browser")
 final class ConsoleOfFleetTest {
     private static final List<String> SHARDS = ShardedMap.groups("data", 27);

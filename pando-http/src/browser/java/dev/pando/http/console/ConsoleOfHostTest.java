@@ -20,11 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The overview of a live host with 2,000 groups, and the page of one of them. */
-@Timeout(180)
 @Tag("browser")
 final class ConsoleOfHostTest {
     private static final String TOKEN = "0123456789abcdef";

@@ -14,11 +14,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console of a real member that serves locks, a queue and a counter. */
-@Timeout(120)
 @Tag("browser")
 final class ConsoleRecipesTest {
     private static Chromium chromium;

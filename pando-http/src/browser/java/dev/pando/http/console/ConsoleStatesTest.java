@@ -22,10 +22,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** How the console shows rare cluster states and untrusted log content. */
-@Timeout(120)
 @Tag("browser")
 final class ConsoleStatesTest {
     /** Sums the page's cumulative layout shift, which users notice from 0.1 upward, and lists the moved elements. */

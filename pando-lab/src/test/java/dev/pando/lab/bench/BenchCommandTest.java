@@ -16,13 +16,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs short benchmarks on real members. Checks the reported metrics and the clean-up, but not the speed. */
-@Timeout(180)
 @Tag("slow")
 final class BenchCommandTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);

@@ -12,13 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Injects faults into real processes for a few seconds. */
-@Timeout(180)
 final class ChaosCommandTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 

@@ -15,11 +15,9 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Partitions member and host processes with relays. */
-@Timeout(120)
 final class ProxyNetworkTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

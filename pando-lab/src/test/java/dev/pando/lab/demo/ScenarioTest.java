@@ -20,11 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs each scenario with real processes and small inputs. */
-@Timeout(180)
 final class ScenarioTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.NotDoneException;
 import dev.pando.fleet.placement.Placement.Mobility;
+import dev.pando.testsupport.Sweep;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** How the planners treat zones, sharded maps and full hosts. */
 final class PlacementPrioritiesTest {
-    private static final int SEEDS = Boolean.getBoolean("pando.quick") ? 20 : 200;
+    private static final int[] SEEDS = Sweep.seeds(200, 20);
 
     private static Topology zoned(List<String> hosts, int zones) {
         Map<String, String> byHost = new HashMap<>();
@@ -90,7 +91,7 @@ final class PlacementPrioritiesTest {
 
     @Test
     void rebalanceEvensOutEachMapAndTheTotals() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed : SEEDS) {
             Random random = new Random(seed);
             List<String> hosts = hosts(2 + random.nextInt(7));
 
@@ -109,7 +110,7 @@ final class PlacementPrioritiesTest {
 
     @Test
     void rebalanceSpreadsEachGroupOverTheZonesAndThenMovesNothing() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed : SEEDS) {
             Random random = new Random(seed);
             List<String> hosts = hosts(2 + random.nextInt(7));
             Topology topology = randomZones(random, hosts);
@@ -127,7 +128,7 @@ final class PlacementPrioritiesTest {
     @Test
     @Tag("slow")
     void replanningAfterEveryMoveConvergesAndNoMoveLosesAZone() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed : SEEDS) {
             Random random = new Random(seed);
             List<String> hosts = hosts(3 + random.nextInt(6));
             Topology topology = randomZones(random, hosts);
@@ -194,7 +195,7 @@ final class PlacementPrioritiesTest {
 
     @Test
     void newMapIsSpreadOverAllHostsWhateverTheirTotals() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed : SEEDS) {
             Random random = new Random(seed);
             List<String> hosts = hosts(3 + random.nextInt(7));
 

@@ -17,10 +17,8 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The contract of every event loop that runs on real threads. */
-@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 abstract class EventLoopContract {
     final List<Throwable> failures = new CopyOnWriteArrayList<>();
     final CompletableFuture<Thread> thread = new CompletableFuture<>();

@@ -19,10 +19,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** How the loops of a pool share its threads. {@link PooledLoopTest} covers a single loop. */
-@Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class LoopPoolTest {
     private static final MemberId MEMBER = new MemberId(1, 1);
 

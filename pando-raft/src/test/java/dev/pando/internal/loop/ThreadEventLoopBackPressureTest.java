@@ -11,10 +11,8 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Threads that are blocked on a loop's queue limit when the loop is closed or they are interrupted. */
-@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class ThreadEventLoopBackPressureTest {
     private static final long QUEUE_LIMIT_BYTES = HeapLimit.RECEIVED_PACKETS.bytes() / 2;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -20,10 +20,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A pending append holds its bytes until it completes, fails or is cancelled, and releases them exactly once. */
-@Timeout(30)
 final class PendingBytesLimiterTest {
     private static final int LIMIT_BYTES = 100;
     private static final long SESSION = 7;

@@ -11,10 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Uses real threads. */
-@Timeout(60)
 final class MemberLoopsTest {
     private final Environment environment =
             new SystemEnvironment(Thread::new, new InMemoryDisk(), new VirtualEnvironment().transport());

@@ -33,10 +33,8 @@ import java.util.function.Function;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What a host does with requests that rest on an outdated listing, or are invalid. */
-@Timeout(60)
 final class AdminServerTest {
     private static final MemberId OTHER = new MemberId(1, 2);
 

@@ -11,6 +11,7 @@ import dev.pando.core.membership.Configuration;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.runtime.snapshot.SnapshotCodec;
+import dev.pando.testsupport.Sweep;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -26,8 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** §6.3: sessions as a function of the log. */
 final class SessionTableTest {
-    private static final boolean QUICK = Boolean.getBoolean("pando.quick");
-
     private static final MemberId M1 = new MemberId(0, 1);
     private static final MemberId M2 = new MemberId(0, 2);
 
@@ -81,7 +80,7 @@ final class SessionTableTest {
             entries.forEach(entry -> table.apply(Entries.runsOf(List.of(entry))[0]));
             inRuns.apply(Entries.runsOf(entries)[0]);
 
-            if (!QUICK || sequence + batchSize >= 3 * Session.WINDOW) {
+            if (!Sweep.isSampled() || sequence + batchSize >= 3 * Session.WINDOW) {
                 assertThat(session(inRuns, 5))
                         .usingRecursiveComparison()
                         .ignoringFields("recentRuns")
@@ -273,7 +272,7 @@ final class SessionTableTest {
     void lazyExpiryMatchesExpiryOnEveryEntry(long seed) throws IOException {
         SplittableRandom random = new SplittableRandom(seed);
         SessionTable admission = new SessionTable();
-        for (int i = 0; i < (QUICK ? 500 : 5_000); i++) {
+        for (int i = 0; i < (Sweep.isSampled() ? 500 : 5_000); i++) {
             long id = random.nextLong(1, 30);
             admission.expire(timeMs); // the time of the last entry in the log
             assertThat(described(admission)).as("after %d entries", i).isEqualTo(described(table));

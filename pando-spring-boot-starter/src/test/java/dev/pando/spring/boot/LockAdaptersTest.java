@@ -29,7 +29,6 @@ import net.javacrumbs.shedlock.support.LockException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -42,7 +41,6 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** The lock adapters in applications that share one member, which outlives them. */
 @Tag("slow")
-@Timeout(120)
 final class LockAdaptersTest {
     private static final Duration HOUR = Duration.ofHours(1);
 

@@ -14,11 +14,9 @@ import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegr
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Runs ShedLock's own tests for lock providers. */
 @Tag("slow")
-@Timeout(120)
 final class ShedLockKitTest extends AbstractExtensibleLockProviderIntegrationTest {
     /** How far replicated time may fall behind the kit's clock on a busy machine. */
     private static final int LAG_MS = 1_500;

@@ -32,14 +32,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The lock on a real data directory, against other processes and class loaders. */
 @EnabledOnOs(OS.LINUX)
-@Timeout(120)
 final class DirectoryLockTest {
     @TempDir
     private Path root;

@@ -17,6 +17,7 @@ import dev.pando.storage.Notices;
 import dev.pando.storage.host.HostDirectory;
 import dev.pando.storage.host.ReplicaRecord;
 import dev.pando.storage.wal.SegmentedLog;
+import dev.pando.testsupport.Sweep;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Logs that append, vote and roll concurrently with commits and checkpoints, on real threads and files. */
 @Tag("slow")
 class JournalOnFileDiskTest {
-    private static final int LOGS = Boolean.getBoolean("pando.quick") ? 4 : 12;
+    private static final int LOGS = Sweep.isSampled() ? 4 : 12;
     private static final int WRITES = 120;
 
     private final FileDisk disk = new FileDisk();

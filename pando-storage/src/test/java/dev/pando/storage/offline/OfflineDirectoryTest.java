@@ -14,7 +14,6 @@ import dev.pando.storage.LogStore;
 import dev.pando.storage.LogVisitor;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.SurveyedFile;
-import dev.pando.storage.Sweep;
 import dev.pando.storage.directory.Admission;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
@@ -24,6 +23,7 @@ import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.TestLog;
 import dev.pando.storage.wal.format.SegmentFormat;
+import dev.pando.testsupport.Sweep;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -168,7 +168,7 @@ class OfflineDirectoryTest {
         int corrupted = 0;
         for (Path path : intact.files().keySet()) {
             long size = intact.bytes(path).length;
-            for (long at = 0; at < size; at += Sweep.step(23)) {
+            for (long at = Sweep.first(23); at < size; at += Sweep.step(23)) {
                 MemoryDisk disk = MemoryDisk.holding(intact.files());
                 if (path.equals(NEWEST) && at >= 40 && at < 48) {
                     continue; // the salt, which is needed to recognize frames and is not in a sidecar yet

@@ -8,9 +8,9 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageException;
-import dev.pando.storage.Sweep;
 import dev.pando.storage.snapshot.format.ChunkFormat;
 import dev.pando.storage.testing.MemoryDisk;
+import dev.pando.testsupport.Sweep;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -65,7 +65,7 @@ class SnapshotCorruptionTest {
         assertThat(TestSnapshot.readCurrent(FileSnapshotStore.find(disk, GROUP, 7, OPTIONS)))
                 .isEqualTo(snapshot.content());
         int length = snapshot.file().length;
-        for (int at = 0; at < length; at += Sweep.step(1)) {
+        for (int at = Sweep.first(1); at < length; at += Sweep.step(1)) {
             // The middle of a chunk has no structure, so a sample suffices.
             if (at > 2000 && at < length - 2000 && at % 61 != 0) {
                 continue;
@@ -84,7 +84,7 @@ class SnapshotCorruptionTest {
         byte[] content = TestSnapshot.content(1, 20_300);
         TestSnapshot small = TestSnapshot.of(TestSnapshot.point(5, 2), content, 1);
         MemoryDisk disk = holding(small.file());
-        for (int at = 0; at < small.file().length; at += Sweep.step(1)) {
+        for (int at = Sweep.first(1); at < small.file().length; at += Sweep.step(1)) {
             for (int bit = 0; bit < 8; bit += 3) {
                 disk.flip(FILE, at, 1 << bit);
                 assertThat(corruptionIn(disk).file()).as("at %d", at).isEqualTo(FILE);

@@ -11,11 +11,11 @@ import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.StorageFullException;
-import dev.pando.storage.Sweep;
 import dev.pando.storage.snapshot.format.ChunkFormat;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.SegmentedLog;
+import dev.pando.testsupport.Sweep;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ class SnapshotFailureTest {
     void full_disk_at_any_byte_fails_only_the_local_snapshot() throws IOException {
         byte[] content = TestSnapshot.content(2, 60_000);
         int full = 0;
-        for (int freeBytes = 0; freeBytes < foreign.file().length + 2000; freeBytes += Sweep.step(331)) {
+        for (int freeBytes = Sweep.first(331); freeBytes < foreign.file().length + 2000; freeBytes += Sweep.step(331)) {
             MemoryDisk disk = new MemoryDisk();
             LogStore store = openPopulated(disk);
             List<String> before = disk.list(SNAPSHOTS);
@@ -106,7 +106,7 @@ class SnapshotFailureTest {
     @Test
     void full_disk_at_any_byte_keeps_the_received_part_of_a_transfer() throws IOException {
         int full = 0;
-        for (int freeBytes = 0; freeBytes < foreign.file().length + 2000; freeBytes += Sweep.step(331)) {
+        for (int freeBytes = Sweep.first(331); freeBytes < foreign.file().length + 2000; freeBytes += Sweep.step(331)) {
             MemoryDisk disk = new MemoryDisk();
             LogStore store = openPopulated(disk);
             disk.setCapacity(disk.used() + freeBytes);
@@ -236,7 +236,7 @@ class SnapshotFailureTest {
     @Test
     void l9_transfer_resumes_after_a_crash_from_a_valid_prefix() throws IOException {
         long resumed = 0;
-        for (long seed = 0; seed < Sweep.count(200); seed++) {
+        for (long seed : Sweep.seeds(200)) {
             SplittableRandom random = new SplittableRandom(seed);
             MemoryDisk disk = new MemoryDisk(random.split());
             LogStore store = openPopulated(disk);

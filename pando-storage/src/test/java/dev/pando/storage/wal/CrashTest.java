@@ -10,11 +10,11 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
-import dev.pando.storage.Sweep;
 import dev.pando.storage.snapshot.TestSnapshot;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.testing.Platform;
+import dev.pando.testsupport.Sweep;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -87,7 +87,7 @@ class CrashTest {
     void acknowledged_writes_survive_crashes_on_windows() {
         Map<End, Integer> ends = new EnumMap<>(End.class);
         Map<Tried, Integer> tried = new EnumMap<>(Tried.class);
-        for (long seed = 0; seed < Sweep.count(SEEDS / 10); seed++) {
+        for (long seed : Sweep.seeds(SEEDS / 10)) {
             run(seed, Platform.WINDOWS, FIXED, ends, tried);
         }
         assertThat(tried).containsOnlyKeys(Tried.values());

@@ -5,21 +5,23 @@ import static org.assertj.core.api.Assertions.fail;
 
 import dev.pando.core.Ready;
 import dev.pando.storage.LogStore;
-import dev.pando.storage.Sweep;
 import dev.pando.storage.host.ReplicaRecord;
 import dev.pando.storage.journal.TestHost;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.testing.Platform;
 import dev.pando.storage.wal.CrashTest.SnapshotDriver;
+import dev.pando.testsupport.Sweep;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -47,7 +49,12 @@ class JournalCrashTest {
     void nothingAcknowledgedIsLost() {
         Map<String, Integer> seen = new TreeMap<>();
         // The quick build's sample continues until it has met the rarest outcome.
-        for (long seed = 0; seed < (seen.containsKey("journal failed") ? Sweep.count(SEEDS) : SEEDS); seed++) {
+        int tried = 0;
+        for (long seed : sampleFirst()) {
+            if (tried >= Sweep.count(SEEDS) && seen.containsKey("journal failed")) {
+                break;
+            }
+            tried++;
             Run run = new Run(seed, seed % 6 == 5 ? Platform.WINDOWS : Platform.POSIX.unlessOverridden(), seen);
             for (int life = 0; life < LIVES; life++) {
                 End end = End.values()[run.random.nextInt(End.values().length)];
@@ -65,10 +72,17 @@ class JournalCrashTest {
                         "reopened after a failure");
     }
 
+    /** Returns all seeds, beginning with those of this build's sample. */
+    private static int[] sampleFirst() {
+        return IntStream.concat(Arrays.stream(Sweep.seeds(SEEDS)), IntStream.range(0, SEEDS))
+                .distinct()
+                .toArray();
+    }
+
     @Test
     void aCrashAtEveryOperationLosesNothing() {
         boolean isCutShort = true;
-        for (int operation = 1; isCutShort; operation += Sweep.step(1)) {
+        for (int operation = 1 + Sweep.first(1); isCutShort; operation += Sweep.step(1)) {
             Run run = new Run(1, Platform.POSIX.unlessOverridden(), new TreeMap<>());
             run.crashSeeds = new SplittableRandom(operation);
             isCutShort = !run.live(operation % 3 == 0 ? End.KILLED : End.POWER_LOST, operation, 70);

@@ -10,7 +10,6 @@ import dev.pando.storage.LiveRepair;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.Scrub;
 import dev.pando.storage.SnapshotStore;
-import dev.pando.storage.Sweep;
 import dev.pando.storage.snapshot.TestSnapshot;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
@@ -18,6 +17,7 @@ import dev.pando.storage.wal.format.Frame;
 import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.format.SegmentNames;
+import dev.pando.testsupport.Sweep;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -85,7 +85,7 @@ class LiveRepairTest {
         int withoutPeers = 0;
         int withPeers = 0;
         for (Path path : sealed(stored)) {
-            for (int at = SegmentHeader.BLOCK_BYTES; at < TestLog.SEGMENT_BYTES; at += Sweep.step(11)) {
+            for (int at = SegmentHeader.BLOCK_BYTES + Sweep.first(11); at < TestLog.SEGMENT_BYTES; at += Sweep.step(11)) {
                 MemoryDisk disk = stored.disk();
                 LogStore store = TestLog.open(disk);
                 disk.flip(path, at, 1 << (at % 8));
@@ -235,7 +235,7 @@ class LiveRepairTest {
         TestLog.Stored stored = withoutTruncations();
         Path path = stored.segments().get(0);
         int repaired = 0;
-        for (int at = SegmentHeader.BLOCK_BYTES; at < TestLog.SEGMENT_BYTES; at += Sweep.step(97)) {
+        for (int at = SegmentHeader.BLOCK_BYTES + Sweep.first(97); at < TestLog.SEGMENT_BYTES; at += Sweep.step(97)) {
             MemoryDisk oneDisk = stored.disk();
             MemoryDisk otherDisk = stored.disk();
             LogStore one = TestLog.open(oneDisk);
@@ -435,7 +435,7 @@ class LiveRepairTest {
         TestLog.Stored stored = TestLog.log(format, true);
         int crashes = 0;
         int corrupted = 0;
-        for (int seed = 0; seed < Sweep.count(120); seed++) {
+        for (int seed : Sweep.seeds(120)) {
             MemoryDisk disk = stored.disk();
             LogStore store = TestLog.open(disk);
             overwrite(disk, stored.segments().get(seed % 3), 5000, 1400);

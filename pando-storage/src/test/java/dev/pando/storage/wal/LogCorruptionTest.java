@@ -9,11 +9,11 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.storage.CorruptLogException;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.StorageException;
-import dev.pando.storage.Sweep;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.format.Frame;
 import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentHeader;
+import dev.pando.testsupport.Sweep;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -103,7 +103,7 @@ class LogCorruptionTest {
         long lastWrite = last.offset();
         int frameBytes = last.header().length();
         int lost = 0;
-        for (int at = 0; at < bytes.length; at += Sweep.step(1)) {
+        for (int at = Sweep.first(1); at < bytes.length; at += Sweep.step(1)) {
             MemoryDisk disk = stored.disk();
             disk.flip(active, at, 1 << (at % 8));
             Outcome outcome = openAndRead(disk, hardState);

@@ -16,10 +16,10 @@ import dev.pando.core.membership.Server;
 import dev.pando.storage.LogRepair;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.LostVoteException;
-import dev.pando.storage.Sweep;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.format.SegmentFormat;
+import dev.pando.testsupport.Sweep;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -139,7 +139,7 @@ class LostVoteTest {
         TestLog.Stored stored = TestLog.log(format, true);
         int lost = 0;
         int restored = 0;
-        for (int seed = 0; seed < Sweep.count(200); seed++) {
+        for (int seed : Sweep.seeds(200)) {
             MemoryDisk disk = withoutVote(stored);
             LogRepair repair = scan(disk);
             assertThat(repair.next()).isNull();

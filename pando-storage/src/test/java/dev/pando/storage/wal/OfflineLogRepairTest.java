@@ -11,7 +11,6 @@ import dev.pando.storage.Finding;
 import dev.pando.storage.LogOptions;
 import dev.pando.storage.LogRepair;
 import dev.pando.storage.LogStore;
-import dev.pando.storage.Sweep;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.format.Frame;
@@ -19,6 +18,7 @@ import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentHeader;
 import dev.pando.storage.wal.repair.OfflineLogRepair;
 import dev.pando.storage.wal.verify.LogVerifier;
+import dev.pando.testsupport.Sweep;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -118,7 +118,7 @@ public class OfflineLogRepairTest {
         int withoutPeers = 0;
         int withPeers = 0;
         for (Path path : stored.segments()) {
-            for (int at = SegmentHeader.BLOCK_BYTES; at < TestLog.SEGMENT_BYTES; at += Sweep.step(5)) {
+            for (int at = SegmentHeader.BLOCK_BYTES + Sweep.first(5); at < TestLog.SEGMENT_BYTES; at += Sweep.step(5)) {
                 MemoryDisk disk = stored.disk();
                 disk.flip(path, at, 1 << (at % 8));
                 if (repair(scan(disk), having(stored.entries())) == 0) {
@@ -444,7 +444,7 @@ public class OfflineLogRepairTest {
     void crash_during_a_repair_leaves_a_repairable_log() throws IOException {
         TestLog.Stored stored = TestLog.log(format, true);
         int crashes = 0;
-        for (int seed = 0; seed < Sweep.count(200); seed++) {
+        for (int seed : Sweep.seeds(200)) {
             Path path = stored.segments().get(seed % 4); // in the last segment, this loses the log's end
             MemoryDisk disk = overwritten(stored, path, 5000, 6400);
             disk.dieAtOperation(1 + seed / 4 % 5);

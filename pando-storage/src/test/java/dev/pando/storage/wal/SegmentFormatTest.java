@@ -24,11 +24,11 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.storage.LogStore;
 import dev.pando.storage.SnapshotStore;
-import dev.pando.storage.Sweep;
 import dev.pando.storage.snapshot.TestSnapshot;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.wal.format.SegmentFormat;
 import dev.pando.storage.wal.format.SegmentHeader;
+import dev.pando.testsupport.Sweep;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -155,7 +155,7 @@ class SegmentFormatTest {
     void any_lost_sectors_of_a_log_with_both_formats_are_repaired() throws IOException {
         TestLog.Stored stored = mixed();
         for (Path path : stored.segments()) {
-            for (int at = 0; at < TestLog.SEGMENT_BYTES; at += Sweep.step(512)) {
+            for (int at = Sweep.first(512); at < TestLog.SEGMENT_BYTES; at += Sweep.step(512)) {
                 for (int end : new int[] {at + 512, TestLog.SEGMENT_BYTES}) {
                     MemoryDisk corrupt = overwritten(stored, path, at, end);
 

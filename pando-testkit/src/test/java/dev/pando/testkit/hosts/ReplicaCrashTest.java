@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.HostedGroup;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
+import dev.pando.testsupport.Sweep;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +19,6 @@ import org.junit.jupiter.api.Test;
  * can be repeated, and leaves no other files. Each test changes the replica on the last host.
  */
 final class ReplicaCrashTest {
-    private static final boolean QUICK = Boolean.getBoolean("pando.quick");
 
     @Test
     void creatingRecoversFromACrashAtAnyStep() {
@@ -95,9 +95,8 @@ final class ReplicaCrashTest {
             Consumer<HostScenario> prepare,
             Function<HostScenario, CompletableFuture<?>> change,
             Consumer<HostScenario> finish) {
-        int step = 0;
-        for (boolean isComplete = false; !isComplete; ) {
-            step += QUICK ? 5 : 1;
+        int step = 1 + Sweep.first(1);
+        for (boolean isComplete = false; !isComplete; step += Sweep.step(1)) {
             HostScenario s = HostScenario.of(hosts, step);
             SimulatedHost host = last(s);
             try {
@@ -116,7 +115,7 @@ final class ReplicaCrashTest {
                 throw new AssertionError("After a crash at disk operation " + step + ": " + e, e);
             }
         }
-        assertThat(step).isGreaterThan(5);
+        assertThat(step - Sweep.step(1)).as("the last step tried").isGreaterThan(5);
     }
 
     private static boolean isStarting(SimulatedHost host) {

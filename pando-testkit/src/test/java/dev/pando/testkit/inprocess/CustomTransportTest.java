@@ -26,11 +26,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests members and clients with a custom transport. */
-@Timeout(120)
 final class CustomTransportTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -22,10 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests what the in-process network does beyond the transport contract. */
-@Timeout(60)
 final class InProcessNetworkTest {
     private static final Hello HELLO = Hello.client(ClusterId.UNKNOWN);
     private static final Verdict.Welcome WELCOME =

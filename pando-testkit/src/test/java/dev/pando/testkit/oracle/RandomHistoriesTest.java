@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.testkit.oracle.RandomHistory.Shape;
 import dev.pando.testkit.oracle.Verdict.Answer;
+import dev.pando.testsupport.Sweep;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,20 +21,17 @@ final class RandomHistoriesTest {
     private static final PlainRegister REGISTER = new PlainRegister();
     private static final int LIMIT = Linearizability.DEFAULT_LIMIT;
 
-    /** One seed in this many is tried. */
-    private static final int SAMPLE = Boolean.getBoolean("pando.quick") ? 10 : 1;
-
     @Test
     void smallHistoriesAreJudgedAsByBruteForce() {
         int violations = 0;
-        int seeds = 6_000 / SAMPLE;
-        for (int seed = 0; seed < seeds; seed++) {
+        int[] seeds = Sweep.seeds(6_000);
+        for (int seed : seeds) {
             History history = small(seed, 30).history;
             Answer expected = BruteForce.isLinearizable(history, REGISTER) ? Answer.OK : Answer.VIOLATION;
             assertJudged(history, expected, "seed " + seed);
             violations += expected == Answer.VIOLATION ? 1 : 0;
         }
-        assertThat(violations).isBetween(seeds / 5, seeds * 4 / 5);
+        assertThat(violations).isBetween(seeds.length / 5, seeds.length * 4 / 5);
     }
 
     @Test
@@ -41,8 +39,8 @@ final class RandomHistoriesTest {
         int violations = 0;
         int done = 0;
         int unknown = 0;
-        int seeds = 12_000 / SAMPLE;
-        for (int seed = 0; seed < seeds; seed++) {
+        int[] seeds = Sweep.seeds(12_000);
+        for (int seed : seeds) {
             History history = smallWithSets(seed, 15).history;
             Answer expected = BruteForce.isLinearizable(history, REGISTER) ? Answer.OK : Answer.VIOLATION;
             assertJudged(history, expected, "seed " + seed);
@@ -50,9 +48,9 @@ final class RandomHistoriesTest {
             done += (int) sets(history, Result.Written.class::isInstance);
             unknown += (int) sets(history, Objects::isNull);
         }
-        assertThat(violations).isBetween(seeds / 5, seeds * 4 / 5);
-        assertThat(done).isGreaterThan(seeds / 2);
-        assertThat(unknown).isGreaterThan(seeds / 5);
+        assertThat(violations).isBetween(seeds.length / 5, seeds.length * 4 / 5);
+        assertThat(done).isGreaterThan(seeds.length / 2);
+        assertThat(unknown).isGreaterThan(seeds.length / 5);
     }
 
     private static long sets(History history, Predicate<@Nullable Result> ended) {
@@ -64,9 +62,9 @@ final class RandomHistoriesTest {
     @Test
     void smallHistoriesOfAnotherModelAreJudgedAsByBruteForce() {
         int violations = 0;
-        int seeds = 3_000 / SAMPLE;
+        int[] seeds = Sweep.seeds(3_000);
         Alternating model = new Alternating();
-        for (int seed = 0; seed < seeds; seed++) {
+        for (int seed : seeds) {
             History history = new RandomHistory(new Shape(7, 1, 4, 10, 5), seed).history;
             Answer expected = BruteForce.isLinearizable(history, model) ? Answer.OK : Answer.VIOLATION;
             assertThat(Linearizability.check(history, model, LIMIT).answer())
@@ -74,12 +72,12 @@ final class RandomHistoriesTest {
                     .isEqualTo(expected);
             violations += expected == Answer.VIOLATION ? 1 : 0;
         }
-        assertThat(violations).isBetween(seeds / 5, seeds * 4 / 5);
+        assertThat(violations).isBetween(seeds.length / 5, seeds.length * 4 / 5);
     }
 
     @Test
     void smallHistoriesWithoutFaultsAreLinearizable() {
-        for (int seed = 0; seed < 3_000 / SAMPLE; seed++) {
+        for (int seed : Sweep.seeds(3_000)) {
             RandomHistory run = small(seed, 0);
             assertJudged(run.history, Answer.OK, "seed " + seed);
             assertThat(LogOrder.check(run.log, run.history)).as("seed %s", seed).isNull();
@@ -94,8 +92,8 @@ final class RandomHistoriesTest {
     @Test
     void longHistoriesAreJudgedAsByTheirZones() {
         int violations = 0;
-        int seeds = 1_000 / SAMPLE;
-        for (int seed = 0; seed < seeds; seed++) {
+        int[] seeds = Sweep.seeds(1_000);
+        for (int seed : seeds) {
             SplittableRandom random = new SplittableRandom(seed);
             Shape shape = new Shape(300, 1 + random.nextInt(3), 2 + random.nextInt(7), 4, seed % 2);
             RandomHistory run = new RandomHistory(shape, seed);
@@ -105,30 +103,30 @@ final class RandomHistoriesTest {
                     .isEqualTo(expected);
             violations += expected == Answer.VIOLATION ? 1 : 0;
         }
-        assertThat(violations).isBetween(seeds / 5, seeds / 2);
+        assertThat(violations).isBetween(seeds.length / 5, seeds.length / 2);
     }
 
     /** These histories are long enough that the bit sets of windows span several words. */
     @Test
     void plainSearchOfLongHistoriesAgreesWithTheirZones() {
         int violations = 0;
-        int seeds = 400 / SAMPLE;
-        for (int seed = 0; seed < seeds; seed++) {
+        int[] seeds = Sweep.seeds(400);
+        for (int seed : seeds) {
             History history = new RandomHistory(new Shape(300, 1, 4, 2, seed % 2), seed).history;
             Answer expected = Zones.isLinearizable(history) ? Answer.OK : Answer.VIOLATION;
             Verdict verdict = Linearizability.check(history, REGISTER, LIMIT);
             assertThat(verdict.answer()).as("seed %s", seed).isEqualTo(expected);
             violations += expected == Answer.VIOLATION ? 1 : 0;
         }
-        assertThat(violations).isBetween(seeds / 5, seeds / 2);
+        assertThat(violations).isBetween(seeds.length / 5, seeds.length / 2);
     }
 
     /** Compare-and-sets make calls depend on each other. A plain search checks the order inferred from their values. */
     @Test
     void longHistoriesWithCompareAndSetsAreJudgedAsByASearch() {
         int violations = 0;
-        int seeds = 400 / SAMPLE;
-        for (int seed = 0; seed < seeds; seed++) {
+        int[] seeds = Sweep.seeds(400);
+        for (int seed : seeds) {
             History history = new RandomHistory(new Shape(300, 1, 4, 2, seed % 2, 25), seed).history;
             Answer expected = Linearizability.check(history, REGISTER, LIMIT).answer();
             assertThat(Linearizability.check(history).answer())
@@ -136,12 +134,12 @@ final class RandomHistoriesTest {
                     .isEqualTo(expected);
             violations += expected == Answer.VIOLATION ? 1 : 0;
         }
-        assertThat(violations).isBetween(seeds / 5, seeds / 2);
+        assertThat(violations).isBetween(seeds.length / 5, seeds.length / 2);
     }
 
     @Test
     void zonesJudgeSmallHistoriesAsBruteForceDoes() {
-        for (int seed = 0; seed < 3_000 / SAMPLE; seed++) {
+        for (int seed : Sweep.seeds(3_000)) {
             History history = small(seed, 30).history;
             assertThat(Zones.isLinearizable(history))
                     .as("seed %s", seed)
@@ -154,7 +152,7 @@ final class RandomHistoriesTest {
     void theStuckCallIsTheFirstThatCannotBeExplained() {
         int violations = 0;
         int stuckInPrefix = 0;
-        for (int seed = 0; seed < 9_000; seed += SAMPLE) {
+        for (int seed : Sweep.seeds(9_000)) {
             History history = (seed < 3_000 ? small(seed, 30) : smallWithSets(seed, 30)).history;
             Counterexample why = Linearizability.check(history).counterexample();
             if (why != null && why.stuck().outcome() instanceof Outcome.Completed stuck) {
@@ -177,22 +175,22 @@ final class RandomHistoriesTest {
                 violations++;
             }
         }
-        assertThat(violations).isGreaterThan(1_200 / SAMPLE);
-        assertThat(stuckInPrefix).isGreaterThanOrEqualTo(11 / SAMPLE);
+        assertThat(violations).isGreaterThan(Sweep.count(1_200));
+        assertThat(stuckInPrefix).isGreaterThanOrEqualTo(Sweep.count(11));
     }
 
     @Test
     void shuffledLogsAreInRealTimeOrderIfEachPairIs() {
         int violations = 0;
-        int seeds = 3_000 / SAMPLE;
-        for (int seed = 0; seed < seeds; seed++) {
+        int[] seeds = Sweep.seeds(3_000);
+        for (int seed : seeds) {
             RandomHistory run = new RandomHistory(new Shape(20, 2, 4, 10, 0), seed);
             List<CommittedWrite> log = shuffled(run.log, new SplittableRandom(seed));
             boolean isFine = new LogOrder(log, run.history).realTimeOrder() == null;
             assertThat(isFine).as("seed %s", seed).isEqualTo(eachPairIsInOrder(log, run.history));
             violations += isFine ? 0 : 1;
         }
-        assertThat(violations).isBetween(seeds / 5, seeds * 4 / 5);
+        assertThat(violations).isBetween(seeds.length / 5, seeds.length * 4 / 5);
     }
 
     /** Returns the log after two swaps of neighbouring values. */

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Entry;
+import dev.pando.testsupport.Sweep;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,11 +14,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A cluster grows from one member and shrinks back to one without losing an entry, whichever member leads. */
 final class GrowAndShrinkTest {
-    private static final int SEEDS = Integer.getInteger("pando.seeds", Boolean.getBoolean("pando.quick") ? 10 : 40);
+    private static final int SEEDS = Integer.getInteger("pando.seeds", 40);
     private static final long FIRST_SEED = Long.getLong("pando.seed", 1);
 
     static LongStream seeds() {
-        return LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS);
+        return Arrays.stream(Sweep.seeds(SEEDS, Math.min(SEEDS, 10))).mapToLong(seed -> FIRST_SEED + seed);
     }
 
     @ParameterizedTest

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Entry;
 import dev.pando.runtime.local.LocalMember;
+import dev.pando.testsupport.Sweep;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
@@ -17,8 +19,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code pando.peers.first} and {@code pando.peers.seeds} select other seeds.
  */
 final class PeersUnderFaultsTest {
-    private static final boolean QUICK = Boolean.getBoolean("pando.quick");
-
     private static final int FAULTS = 60;
 
     private final List<String> acknowledged = new ArrayList<>();
@@ -33,7 +33,8 @@ final class PeersUnderFaultsTest {
 
     static LongStream seeds() {
         long first = Long.getLong("pando.peers.first", 1);
-        return LongStream.range(first, first + Long.getLong("pando.peers.seeds", QUICK ? 2 : 25));
+        int count = Integer.getInteger("pando.peers.seeds", 25);
+        return Arrays.stream(Sweep.seeds(count, Math.min(count, 2))).mapToLong(seed -> first + seed);
     }
 
     @ParameterizedTest

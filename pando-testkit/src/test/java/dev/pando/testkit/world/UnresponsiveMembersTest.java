@@ -6,14 +6,13 @@ import dev.pando.Peer;
 import dev.pando.core.membership.MemberId;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.storage.directory.Admission;
+import dev.pando.testsupport.Sweep;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Unresponsive members are removed automatically if so configured, unless the quorum needs them. */
 final class UnresponsiveMembersTest {
-    private static final boolean QUICK = Boolean.getBoolean("pando.quick");
-
     private final SimulatedCluster cluster = SimulatedCluster.of(5, 1);
 
     private void removeSilentAfter(Duration timeout) {
@@ -118,7 +117,7 @@ final class UnresponsiveMembersTest {
     @Test
     void unresponsiveVoterIsNotRemovedByDefault() {
         cluster.othersThan(cluster.leader()).get(0).crash();
-        cluster.runFor(QUICK ? 60_000 : 600_000);
+        cluster.runFor(Sweep.isSampled() ? 60_000 : 600_000);
         assertThat(voters()).hasSize(5);
     }
 }

@@ -3,6 +3,7 @@ package dev.pando.transport.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.testsupport.Sweep;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
 import java.io.ByteArrayInputStream;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * and allocation must be proportional to its size.
  */
 final class HostileFramesTest {
-    private static final int ROUNDS = Boolean.getBoolean("pando.quick") ? 3_000 : 50_000;
+    private static final int ROUNDS = Sweep.isSampled() ? 3_000 : 50_000;
 
     /** Allows for an exception with its stack trace, and for an address of up to 64 KiB in a configuration. */
     private static final long FIXED_BYTES = 128 << 10;

@@ -14,10 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests blocking and non-blocking I/O over a non-blocking channel. */
-@Timeout(30)
 final class ChannelStreamsTest {
     private SocketChannel near;
     private SocketChannel far;

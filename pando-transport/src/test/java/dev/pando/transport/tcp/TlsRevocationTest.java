@@ -23,13 +23,11 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Removing a certificate authority from the CA file closes its peers' connections, whichever end opened them. */
-@Timeout(60)
 @Tag("slow")
 final class TlsRevocationTest {
     private static final TestAuthority KEPT = new TestAuthority("kept");

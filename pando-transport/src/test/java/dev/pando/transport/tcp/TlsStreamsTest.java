@@ -13,7 +13,6 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests TLS between two sockets, without Pando's handshake. */
@@ -23,7 +22,6 @@ final class TlsStreamsTest {
 
     /** The engine demands buffer space for a whole record before it reports that the record is incomplete. */
     @Test
-    @Timeout(20)
     void truncatedRecordHeaderEndsTheStream() throws Exception {
         TestAuthority authority = new TestAuthority("authority");
         Credentials credentials =

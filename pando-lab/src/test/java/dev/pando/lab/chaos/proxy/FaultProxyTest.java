@@ -23,9 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 final class FaultProxyTest {
     private static final int TIMEOUT_MS = 30_000;
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();

@@ -1,0 +1,8 @@
+/**
+ * What the tests of all modules share: timeouts for the real clock, a watchdog for hung tests, and the choice of the
+ * cases and slow tests that a sampled build runs.
+ */
+@NullMarked
+package dev.pando.testsupport;
+
+import org.jspecify.annotations.NullMarked;
