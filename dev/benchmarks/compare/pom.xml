@@ -17,6 +17,7 @@
   <description>A separate build, which keeps the compared libraries out of Pando's own.</description>
 
   <modules>
+    <module>../../test-support</module>
     <module>../../../pando-core</module>
     <module>../../../pando-storage</module>
     <module>../../../pando-transport</module>

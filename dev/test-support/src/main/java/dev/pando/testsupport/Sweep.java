@@ -15,7 +15,8 @@ public final class Sweep {
 
     private static final boolean IS_SAMPLED = Boolean.getBoolean("pando.quick");
     private static final int STRIDE = IS_SAMPLED ? SAMPLED_STRIDE : 1;
-    private static final int OFFSET = Integer.getInteger("pando.sampleOffset", 0);
+
+    static final int OFFSET = Integer.getInteger("pando.sampleOffset", 0);
 
     private Sweep() {}
 

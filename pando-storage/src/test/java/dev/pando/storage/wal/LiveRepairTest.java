@@ -85,7 +85,9 @@ class LiveRepairTest {
         int withoutPeers = 0;
         int withPeers = 0;
         for (Path path : sealed(stored)) {
-            for (int at = SegmentHeader.BLOCK_BYTES + Sweep.first(11); at < TestLog.SEGMENT_BYTES; at += Sweep.step(11)) {
+            for (int at = SegmentHeader.BLOCK_BYTES + Sweep.first(11);
+                    at < TestLog.SEGMENT_BYTES;
+                    at += Sweep.step(11)) {
                 MemoryDisk disk = stored.disk();
                 LogStore store = TestLog.open(disk);
                 disk.flip(path, at, 1 << (at % 8));

@@ -203,7 +203,9 @@ class ChainReconstructorTest {
         for (boolean closed : new boolean[] {true, false}) {
             TestLog.Stored stored = TestLog.log(format, closed);
             for (Path path : stored.segments()) {
-                for (int bytes = SegmentHeader.BLOCK_BYTES + Sweep.first(300); bytes < TestLog.SEGMENT_BYTES; bytes += Sweep.step(300)) {
+                for (int bytes = SegmentHeader.BLOCK_BYTES + Sweep.first(300);
+                        bytes < TestLog.SEGMENT_BYTES;
+                        bytes += Sweep.step(300)) {
                     NavigableMap<Path, byte[]> files = new TreeMap<>(stored.files());
                     byte[] left = Arrays.copyOf(stored.bytes(path), bytes);
                     left[60] ^= 3;
@@ -303,7 +305,9 @@ class ChainReconstructorTest {
         for (boolean closed : new boolean[] {true, false}) {
             TestLog.Stored stored = TestLog.log(format, closed);
             for (Path path : stored.segments()) {
-                for (int at = Sweep.first(SECTOR_BYTES); at < SegmentHeader.BLOCK_BYTES; at += Sweep.step(SECTOR_BYTES)) {
+                for (int at = Sweep.first(SECTOR_BYTES);
+                        at < SegmentHeader.BLOCK_BYTES;
+                        at += Sweep.step(SECTOR_BYTES)) {
                     MemoryDisk disk = overwritten(stored, path, at, at + SECTOR_BYTES);
                     assertRejected(disk);
                     assertThat(repair(scan(disk), having(stored.entries()))).isZero();

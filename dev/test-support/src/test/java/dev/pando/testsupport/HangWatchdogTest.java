@@ -1,0 +1,101 @@
+package dev.pando.testsupport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+import org.junit.platform.launcher.listeners.TestExecutionSummary;
+
+/** Runs tests that hang in a child JVM, with the settings and the listener that JUnit finds on the class path. */
+@Tag("real-clock")
+final class HangWatchdogTest {
+    @Test
+    void hungTestThatIgnoresInterruptsFailsByNameWithAThreadDump() throws Exception {
+        try (ChildJvm child = ChildJvm.start(List.of(), RunTests.class, HangsInATest.class.getName())) {
+            assertThat(child.outputThrough("HangWatchdogTest.waitForever"))
+                    .contains(HangsInATest.class.getName() + ".neverEnds has not ended after")
+                    .contains("Thread dump:", "WAITING on java.util.concurrent.Semaphore");
+
+            assertThat(child.remainingOutput())
+                    .endsWith("failed: neverEnds() timed out after 4 seconds\n1 other test passed");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void hangOutsideAnyTimeoutEndsTheJvmWithTheClassNameAndAThreadDump() throws Exception {
+        List<String> flags = List.of("-Djunit.jupiter.execution.timeout.default=5");
+        String name = HangsInItsConstructor.class.getName();
+
+        try (ChildJvm child = ChildJvm.start(flags, RunTests.class, name)) {
+            assertThat(child.remainingOutput())
+                    .contains(name + " has not ended after 11 s", "HangWatchdogTest.waitForever")
+                    .endsWith(name + " hangs where JUnit cannot end it, so the JVM exits and runs no further tests.");
+            assertThat(child.exitCode()).isEqualTo(HangWatchdog.HUNG_EXIT_CODE);
+        }
+    }
+
+    private static void waitForever() {
+        new Semaphore(0).acquireUninterruptibly();
+    }
+
+    static final class HangsInATest {
+        private boolean hasHung;
+
+        @Test
+        @Timeout(4)
+        void neverEnds() {
+            hasHung = true;
+            waitForever();
+        }
+
+        @Test
+        void ends() {
+            assertThat(hasHung).isFalse();
+        }
+
+        /** Keeps the hung test from finishing until the parent has read the dump, however late the dump is. */
+        @AfterEach
+        void awaitTheParent() throws IOException {
+            if (hasHung) {
+                assertThat(System.in.read()).isEqualTo(-1);
+            }
+        }
+    }
+
+    static final class HangsInItsConstructor {
+        HangsInItsConstructor() {
+            waitForever();
+        }
+
+        @Test
+        void neverStarts() {}
+    }
+
+    static final class RunTests {
+        private RunTests() {}
+
+        public static void main(String[] args) {
+            SummaryGeneratingListener listener = new SummaryGeneratingListener();
+            LauncherDiscoveryRequestBuilder request =
+                    LauncherDiscoveryRequestBuilder.request().selectors(selectClass(args[0]));
+            LauncherFactory.create().execute(request.build(), listener);
+
+            TestExecutionSummary summary = listener.getSummary();
+            for (TestExecutionSummary.Failure failure : summary.getFailures()) {
+                System.out.println("failed: " + failure.getException().getMessage());
+            }
+            System.out.println(summary.getTestsSucceededCount() + " other test passed");
+            System.exit(0); // the hung thread would keep the JVM alive
+        }
+    }
+}
