@@ -52,6 +52,12 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <groupId>dev.pando</groupId>
+      <artifactId>pando-cli</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>com.networknt</groupId>
       <artifactId>json-schema-validator</artifactId>
       <scope>runtime</scope>
@@ -100,6 +106,13 @@
 
   <build>
     <plugins>
+      <!-- SLF4J accepts only one provider. Logback comes with pando-cli, and only the workers for its tests use it. -->
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <classpathDependencyExcludes>ch.qos.logback:logback-classic</classpathDependencyExcludes>
+        </configuration>
+      </plugin>
       <!-- Writes the class path for dev/mutants/run. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>

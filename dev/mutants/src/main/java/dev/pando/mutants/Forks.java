@@ -35,8 +35,15 @@ final class Forks implements AutoCloseable {
      * @param arguments the arguments of {@link Worker}
      * @param timeoutSeconds the CPU time without output after which the worker counts as hung
      * @param isShort whether the worker is likely to end before the optimizing JIT compiler pays off
+     * @param usesLogback whether the worker logs with Logback, as the CLI does, rather than with slf4j-simple
      */
-    record Task(Path directory, List<Path> first, List<String> arguments, int timeoutSeconds, boolean isShort) {}
+    record Task(
+            Path directory,
+            List<Path> first,
+            List<String> arguments,
+            int timeoutSeconds,
+            boolean isShort,
+            boolean usesLogback) {}
 
     /**
      * Runs a worker until it exits or hangs.
@@ -67,7 +74,11 @@ final class Forks implements AutoCloseable {
     private List<String> command(Task task, Path folder) {
         List<String> path = new ArrayList<>();
         task.first().forEach(entry -> path.add(entry.toString()));
-        path.addAll(classPath);
+        // SLF4J accepts only one provider on a class path.
+        String otherProvider = task.usesLogback() ? "slf4j-simple-" : "logback-classic-";
+        classPath.stream()
+                .filter(entry -> !entry.contains(File.separator + otherProvider))
+                .forEach(path::add);
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-ea",

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
                 + " rule tests catch each of them.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:every mutant was caught, three quarters of the simulated ones without the rule tests",
+            "0:every mutant was caught; if all were run, three quarters of the simulated ones without the rule tests",
             "1:a mutant survived, is outdated or does not compile, or too few were caught without the rule tests",
             "2:wrong usage"
         })
@@ -54,6 +54,13 @@ final class Main implements Callable<Integer> {
             defaultValue = "",
             description = "Run only mutants whose names contain a match of this regular expression.")
     private String only = "";
+
+    @Option(
+            names = "--part",
+            paramLabel = "K/N",
+            defaultValue = "1/1",
+            description = "Run only every Nth mutant, beginning with the Kth. The parts 1/N to N/N cover all mutants.")
+    private String part = "1/1";
 
     @Option(names = "--rule-tests-only", description = "Run only the mutated modules' own tests.")
     private boolean ruleTestsOnly;
@@ -124,13 +131,13 @@ final class Main implements Callable<Integer> {
             LastCatches.read(root).with(outcomes).write(root);
         }
         Totals totals = Totals.of(outcomes);
+        boolean isWholeRun = only.isEmpty() && part().isWhole() && !ruleTestsOnly;
         if (json) {
             out(ResultJson.line(totals));
         } else {
             out(new ResultTable(outcomes).text());
-            out(totals.text());
+            out(totals.text(isWholeRun));
         }
-        boolean isWholeRun = only.isEmpty() && !ruleTestsOnly;
         return totals.isGood(isWholeRun) ? 0 : 1;
     }
 
@@ -150,13 +157,27 @@ final class Main implements Callable<Integer> {
         } catch (PatternSyntaxException e) {
             throw new ParameterException(spec.commandLine(), "Not a regular expression: " + only, e);
         }
-        List<Mutant> mutants = Catalogue.ALL.stream()
+        List<Mutant> matching = Catalogue.ALL.stream()
                 .filter(mutant -> pattern.matcher(mutant.name()).find())
                 .toList();
-        if (mutants.isEmpty()) {
+        if (matching.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "No mutant matches " + only);
         }
+        List<Mutant> mutants = part().of(matching);
+        if (mutants.isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "Part " + part + " is empty, because there are " + matching.size() + " mutants");
+        }
         return mutants;
+    }
+
+    private Part part() {
+        try {
+            return Part.parse(part);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+        }
     }
 
     private Set<Detector> detectors() {

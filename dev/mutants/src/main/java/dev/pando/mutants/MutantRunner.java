@@ -174,7 +174,8 @@ final class MutantRunner implements AutoCloseable {
                     bound,
                     Long.toString(budget.states()),
                     Integer.toString(budget.seconds()));
-            return new Forks.Task(root, changed, arguments, SEED_TIMEOUT_SECONDS, false);
+            return new Forks.Task(
+                    root, changed, arguments, SEED_TIMEOUT_SECONDS, /* isShort= */ false, /* usesLogback= */ false);
         };
     }
 
@@ -186,7 +187,7 @@ final class MutantRunner implements AutoCloseable {
                     isAny ? "1" : seed,
                     isAny ? Integer.toString(budget.seeds()) : seed,
                     Integer.toString(budget.seconds()));
-            return new Forks.Task(root, changed, arguments, SEED_TIMEOUT_SECONDS, !isAny);
+            return new Forks.Task(root, changed, arguments, SEED_TIMEOUT_SECONDS, !isAny, /* usesLogback= */ false);
         };
     }
 
@@ -204,8 +205,9 @@ final class MutantRunner implements AutoCloseable {
             path.addAll(module.testClassPath(root));
             List<String> arguments =
                     List.of(detector.name(), module.testClasses(root).toString(), testClass);
-            return new Forks.Task(
-                    module.directory(root), path, arguments, TEST_TIMEOUT_SECONDS, !testClass.equals(Catch.ANYWHERE));
+            boolean isShort = !testClass.equals(Catch.ANYWHERE);
+            boolean usesLogback = module == SourceModule.CLI;
+            return new Forks.Task(module.directory(root), path, arguments, TEST_TIMEOUT_SECONDS, isShort, usesLogback);
         };
     }
 

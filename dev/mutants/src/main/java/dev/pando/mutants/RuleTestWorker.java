@@ -19,7 +19,10 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/** Runs a module's tests class by class, and halts the process at the first failure. */
+/**
+ * Runs a module's tests class by class, and halts the process at the first failure. A test that is blocked fails at its
+ * JUnit timeout, as it does under Maven. The runner's {@link Watchdog} ends one that spins sooner.
+ */
 final class RuleTestWorker {
     private RuleTestWorker() {}
 
@@ -95,6 +98,7 @@ final class RuleTestWorker {
                         name(test),
                         tried(),
                         result.getThrowable().map(Throwable::toString).orElse("The test failed."));
+                ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
                 Runtime.getRuntime().halt(0);
             }
         }

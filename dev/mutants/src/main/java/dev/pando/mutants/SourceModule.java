@@ -12,6 +12,7 @@ enum SourceModule {
     RAFT("pando-raft", "dev/pando"),
     RECIPES("pando-recipes", "dev/pando/recipes"),
     HTTP("pando-http", "dev/pando/http"),
+    CLI("pando-cli", "dev/pando/cli"),
     /** Never mutated. Its tests are the scenarios. */
     TESTKIT("pando-testkit", "dev/pando/testkit");
 
@@ -44,7 +45,7 @@ enum SourceModule {
 
     /** Returns whether the simulator and the scenarios run any of its code. */
     boolean isSimulated() {
-        return this != RECIPES && this != HTTP;
+        return this != RECIPES && this != HTTP && this != CLI;
     }
 
     /** Returns the working directory of its tests, which is the same as under Maven. */

@@ -14,7 +14,7 @@ import java.util.Locale;
  * @param simulated not restricted to the rule tests
  */
 record Totals(int caught, int caughtWithoutRuleTests, int caughtByNetAlone, int survived, int unusable, int simulated) {
-    private static final int LEAST_PERCENT_WITHOUT_RULE_TESTS = 75;
+    static final int LEAST_PERCENT_WITHOUT_RULE_TESTS = 75;
 
     static Totals of(List<Outcome> outcomes) {
         int caught = 0;
@@ -47,11 +47,12 @@ record Totals(int caught, int caughtWithoutRuleTests, int caughtByNetAlone, int 
         return survived == 0 && unusable == 0 && (isShareReached || !isShareDemanded);
     }
 
-    String text() {
+    String text(boolean isShareDemanded) {
+        String demand = isShareDemanded ? ", " + LEAST_PERCENT_WITHOUT_RULE_TESTS + " % are demanded" : "";
         return String.format(
                 Locale.ROOT,
                 "%d mutants: %d caught (%d by the net alone), %d survived, %d could not be tried; without the rule tests %d"
-                        + " of %d simulated (%.0f %%, %d %% are demanded).",
+                        + " of %d simulated (%.0f %%%s).",
                 all(),
                 caught,
                 caughtByNetAlone,
@@ -60,6 +61,6 @@ record Totals(int caught, int caughtWithoutRuleTests, int caughtByNetAlone, int 
                 caughtWithoutRuleTests,
                 simulated,
                 percentWithoutRuleTests(),
-                LEAST_PERCENT_WITHOUT_RULE_TESTS);
+                demand);
     }
 }

@@ -3,20 +3,17 @@ package dev.pando.mutants;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that every mutant applies and compiles, and that every listed pitfall has a mutant. */
+/** Checks the catalogue and its recorded catches without compiling or running a mutant. */
 class CatalogueTest {
     /** Bugs of Pando's own that simulation found (docs/internals/testing.md). */
     private static final Set<String> FOUND_IN_PANDO =
@@ -42,16 +39,6 @@ class CatalogueTest {
     }
 
     @Test
-    @Tag("slow")
-    void everyMutantAppliesAndCompiles(@TempDir Path folder) {
-        Map<String, String> unusable = Catalogue.ALL.parallelStream()
-                .map(mutant -> Map.entry(mutant.name(), trouble(mutant, folder.resolve(mutant.name()))))
-                .filter(entry -> !entry.getValue().isEmpty())
-                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
-        assertThat(unusable).isEmpty();
-    }
-
-    @Test
     void everyRecordedCatchNamesAMutantAndOneOfItsDetectors() throws IOException {
         Map<String, Mutant> byName = Catalogue.ALL.stream().collect(Collectors.toMap(Mutant::name, mutant -> mutant));
 
@@ -61,15 +48,47 @@ class CatalogueTest {
                 .satisfies(mutant -> assertThat(mutant.detectors()).contains(last.detector())));
     }
 
-    private static String trouble(Mutant mutant, Path folder) {
-        try {
-            COMPILER.compile(mutant, Files.createDirectory(folder));
-            return "";
-        } catch (UnusableMutantException e) {
-            return e.state().label() + ": " + e.getMessage();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    /** Without a record, the runner searches all detectors for a catch, which takes minutes for each mutant. */
+    @Test
+    void everyMutantHasARecordedCatchWhoseTestExists() throws IOException {
+        LastCatches catches = LastCatches.read(Project.ROOT);
+
+        assertThat(Catalogue.ALL)
+                .filteredOn(mutant -> !isRunnable(catches.of(mutant), mutant))
+                .extracting(Mutant::name)
+                .as("mutants to run with dev/mutants/run --only NAME --remember")
+                .isEmpty();
+    }
+
+    private static boolean isRunnable(Catch last, Mutant mutant) {
+        if (last == null) {
+            return false;
         }
+        if (!last.detector().isTests()) {
+            return true;
+        }
+        Set<SourceModule> modules =
+                last.detector() == Detector.SCENARIOS ? Set.of(SourceModule.TESTKIT) : mutant.modules();
+        String topLevelClass = last.place().replaceFirst("\\$.*", "");
+        String source = "src/test/java/" + topLevelClass.replace('.', '/') + ".java";
+        return modules.stream()
+                .anyMatch(module -> Files.exists(module.directory(Project.ROOT).resolve(source)));
+    }
+
+    /** The runner checks this share only in a run of all mutants, because a part could miss it by chance. */
+    @Test
+    void mostSimulatedMutantsAreRecordedAsCaughtWithoutTheRuleTests() throws IOException {
+        LastCatches catches = LastCatches.read(Project.ROOT);
+        List<Mutant> simulated = Catalogue.ALL.stream()
+                .filter(mutant -> mutant.detectors().contains(Detector.SIMULATION))
+                .toList();
+        long withoutRuleTests = simulated.stream()
+                .map(catches::of)
+                .filter(last -> last != null && last.detector() != Detector.RULE_TESTS)
+                .count();
+
+        assertThat(100.0 * withoutRuleTests / simulated.size())
+                .isGreaterThanOrEqualTo(Totals.LEAST_PERCENT_WITHOUT_RULE_TESTS);
     }
 
     @Test
