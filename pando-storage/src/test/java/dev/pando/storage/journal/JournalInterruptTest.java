@@ -17,19 +17,15 @@ import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Any thread that changes a replica's files may write the journal, including one that the application interrupts. */
+@Tag("real-clock")
 class JournalInterruptTest {
     /** The number of operations on the journal's files until one is interrupted; negative if none will be. */
     private int untilInterrupt = -1;
-
-    @AfterEach
-    void clearInterrupt() {
-        Thread.interrupted();
-    }
 
     @Test
     void anInterruptAtAnyStepFailsNothingAndStaysSet() throws IOException {
@@ -68,9 +64,12 @@ class JournalInterruptTest {
             for (int index = 1; index <= 100; index++) {
                 log.begin(append(index, index, 10));
                 CompletableFuture<Void> interrupt = CompletableFuture.runAsync(committer::interrupt);
-                host.commit();
+                // Only the journal's tasks may be interrupted. A log's own writer, which preallocates segments, never
+                // is.
+                TestHost.drain(host.commits);
                 interrupt.join();
                 assertThat(Thread.interrupted()).isTrue();
+                host.commit();
                 assertThat(host.failures).isEmpty();
                 assertThat(log.isInFlight).isFalse();
                 TestHost.drain(host.checkpoints);
