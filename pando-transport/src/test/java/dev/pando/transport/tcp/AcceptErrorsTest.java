@@ -1,5 +1,6 @@
 package dev.pando.transport.tcp;
 
+import static dev.pando.transport.tcp.TestTcpOptions.longTimeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
@@ -14,9 +15,11 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a listener survives accept errors without spinning, and that closing it frees the port. */
+@Tag("real-clock")
 final class AcceptErrorsTest {
 
     /** Fails a given number of accept calls. */
@@ -61,7 +64,7 @@ final class AcceptErrorsTest {
         TrackingThreads threads = new TrackingThreads();
         Failing sockets = new Failing(Integer.MAX_VALUE, 3);
         TcpTransport transport =
-                new TcpTransport(TcpOptions.builder().threadFactory(threads).build(), sockets);
+                new TcpTransport(longTimeouts().threadFactory(threads).build(), sockets);
         Transport.Listening listening = transport.listen(":0", new RecordingAcceptor(LoopbackServer.WELCOME));
         RawPeer.connect(listening.port()).close();
         Await.latch(sockets.failed);

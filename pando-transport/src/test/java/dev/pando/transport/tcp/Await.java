@@ -1,5 +1,6 @@
 package dev.pando.transport.tcp;
 
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.testing.RecordingHandler;
 import dev.pando.transport.testing.RecordingHandler.Event;
@@ -9,21 +10,20 @@ import java.util.concurrent.TimeUnit;
 
 /** Waits for expected events. The timeout only keeps a failing test from hanging. */
 final class Await {
-    static final long TIMEOUT_SECONDS = 20;
 
     private Await() {}
 
     static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
-        T element = queue.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        T element = queue.poll(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
         if (element == null) {
-            throw new AssertionError("Nothing happened for " + TIMEOUT_SECONDS + " s.");
+            throw new AssertionError("Nothing happened for " + RealClock.TIMEOUT.toSeconds() + " s.");
         }
         return element;
     }
 
     static void latch(CountDownLatch latch) throws InterruptedException {
-        if (!latch.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-            throw new AssertionError("The latch was not released within " + TIMEOUT_SECONDS + " s.");
+        if (!latch.await(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
+            throw new AssertionError("The latch was not released within " + RealClock.TIMEOUT.toSeconds() + " s.");
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.pando.transport.tcp;
 
+import static dev.pando.transport.tcp.TestTcpOptions.BEYOND_A_STALL;
+import static dev.pando.transport.tcp.TestTcpOptions.longTimeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
@@ -29,20 +31,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that invalid traffic closes the offending connection and affects no other. */
+@Tag("real-clock")
 @Tag("slow")
 final class BadInputTest {
-    /** No timeout expires, so only its input can cause a connection to be closed. */
-    private static TcpOptions.Builder longTimeouts() {
-        return TcpOptions.builder().greetingTimeout(Duration.ofHours(1)).peerTimeout(Duration.ofHours(1));
+    /** Expires at any moment on a busy host, so a test that uses it has no connection that must stay open. */
+    private static final Duration SHORT_TIMEOUT = Duration.ofMillis(200);
+
+    private final RecordingAcceptor acceptor = new RecordingAcceptor(LoopbackServer.WELCOME);
+
+    private static TcpTransport withShortHandshakeTimeout() {
+        return new TcpTransport(longTimeouts().greetingTimeout(SHORT_TIMEOUT).build());
     }
 
-    /** Timeouts expire during the test, but are long enough for the healthy client on a busy host. */
-    private static TcpOptions.Builder shortTimeouts() {
-        return TcpOptions.builder()
-                .greetingTimeout(Duration.ofMillis(1_500))
-                .keepaliveInterval(Duration.ofMillis(100))
-                .peerTimeout(Duration.ofMillis(1_500))
-                .closeTimeout(Duration.ofMillis(200));
+    private int listen(TcpTransport server) throws IOException {
+        return server.listen(":0", acceptor).port();
     }
 
     private static byte[] lengthAndBytes(int length, int bytes) {
@@ -152,16 +154,52 @@ final class BadInputTest {
     }
 
     @Test
-    void incompleteFrameTimesOut() throws IOException, InterruptedException {
-        try (LoopbackServer server = new LoopbackServer(shortTimeouts());
-                RawPeer rawPeer = RawPeer.afterHandshake(server.port())) {
+    void peersThatStopWithinAFrameOrNeverReadTimeOutAndTheQueueStaysBounded() throws IOException, InterruptedException {
+        long queueBytes = 1 << 20;
+        TcpOptions.Builder options = longTimeouts()
+                .keepaliveInterval(Duration.ofMillis(100))
+                .peerTimeout(BEYOND_A_STALL)
+                .sendQueueBytes(queueBytes);
+        try (LoopbackServer server = new LoopbackServer(options);
+                RawPeer stopping = RawPeer.afterHandshake(server.port())) {
             RecordingHandler handler = server.accepted().handler();
-            rawPeer.send(lengthAndBytes(8 << 20, 1 << 20));
+            stopping.send(lengthAndBytes(8 << 20, 1 << 20));
+
+            assertThatAPeerThatNeverReadsTimesOut(server, queueBytes);
+
             CloseReason reason = Await.closed(handler);
             assertThat(reason.kind()).isEqualTo(CloseReason.Kind.LOST);
             assertThat(reason.detail()).startsWith("No data was received from 127.0.0.1:");
-            rawPeer.receiveUntilClosed();
+            stopping.receiveUntilClosed();
             server.assertHealthyClientIsServed();
+        }
+    }
+
+    private static void assertThatAPeerThatNeverReadsTimesOut(LoopbackServer server, long queueBytes)
+            throws IOException, InterruptedException {
+        try (RawPeer rawPeer = RawPeer.afterHandshake(server.port())) {
+            RecordingAcceptor.Accepted accepted = server.accepted();
+            Packet packet = new Packet.Append(1, 1, 1, false, 0, List.of(new byte[100_000]));
+            CloseReason reason = null;
+            boolean wasFull = false;
+            while (reason == null) {
+                while (accepted.connection().send(0, packet)) {
+                    assertThat(accepted.connection().queuedBytes()).isLessThanOrEqualTo(queueBytes);
+                }
+                wasFull |= accepted.connection().queuedBytes() > queueBytes - 200_000;
+                try {
+                    rawPeer.sendKeepalive(); // prevents the read timeout
+                } catch (IOException closed) {
+                    // the handler is about to be notified
+                }
+                // At an idle peer's pace: keepalives in quick succession would report progress.
+                Event event = accepted.handler().events().poll(100, TimeUnit.MILLISECONDS);
+                reason = event == null ? null : ((Event.Closed) event).reason();
+            }
+            assertThat(reason.kind()).isEqualTo(CloseReason.Kind.LOST);
+            assertThat(reason.detail()).contains(" read nothing for " + BEYOND_A_STALL.toMillis() + " ms");
+            assertThat(wasFull).isTrue();
+            assertThat(accepted.connection().queuedBytes()).isZero();
         }
     }
 
@@ -183,21 +221,13 @@ final class BadInputTest {
     }
 
     @Test
-    void connectionWithoutAHandshakeTimesOut() throws IOException, InterruptedException {
-        try (LoopbackServer server = new LoopbackServer(shortTimeouts());
-                RawPeer rawPeer = RawPeer.connect(server.port())) {
-            assertThat(rawPeer.receiveUntilClosed()).isEmpty();
-            server.assertHealthyClientIsServed();
-        }
-    }
-
-    @Test
-    void partialHandshakeTimesOut() throws IOException, InterruptedException {
+    void missingOrPartialHandshakeTimesOut() throws IOException {
         byte[] handshake = Handshake.encode(Hello.client(ClusterId.UNKNOWN));
         List<RawPeer> rawPeers = new ArrayList<>();
-        try (LoopbackServer server = new LoopbackServer(shortTimeouts())) {
-            for (int length : new int[] {1, 4, 7, 8, 10, 12, 20, handshake.length - 1}) {
-                RawPeer rawPeer = RawPeer.connect(server.port());
+        try (TcpTransport server = withShortHandshakeTimeout()) {
+            int port = listen(server);
+            for (int length : new int[] {0, 1, 4, 7, 8, 10, 12, 20, handshake.length - 1}) {
+                RawPeer rawPeer = RawPeer.connect(port);
                 rawPeers.add(rawPeer);
                 rawPeer.send(Arrays.copyOf(handshake, length));
             }
@@ -205,49 +235,18 @@ final class BadInputTest {
                 assertThat(rawPeer.receiveUntilClosed()).isEmpty();
                 rawPeer.close();
             }
-            server.assertHealthyClientIsServed();
-            assertThat(server.unexpectedlyAccepted()).isZero();
+            assertThat(acceptor.accepted()).isEmpty();
         }
     }
 
     @Test
-    void sendingTheHandshakeByteByByteDoesNotExtendItsTimeout() throws IOException, InterruptedException {
+    void sendingTheHandshakeByteByByteDoesNotExtendItsTimeout() throws IOException {
         ByteBuffer handshake = ByteBuffer.allocate(4_000).put(Handshake.magic()).putInt(3_900);
-        try (LoopbackServer server = new LoopbackServer(shortTimeouts());
-                RawPeer rawPeer = RawPeer.connect(server.port())) {
+        try (TcpTransport server = withShortHandshakeTimeout();
+                RawPeer rawPeer = RawPeer.connect(listen(server))) {
             rawPeer.sendSlowlyUntilClosed(handshake.array());
-            server.assertHealthyClientIsServed();
-        }
-    }
 
-    @Test
-    void peerThatNeverReadsTimesOutAndItsQueueStaysBounded() throws IOException, InterruptedException {
-        long queueBytes = 1 << 20;
-        try (LoopbackServer server = new LoopbackServer(shortTimeouts().sendQueueBytes(queueBytes));
-                RawPeer rawPeer = RawPeer.afterHandshake(server.port())) {
-            RecordingAcceptor.Accepted accepted = server.accepted();
-            Packet packet = new Packet.Append(1, 1, 1, false, 0, List.of(new byte[100_000]));
-            CloseReason reason = null;
-            boolean wasFull = false;
-            while (reason == null) {
-                while (accepted.connection().send(0, packet)) {
-                    assertThat(accepted.connection().queuedBytes()).isLessThanOrEqualTo(queueBytes);
-                }
-                wasFull |= accepted.connection().queuedBytes() > queueBytes - 200_000;
-                try {
-                    rawPeer.sendKeepalive(); // prevents the read timeout
-                } catch (IOException closed) {
-                    // the handler is about to be notified
-                }
-                // At an idle peer's pace: keepalives in quick succession would report progress.
-                Event event = accepted.handler().events().poll(100, TimeUnit.MILLISECONDS);
-                reason = event == null ? null : ((Event.Closed) event).reason();
-            }
-            assertThat(reason.kind()).isEqualTo(CloseReason.Kind.LOST);
-            assertThat(reason.detail()).contains(" read nothing for 1500 ms");
-            assertThat(wasFull).isTrue();
-            assertThat(accepted.connection().queuedBytes()).isZero();
-            server.assertHealthyClientIsServed();
+            assertThat(acceptor.accepted()).isEmpty();
         }
     }
 

@@ -13,9 +13,11 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests blocking and non-blocking I/O over a non-blocking channel. */
+@Tag("real-clock")
 final class ChannelStreamsTest {
     private SocketChannel near;
     private SocketChannel far;

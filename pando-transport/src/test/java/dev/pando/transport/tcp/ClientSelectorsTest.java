@@ -1,8 +1,10 @@
 package dev.pando.transport.tcp;
 
+import static dev.pando.transport.tcp.TestTcpOptions.longTimeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.ConnectionHandler.CloseReason;
@@ -22,7 +24,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients share a member's threads and memory, and none of them holds up the others. */
+@Tag("real-clock")
 @Tag("slow")
 final class ClientSelectorsTest {
     private static final TestAuthority AUTHORITY = new TestAuthority("authority");
@@ -71,9 +73,7 @@ final class ClientSelectorsTest {
     }
 
     private TcpOptions.Builder options(boolean usesTls) {
-        return TcpOptions.builder()
-                .greetingTimeout(Duration.ofHours(1))
-                .peerTimeout(Duration.ofHours(1))
+        return longTimeouts()
                 .tls(usesTls ? AUTHORITY.member().in(directory, "files" + resources.size(), AUTHORITY) : null);
     }
 
@@ -140,8 +140,7 @@ final class ClientSelectorsTest {
 
     @Test
     void clientThatDoesNotReadBlocksNoOtherAndLosesNothing() throws Exception {
-        int port = listen(options(false).closeTimeout(Duration.ofSeconds(20)), acceptor)
-                .port();
+        int port = listen(options(false), acceptor).port();
         RawPeer slow = closing(RawPeer.afterHandshake(port));
         Connection toSlow = Await.next(acceptor.accepted()).connection();
         Packet packet = append(100_000);
@@ -305,7 +304,7 @@ final class ClientSelectorsTest {
                 .current()
                 .dial("127.0.0.1");
         Socket socket = closing(new Socket(InetAddress.getLoopbackAddress(), port));
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout(RealClock.TIMEOUT_MS);
         TlsStreams tls = new TlsStreams(engine, socket.getInputStream(), socket.getOutputStream());
         tls.handshake();
         tls.output().write(Handshake.encode(CLIENT));

@@ -13,6 +13,7 @@ import dev.pando.transport.testing.RecordingHandler.Event;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Clients leave file descriptors for storage and members. */
+@Tag("real-clock")
 final class DescriptorBudgetTest {
     private static final Hello MEMBER =
             new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, new MemberId(3, 4), null, 1 << 20, 1_000, 8);

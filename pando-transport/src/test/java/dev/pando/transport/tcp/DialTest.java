@@ -1,9 +1,12 @@
 package dev.pando.transport.tcp;
 
+import static dev.pando.transport.tcp.TestTcpOptions.BEYOND_A_STALL;
+import static dev.pando.transport.tcp.TestTcpOptions.NEVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Hello;
@@ -31,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,17 +44,26 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Dials a name that has several IP addresses, or that moves. Each IP address is mapped to a server's port on loopback.
  * The resolver caches each spelling permanently, and no timeout of the transport expires during a test.
  */
+@Tag("real-clock")
 final class DialTest {
     private static final String NAME = "members.test:10240";
-    private static final Duration NEVER = Duration.ofHours(1);
+
     private static final ClusterId CLUSTER = new ClusterId(7, 8);
     private static final MemberId WANTED = new MemberId(1, 2);
     private static final Verdict.Welcome WELCOME = welcome(CLUSTER, 1);
     private static final Hello CLIENT = Hello.client(ClusterId.UNKNOWN);
     private static final Hello MEMBER = new Hello(1, Hello.LEVEL, CLUSTER, new MemberId(3, 4), WANTED, 1 << 20, 200, 9);
 
+    /** Each address gets a turn of half the hello's election timeout, which here does not end during a test. */
+    private static final Hello LONG_TURNS =
+            new Hello(1, Hello.LEVEL, CLUSTER, new MemberId(3, 4), WANTED, 1 << 20, RealClock.TIMEOUT_MS, 9);
+
     private final List<AutoCloseable> resources = new ArrayList<>();
     private final Map<InetAddress, Integer> ports = new ConcurrentHashMap<>();
+
+    /** The ports that replace those in {@link #ports} once their IP address has been dialled. */
+    private final Map<InetAddress, Integer> laterPorts = new ConcurrentHashMap<>();
+
     private final RecordingHandler handler = new RecordingHandler();
     private volatile List<InetAddress> inDns = List.of();
 
@@ -76,7 +89,9 @@ final class DialTest {
                 at(3, silent().getLocalPort()),
                 at(4, serve(welcome(ClusterId.UNKNOWN, 2))),
                 at(5, serve(WELCOME)));
-        dialler(options()).connect(NAME, CLIENT, handler);
+
+        // If a stall uses up the last address's turn, the unresponsive address gets the full timeout before it.
+        dialler(options().greetingTimeout(BEYOND_A_STALL)).connect(NAME, CLIENT, handler);
         assertOpened(WELCOME);
     }
 
@@ -101,7 +116,8 @@ final class DialTest {
                 ip(2),
                 at(3, serve(new Verdict.Refusal(Verdict.Code.OTHER_CLUSTER, "Another cluster."))),
                 at(4, serve(new Verdict.Refusal(Verdict.Code.BUSY, "Busy."))));
-        dialler(options()).connect(NAME, CLIENT, handler);
+
+        dialler(options()).connect(NAME, LONG_TURNS, handler);
         assertThat(Await.closed(handler))
                 .isEqualTo(CloseReason.refused(new Verdict.Refusal(
                         Verdict.Code.BUSY,
@@ -113,7 +129,8 @@ final class DialTest {
     void aCopyOfAMemberTriesNoFurtherAddress() throws Exception {
         Verdict.Refusal copy = new Verdict.Refusal(Verdict.Code.COPY, "A copy.");
         inDns = List.of(at(2, serve(copy)), at(3, serve(WELCOME)));
-        dialler(options()).connect(NAME, MEMBER, handler);
+
+        dialler(options()).connect(NAME, LONG_TURNS, handler);
         assertThat(Await.next(handler.events()))
                 .isInstanceOfSatisfying(Event.Closed.class, closed -> assertThat(closed.reason())
                         .isEqualTo(CloseReason.refused(copy)));
@@ -122,13 +139,10 @@ final class DialTest {
     @Test
     void anAddressThatMissedItsTurnGetsTheFullTimeoutAfterwards() throws Exception {
         InetAddress slow = at(2, silent().getLocalPort());
-        int laterPort = serve(WELCOME);
-        ServerSocket second = silent();
-        inDns = List.of(slow, at(3, second.getLocalPort()));
+        laterPorts.put(slow, serve(WELCOME));
+        inDns = List.of(slow, ip(3));
+
         dialler(options()).connect(NAME, MEMBER, handler);
-        Socket waiting = second.accept();
-        ports.put(slow, laterPort);
-        waiting.close();
         assertOpened(WELCOME);
     }
 
@@ -136,9 +150,11 @@ final class DialTest {
     void aClientThatLeavesOneAddressGetsAnother() throws Exception {
         inDns = List.of(at(2, serve(WELCOME)), at(3, serve(welcome(CLUSTER, 2))));
         Transport dialler = dialler(options());
-        dialler.connect(NAME, CLIENT, handler);
+        Hello withLongTurns = new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 0, RealClock.TIMEOUT_MS, 0);
+
+        dialler.connect(NAME, withLongTurns, handler);
         Verdict.Welcome first = Await.next(handler, Event.Opened.class).welcome();
-        dialler.connect(NAME, CLIENT, handler);
+        dialler.connect(NAME, withLongTurns, handler);
         assertThat(List.of(first, Await.next(handler, Event.Opened.class).welcome()))
                 .containsExactlyInAnyOrder(WELCOME, welcome(CLUSTER, 2));
     }
@@ -252,14 +268,15 @@ final class DialTest {
     }
 
     private int serve(TcpOptions.Builder options, Verdict verdict) throws IOException {
-        Transport server = new TcpTransport(options.build());
+        Transport server =
+                new TcpTransport(options.closeTimeout(RealClock.TIMEOUT).build());
         resources.add(server);
         return server.listen("127.0.0.1:0", new RecordingAcceptor(verdict)).port();
     }
 
     private ServerSocket silent() throws IOException {
         ServerSocket server = new ServerSocket(0, 8, ip(1));
-        server.setSoTimeout(60_000);
+        server.setSoTimeout(RealClock.TIMEOUT_MS);
         resources.add(server);
         return server;
     }
@@ -295,7 +312,11 @@ final class DialTest {
     private final class MappedSocket extends Socket {
         @Override
         public void connect(SocketAddress address, int timeoutMs) throws IOException {
-            Integer port = ports.get(((InetSocketAddress) address).getAddress());
+            InetAddress host = ((InetSocketAddress) address).getAddress();
+            Integer port = ports.get(host);
+            if (laterPorts.containsKey(host)) {
+                ports.put(host, laterPorts.get(host));
+            }
             if (port == null) {
                 throw new ConnectException("Connection refused");
             }

@@ -11,10 +11,12 @@ import dev.pando.transport.testing.RecordingAcceptor;
 import dev.pando.transport.testing.RecordingHandler;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The peer timeout at both ends of a loopback connection. */
+@Tag("real-clock")
 final class PeerTimeoutTest {
     @ParameterizedTest
     @CsvSource({"0, , 10", "1000, , 10", "30000, , 60", "30000, 10, 10"})

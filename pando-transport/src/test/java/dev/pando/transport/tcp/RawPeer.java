@@ -1,6 +1,7 @@
 package dev.pando.transport.tcp;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
 import dev.pando.transport.codec.BufferedOutput;
@@ -17,11 +18,12 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** A peer on a plain socket, which sends arbitrary bytes. */
 final class RawPeer implements AutoCloseable {
-    private static final int TIMEOUT_MS = 20_000;
 
     private final Socket socket;
     private final FrameInput in;
@@ -30,7 +32,7 @@ final class RawPeer implements AutoCloseable {
         this.socket = socket;
         this.in = new FrameInput(socket.getInputStream(), 4_096);
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(TIMEOUT_MS);
+        socket.setSoTimeout(RealClock.TIMEOUT_MS);
     }
 
     /** Connects without sending anything. */
@@ -40,8 +42,12 @@ final class RawPeer implements AutoCloseable {
 
     /** Connects and completes a client's handshake. */
     static RawPeer afterHandshake(int port) throws IOException {
+        return afterHandshake(port, Hello.client(ClusterId.UNKNOWN));
+    }
+
+    static RawPeer afterHandshake(int port, Hello hello) throws IOException {
         RawPeer peer = connect(port);
-        peer.send(Handshake.encode(Hello.client(ClusterId.UNKNOWN)));
+        peer.send(Handshake.encode(hello));
         peer.in.bytes(Handshake.magic().length);
         try {
             peer.in.frame(FrameBound.HANDSHAKE_BYTES);
@@ -112,6 +118,18 @@ final class RawPeer implements AutoCloseable {
             return;
         }
         throw new AssertionError("The connection was not closed within " + bytes.length + " bytes.");
+    }
+
+    /** Sends one byte every 5 ms until the other end sends anything. Returns false if the bytes run out first. */
+    boolean sendSlowlyUntilAResponse(byte[] bytes) throws IOException {
+        for (byte value : bytes) {
+            if (socket.getInputStream().available() > 0) {
+                return true;
+            }
+            send(new byte[] {value});
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+        }
+        return false;
     }
 
     private boolean isClosedWithinTheReadTimeout() throws IOException {

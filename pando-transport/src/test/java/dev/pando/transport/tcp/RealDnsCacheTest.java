@@ -3,6 +3,7 @@ package dev.pando.transport.tcp;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -10,10 +11,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The resolver over the JVM's own cache, in a child JVM whose name service is a hosts file. */
+@Tag("real-clock")
 final class RealDnsCacheTest {
     @Test
     void neitherACachedAnswerNorACachedFailureHidesAChange(@TempDir Path dir) throws Exception {
@@ -27,7 +30,8 @@ final class RealDnsCacheTest {
                 .redirectErrorStream(true)
                 .start();
         try {
-            assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(process.waitFor(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS))
+                    .isTrue();
             assertThat(new String(process.getInputStream().readAllBytes(), UTF_8).lines())
                     .containsExactly(
                             "by spelling: fresh [127.0.0.2], cached [127.0.0.2]",

@@ -6,9 +6,11 @@ import dev.pando.transport.Packet;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the queue is bounded, keeps its order, and has one consumer at a time. */
+@Tag("real-clock")
 final class SendQueueTest {
     private static final Packet PACKET = new Packet.Leave(1);
 

@@ -1,11 +1,15 @@
 package dev.pando.transport.tcp;
 
+import static dev.pando.transport.tcp.TestTcpOptions.BEYOND_A_STALL;
+import static dev.pando.transport.tcp.TestTcpOptions.NEVER;
+import static dev.pando.transport.tcp.TestTcpOptions.longTimeouts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.ConnectionHandler.CloseReason;
@@ -13,6 +17,7 @@ import dev.pando.transport.Hello;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
+import dev.pando.transport.codec.FrameCodec;
 import dev.pando.transport.testing.RecordingAcceptor;
 import dev.pando.transport.testing.RecordingHandler;
 import dev.pando.transport.testing.RecordingHandler.Event;
@@ -28,10 +33,15 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests behaviour that is specific to TCP: addresses, timeouts, threads and write batching. */
+@Tag("real-clock")
 final class TcpTransportTest {
     private static final Hello CLIENT = Hello.client(ClusterId.UNKNOWN);
 
@@ -47,15 +57,11 @@ final class TcpTransportTest {
     }
 
     private TcpTransport transport() {
-        return transport(TcpOptions.builder(), new Sockets());
+        return transport(longTimeouts(), new Sockets());
     }
 
-    private static TcpOptions.Builder shortTimeouts() {
-        return TcpOptions.builder()
-                .greetingTimeout(Duration.ofMillis(1_000))
-                .keepaliveInterval(Duration.ofMillis(50))
-                .peerTimeout(Duration.ofMillis(1_000))
-                .closeTimeout(Duration.ofMillis(200));
+    private static TcpOptions.Builder withoutKeepalives() {
+        return longTimeouts().keepaliveInterval(NEVER.dividedBy(2));
     }
 
     @AfterEach
@@ -112,7 +118,8 @@ final class TcpTransportTest {
                 };
             }
         };
-        transport(TcpOptions.builder(), unresponsive).connect("127.0.0.1:1", CLIENT, clientHandler);
+        transport(longTimeouts().connectTimeout(Duration.ofSeconds(3)), unresponsive)
+                .connect("127.0.0.1:1", CLIENT, clientHandler);
         assertThat(Await.closed(clientHandler))
                 .isEqualTo(new CloseReason(
                         CloseReason.Kind.UNREACHABLE,
@@ -123,11 +130,11 @@ final class TcpTransportTest {
     @Test
     void handshakeTimeoutIsReportedAsUnreachable() throws IOException, InterruptedException {
         try (ServerSocket unresponsive = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            transport(shortTimeouts(), new Sockets())
+            transport(longTimeouts().greetingTimeout(Duration.ofMillis(100)), new Sockets())
                     .connect(local(unresponsive.getLocalPort()), CLIENT, clientHandler);
             CloseReason reason = Await.closed(clientHandler);
             assertThat(reason.kind()).isEqualTo(CloseReason.Kind.UNREACHABLE);
-            assertThat(reason.detail()).contains("did not respond within 1000 ms");
+            assertThat(reason.detail()).contains("did not respond within 100 ms");
         }
     }
 
@@ -175,8 +182,8 @@ final class TcpTransportTest {
         int large = 32 << 20;
         RecordingAcceptor member = new RecordingAcceptor(
                 new Verdict.Welcome(1, LoopbackServer.WELCOME.cluster(), LoopbackServer.WELCOME.member(), large, 0, 0));
-        Transport.Listening listening = transport(TcpOptions.builder().maxEntryBytes(large), new Sockets())
-                .listen(":0", member);
+        Transport.Listening listening =
+                transport(longTimeouts().maxEntryBytes(large), new Sockets()).listen(":0", member);
         Connection client = transport().connect(local(listening.port()), CLIENT, clientHandler);
         Await.next(clientHandler, Event.Opened.class);
         RecordingAcceptor.Accepted accepted = Await.next(member.accepted());
@@ -191,29 +198,15 @@ final class TcpTransportTest {
     // Keepalives.
 
     @Test
-    void keepalivesKeepAnIdleConnectionOpen() throws IOException, InterruptedException {
-        Transport.Listening listening =
-                transport(shortTimeouts(), new Sockets()).listen(":0", acceptor);
-        try (RawPeer peer = RawPeer.afterHandshake(listening.port())) {
-            RecordingAcceptor.Accepted accepted = Await.next(acceptor.accepted());
-            for (int i = 0; i < 60; i++) { // 60 intervals of at least 25 ms exceed the peer timeout
-                assertThat(peer.receive()).isNotNull().extracting("packet").isNull();
-                peer.sendKeepalive();
-            }
-            peer.send(new Packet.Leave(1));
-            assertThat(Await.next(accepted.handler().events()))
-                    .isEqualTo(new Event.Received(accepted.connection(), 0, new Packet.Leave(1)));
-        } catch (dev.pando.transport.codec.WireFormatException e) {
-            throw new AssertionError(e);
-        }
-    }
-
-    @Test
-    void slowHandlerDoesNotTriggerThePeerTimeout() throws IOException, InterruptedException {
+    @Tag("slow")
+    void neitherAnIdlePeerThatSendsKeepalivesNorASlowHandlerTriggersThePeerTimeout() throws Exception {
+        TcpOptions.Builder options =
+                longTimeouts().keepaliveInterval(Duration.ofMillis(100)).peerTimeout(BEYOND_A_STALL);
+        int idlePort = transport(options, new Sockets()).listen(":0", acceptor).port();
         CountDownLatch received = new CountDownLatch(1);
         CountDownLatch proceed = new CountDownLatch(1);
         RecordingHandler slow = new RecordingHandler();
-        Transport.Listening listening = transport(shortTimeouts(), new Sockets())
+        Transport.Listening listening = transport(options, new Sockets())
                 .listen(":0", handledBy(new ConnectionHandler() {
                     @Override
                     public void opened(Connection connection, Verdict.Welcome welcome) {}
@@ -230,16 +223,46 @@ final class TcpTransportTest {
                         slow.closed(connection, reason);
                     }
                 }));
-        try (RawPeer peer = RawPeer.afterHandshake(listening.port())) {
-            peer.send(new Packet.Leave(1));
+        try (RawPeer idle = RawPeer.afterHandshake(idlePort);
+                RawPeer waiting = RawPeer.afterHandshake(listening.port())) {
+            RecordingAcceptor.Accepted accepted = Await.next(acceptor.accepted());
+            waiting.send(new Packet.Leave(1));
             Await.latch(received);
-            for (int i = 0; i < 60; i++) { // the server's keepalives continue beyond the peer timeout
-                assertThat(peer.receive()).isNotNull();
+
+            long endNanos = System.nanoTime() + BEYOND_A_STALL.plusMillis(500).toNanos();
+            while (System.nanoTime() - endNanos < 0) {
+                assertThat(idle.receive())
+                        .as("a keepalive")
+                        .isNotNull()
+                        .extracting("packet")
+                        .isNull();
+                assertThat(waiting.receive()).as("a keepalive").isNotNull();
+                idle.sendKeepalive();
             }
             proceed.countDown();
+            idle.send(new Packet.Leave(2));
+
             assertThat(Await.next(slow.events())).isInstanceOf(Event.Received.class);
-        } catch (dev.pando.transport.codec.WireFormatException e) {
-            throw new AssertionError(e);
+            assertThat(Await.next(accepted.handler().events()))
+                    .isEqualTo(new Event.Received(accepted.connection(), 0, new Packet.Leave(2)));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFrameThatArrivesSlowlyCountsAsProgressAndIsReportedToItsSender(boolean isMember) throws Exception {
+        Hello member = new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 1 << 20, 1_000, 8);
+        int port = transport(withoutKeepalives(), new Sockets())
+                .listen(":0", acceptor)
+                .port();
+        try (RawPeer peer = RawPeer.afterHandshake(port, isMember ? member : CLIENT)) {
+            Connection accepted = Await.next(acceptor.accepted()).connection();
+            byte[] frame = FrameCodec.encode(0, new Packet.Append(1, 1, 1, false, 0, List.of(new byte[4_000])));
+
+            boolean isReported = peer.sendSlowlyUntilAResponse(frame);
+
+            assertThat(isReported).isTrue();
+            assertThat(accepted.transferProgress()).isPositive();
         }
     }
 
@@ -328,9 +351,11 @@ final class TcpTransportTest {
 
     @Test
     void closingDoesNotWaitForAPeerThatDoesNotClose() throws IOException, InterruptedException {
-        TcpOptions.Builder options =
-                TcpOptions.builder().peerTimeout(Duration.ofHours(1)).closeTimeout(Duration.ofMillis(200));
-        Transport.Listening listening = transport(options, new Sockets()).listen(":0", acceptor);
+        TcpOptions.Builder options = withoutKeepalives().closeTimeout(Duration.ofMillis(200));
+        // Its threads are not tracked, because close() waits for them only as long as the close timeout.
+        TcpTransport server = new TcpTransport(options.build());
+        transports.add(server);
+        Transport.Listening listening = server.listen(":0", acceptor);
         try (RawPeer peer = RawPeer.afterHandshake(listening.port())) {
             RecordingAcceptor.Accepted accepted = Await.next(acceptor.accepted());
             accepted.connection().close();
@@ -364,7 +389,7 @@ final class TcpTransportTest {
             }
         } finally {
             closers.shutdown();
-            assertThat(closers.awaitTermination(Await.TIMEOUT_SECONDS, java.util.concurrent.TimeUnit.SECONDS))
+            assertThat(closers.awaitTermination(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS))
                     .isTrue();
         }
         client.close();
@@ -401,7 +426,7 @@ final class TcpTransportTest {
         CountingSockets sockets = new CountingSockets();
         Transport.Listening listening = transport().listen(":0", acceptor);
         Connection client =
-                transport(TcpOptions.builder(), sockets).connect(local(listening.port()), CLIENT, clientHandler);
+                transport(withoutKeepalives(), sockets).connect(local(listening.port()), CLIENT, clientHandler);
         Await.next(clientHandler, Event.Opened.class);
         RecordingHandler server = Await.next(acceptor.accepted()).handler();
         assertThat(sockets.writes()).isEqualTo(1); // the handshake

@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a stream measures the time that it is blocked in a write, or idle. */
+@Tag("real-clock")
 final class TimedStreamTest {
 
     @Test

@@ -1,15 +1,16 @@
 package dev.pando.transport.tcp;
 
 import dev.pando.testkit.contract.TransportContract;
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.Transport;
 import dev.pando.transport.testing.TestAuthority;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract over TLS. */
+@Tag("real-clock")
 @Tag("slow")
 class TlsContractTest extends TransportContract {
     private static final TestAuthority AUTHORITY = new TestAuthority("authority");
@@ -23,7 +24,7 @@ class TlsContractTest extends TransportContract {
         return new TcpTransport(TcpOptions.builder()
                 .tls(tls)
                 .ownHost("127.0.0.1")
-                .closeTimeout(Duration.ofSeconds(20))
+                .closeTimeout(RealClock.TIMEOUT)
                 .build());
     }
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Removing a certificate authority from the CA file closes its peers' connections, whichever end opened them. */
+@Tag("real-clock")
 @Tag("slow")
 final class TlsRevocationTest {
     private static final TestAuthority KEPT = new TestAuthority("kept");

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks over sockets that an SSLContext and SPIFFE certificates admit only the right peers, in the right roles. */
+@Tag("real-clock")
 @Tag("slow")
 final class TlsSourcesTest {
     private static final Hello CLIENT = Hello.client(ClusterId.UNKNOWN);

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which certificates are admitted, in which role, and for how long. */
+@Tag("real-clock")
 @Tag("slow")
 final class TlsTest {
     private static final TestAuthority CA = new TestAuthority("authority");
