@@ -15,12 +15,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Closing a member abandons a snapshot that would never finish: no buffer fills, and no stream ends. */
+@Tag("real-clock")
 final class AbandonedSnapshotTest {
     private static final String LOOPBACK = "127.0.0.1:0";
 
@@ -36,7 +38,7 @@ final class AbandonedSnapshotTest {
     }
 
     private RaftOptions options(Supplier<StateMachine<String, Long>> machine) {
-        return Raft.options().dataDir(data).segmentBytes(64 << 10).machine(WordCount.TYPE, machine);
+        return TestOptions.realClock().dataDir(data).segmentBytes(64 << 10).machine(WordCount.TYPE, machine);
     }
 
     private List<Path> snapshotFiles() throws IOException {
@@ -117,7 +119,8 @@ final class AbandonedSnapshotTest {
 
     @Test
     void aCompactionIsAbandoned() throws Exception {
-        Member member = Raft.options().dataDir(data).segmentBytes(64 << 10).start(LOOPBACK);
+        Member member =
+                TestOptions.realClock().dataDir(data).segmentBytes(64 << 10).start(LOOPBACK);
         long index = member.log().append(new byte[1]).index();
         Iterable<byte[]> endless = () -> Stream.generate(() -> {
                     begun.countDown();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,23 +16,32 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members restart at new addresses, and copied data directories are rejected. Uses real sockets and files. */
+@Tag("real-clock")
 @Tag("slow")
 final class AddressChangeTest {
+    @RegisterExtension
+    final ReservedPorts ports = new ReservedPorts();
+
     @TempDir
     Path dir;
 
+    /** Members that have lost each other's addresses wait for election timeouts to pass. */
+    private RaftOptions base = TestOptions.shortElections();
+
     private RaftOptions options(int name) {
-        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(Integer.toString(name)));
+        return base.segmentBytes(256 << 10).dataDir(dir.resolve(Integer.toString(name)));
     }
 
     private List<Member> cluster(int size) {
         List<Member> members = new ArrayList<>();
-        members.add(options(0).start(":0"));
+        members.add(options(0).start(ports.address()));
         for (int i = 1; i < size; i++) {
-            members.add(options(i).join(":0", List.of(members.get(0).self().address())));
+            members.add(options(i)
+                    .join(ports.address(), List.of(members.get(0).self().address())));
         }
         members.get(0).log().append("before".getBytes(UTF_8));
         return members;
@@ -47,7 +57,9 @@ final class AddressChangeTest {
                     known.complete(roster.voters());
                 }
             });
-            assertThat(known.orTimeout(60, TimeUnit.SECONDS).join()).containsExactlyInAnyOrderElementsOf(peers);
+            assertThat(known.orTimeout(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                            .join())
+                    .containsExactlyInAnyOrderElementsOf(peers);
             watch.close();
         }
     }
@@ -122,6 +134,7 @@ final class AddressChangeTest {
 
     @Test
     void copyOfARunningMembersDirectoryIsRejected() {
+        base = TestOptions.realClock(); // the copy waits one election timeout for the original to respond
         List<Member> members = cluster(2);
         Member original = members.get(1);
         original.close();

@@ -15,16 +15,21 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backs up a running cluster's log to a file, and restores the file as a new cluster. */
+@Tag("real-clock")
 @Tag("slow")
 final class BackupTest {
+    @RegisterExtension
+    final ReservedPorts ports = new ReservedPorts();
+
     @TempDir
     Path dir;
 
     private RaftOptions options(String name) {
-        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(name));
+        return TestOptions.realClock().segmentBytes(256 << 10).dataDir(dir.resolve(name));
     }
 
     private static byte[] backup(Member member, int[] entries) throws IOException {
@@ -67,7 +72,7 @@ final class BackupTest {
                 .hasSizeGreaterThanOrEqualTo(Sweep.count(5_000));
         Path file = Files.write(dir.resolve("backup"), bytes);
 
-        Member restored = options("3").restore(":0", file);
+        Member restored = options("3").restore(ports.address(), file);
         assertThat(entries(restored, last[0])).isEqualTo(before);
         assertThat(restored.status().cluster()).isNotEqualTo(first.status().cluster());
         assertThat(restored.self().id())
@@ -102,7 +107,7 @@ final class BackupTest {
             Files.write(file, Arrays.copyOf(whole, length));
             assertRejected(file);
         }
-        for (int at = 0; at < whole.length; at++) {
+        for (int at = Sweep.first(1); at < whole.length; at += Sweep.step(1)) {
             byte[] flipped = whole.clone();
             flipped[at] ^= 1;
             Files.write(file, flipped);

@@ -12,16 +12,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Invalid input is rejected with a clear message and does not affect running members. */
+@Tag("real-clock")
 final class BadInputTest {
+    @RegisterExtension
+    final ReservedPorts ports = new ReservedPorts();
+
     @TempDir
     Path dir;
 
     private RaftOptions at(String name) {
-        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(name));
+        return TestOptions.realClock().segmentBytes(256 << 10).dataDir(dir.resolve(name));
     }
 
     @Test
@@ -116,14 +122,13 @@ final class BadInputTest {
     }
 
     @Test
-    void joinThroughAnUnreachableAddressFailsAndNamesIt() throws IOException {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+    @Tag("slow")
+    void joinThroughAnUnreachableAddressFailsAndNamesIt() {
+        String unreachable = ports.address();
         assertThatExceptionOfType(JoinException.class)
-                .isThrownBy(() -> at("1").joinTimeout(Duration.ofMillis(500)).join(":0", List.of("127.0.0.1:" + port)))
-                .withMessageContaining("127.0.0.1:" + port);
+                .isThrownBy(
+                        () -> at("1").joinTimeout(TestOptions.BEYOND_A_STALL).join(":0", List.of(unreachable)))
+                .withMessageContaining(unreachable);
     }
 
     @Test
@@ -202,10 +207,9 @@ final class BadInputTest {
     void memberThatLeftCannotResume() {
         try (Member seed = at("1").start(":0")) {
             Member second = at("2").join(":0", List.of(seed.self().address()));
-            String address = second.self().address();
             second.leave();
             assertThatExceptionOfType(InvalidDataException.class)
-                    .isThrownBy(() -> at("2").resume(address))
+                    .isThrownBy(() -> at("2").resume(":0"))
                     .withMessageContaining("removed");
         }
     }

@@ -2,19 +2,21 @@ package dev.pando;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An append that is blocked on {@code maxPendingBytes} when its thread is interrupted or the member is closed. */
+@Tag("real-clock")
 final class BlockedAppendTest {
     private static final int MAX_PENDING_BYTES = 64 << 10;
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     @TempDir
     private Path dir;
@@ -26,7 +28,10 @@ final class BlockedAppendTest {
     private record Failure(boolean mayHaveTakenEffect, boolean isInterrupted) {}
 
     private RaftOptions options(String name) {
-        return Raft.options().dataDir(dir.resolve(name)).segmentBytes(1 << 20).maxPendingBytes(MAX_PENDING_BYTES);
+        return TestOptions.realClock()
+                .dataDir(dir.resolve(name))
+                .segmentBytes(1 << 20)
+                .maxPendingBytes(MAX_PENDING_BYTES);
     }
 
     @BeforeEach
@@ -61,13 +66,13 @@ final class BlockedAppendTest {
     void interruptFailsTheAppendAsSafeToRetryAndKeepsTheInterruptStatus() {
         appender.interrupt();
 
-        assertThat(failure).succeedsWithin(TIMEOUT).isEqualTo(new Failure(false, true));
+        assertThat(failure).succeedsWithin(RealClock.TIMEOUT).isEqualTo(new Failure(false, true));
     }
 
     @Test
     void closingTheMemberFailsTheAppendAsSafeToRetry() {
         member.close();
 
-        assertThat(failure).succeedsWithin(TIMEOUT).isEqualTo(new Failure(false, false));
+        assertThat(failure).succeedsWithin(RealClock.TIMEOUT).isEqualTo(new Failure(false, false));
     }
 }

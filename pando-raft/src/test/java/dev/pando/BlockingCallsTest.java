@@ -17,10 +17,12 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Blocking calls on Pando's own threads either work or fail at once. */
+@Tag("real-clock")
 final class BlockingCallsTest {
     private static final String ANY_PORT = "127.0.0.1:0";
     private static final String FROM_MEMBER_CONTINUATION = "a continuation of one of this member's futures";
@@ -35,11 +37,14 @@ final class BlockingCallsTest {
     private volatile Runnable hook = () -> {};
 
     private Member raw(String name) {
-        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(name)).start(ANY_PORT);
+        return TestOptions.realClock()
+                .segmentBytes(256 << 10)
+                .dataDir(dir.resolve(name))
+                .start(ANY_PORT);
     }
 
     private Member withMachine() {
-        return Raft.options()
+        return TestOptions.realClock()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("machine"))
                 .machine(WordCount.TYPE, Hooked::new)

@@ -3,6 +3,7 @@ package dev.pando;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.RealClock;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.Field;
@@ -63,7 +64,7 @@ final class CapturedLog implements AutoCloseable {
         StringBuilder logged = new StringBuilder();
         for (String text : texts) {
             while (logged.indexOf(text) < 0) {
-                String next = writes.poll(20, TimeUnit.SECONDS);
+                String next = writes.poll(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
                 assertThat(next).as("'%s' in the log: %s", text, logged).isNotNull();
                 logged.append(next);
             }

@@ -10,16 +10,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Ordinary mistakes fail one call, and the exception says what really happened. */
+@Tag("real-clock")
 final class CarelessUseTest {
     @TempDir
     Path dir;
 
     private RaftOptions raw() {
-        return Raft.options().dataDir(dir).segmentBytes(1 << 16);
+        return TestOptions.realClock().dataDir(dir).segmentBytes(1 << 16);
     }
 
     /** Throws a checked exception without declaring it, as Kotlin code can. */

@@ -6,11 +6,11 @@ import static dev.pando.transport.testing.TestCertificates.trustManagers;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.KeyStoreFile;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.testing.TestCertificates;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs clusters over sockets with each kind of certificate that keytool and OpenSSL make. */
+@Tag("real-clock")
 @Tag("slow")
 final class CertificateKindsTest {
     @TempDir
@@ -42,7 +43,7 @@ final class CertificateKindsTest {
     private void assertReplicates(TlsOptions ofClient, TlsOptions... ofMembers) {
         List<String> addresses = new ArrayList<>();
         for (TlsOptions tls : ofMembers) {
-            RaftOptions options = Raft.options()
+            RaftOptions options = TestOptions.realClock()
                     .segmentBytes(256 << 10)
                     .dataDir(dir.resolve("data-" + members.size()))
                     .tls(tls);
@@ -52,7 +53,7 @@ final class CertificateKindsTest {
         }
         for (Member member : members) {
             try (PandoClient client =
-                            PandoClient.connect(List.of(member.self().address()), Duration.ofSeconds(30), ofClient);
+                            PandoClient.connect(List.of(member.self().address()), RealClock.TIMEOUT, ofClient);
                     Listener entries = member.log()
                             .listen(client.append("entry".getBytes(UTF_8)).index())) {
                 assertThat(entries.iterator().next().payload()).asString(UTF_8).isEqualTo("entry");

@@ -24,12 +24,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What one client can make a host hold by using many channels of its link. */
+@Tag("real-clock")
 @Tag("slow")
 final class ClientLimitsTest {
     private final CompletableFuture<Void> isHung = new CompletableFuture<>();
     private final CompletableFuture<Void> unblock = new CompletableFuture<>();
     private final MachineType<String, Long> type = new MachineType<>("words", new HangingCodec(), Codec.longs());
-    private final Host host = Raft.options().ephemeral().host("127.0.0.1:0", group -> Raft.options()
+    private final Host host = TestOptions.realClock().ephemeral().host("127.0.0.1:0", group -> Raft.options()
             .machine(type, () -> new WordCount() {
                 @Override
                 public Long apply(CommandContext context, String word) {

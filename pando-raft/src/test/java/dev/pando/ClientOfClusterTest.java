@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients of a three-member cluster on real sockets and files. */
+@Tag("real-clock")
 @Tag("slow")
 final class ClientOfClusterTest {
     @TempDir
@@ -25,11 +27,13 @@ final class ClientOfClusterTest {
 
     @BeforeEach
     void startCluster() {
-        members.add(
-                Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve("0")).start(":0"));
+        members.add(TestOptions.realClock()
+                .segmentBytes(256 << 10)
+                .dataDir(dir.resolve("0"))
+                .start(":0"));
         String seed = members.get(0).self().address();
         for (int i = 1; i < 3; i++) {
-            members.add(Raft.options()
+            members.add(TestOptions.realClock()
                     .segmentBytes(256 << 10)
                     .dataDir(dir.resolve("" + i))
                     .join(":0", List.of(seed)));
@@ -86,7 +90,9 @@ final class ClientOfClusterTest {
 
             client.leave();
 
-            follower.closed().orTimeout(30, TimeUnit.SECONDS).join();
+            follower.closed()
+                    .orTimeout(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                    .join();
             Status after = client.status();
             assertThat(after.members())
                     .hasSize(2)

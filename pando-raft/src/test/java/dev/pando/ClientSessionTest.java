@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.pando.testsupport.RealClock;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sessions that real members open and use on behalf of external clients. */
+@Tag("real-clock")
 final class ClientSessionTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
@@ -25,8 +28,8 @@ final class ClientSessionTest {
 
     @Test
     void retryThroughAnotherMemberAndLeaderTakesEffectOnce() {
-        try (Member first = start(Raft.options());
-                Member second = Raft.options()
+        try (Member first = start(TestOptions.realClock());
+                Member second = TestOptions.realClock()
                         .ephemeral()
                         .join(":0", List.of(first.self().address()))) {
             ClientSession session = first.openClientSession(HOUR).join();
@@ -37,14 +40,14 @@ final class ClientSessionTest {
             assertThat(elsewhere.append(1, payloads("a", "b")).join()).isEqualTo(where);
             long next = elsewhere.append(2, payloads("b", "c")).join().get(1).index();
             assertThat(session.append(3, payloads("c")).join().get(0).index()).isEqualTo(next);
-            assertThat(session.renew()).succeedsWithin(Duration.ofSeconds(30));
+            assertThat(session.renew()).succeedsWithin(RealClock.TIMEOUT);
             assertThat(first.log().committed()).isGreaterThanOrEqualTo(next);
         }
     }
 
     @Test
     void laterSequenceNumberWaitsForItsPredecessor() {
-        try (Member member = start(Raft.options())) {
+        try (Member member = start(TestOptions.realClock())) {
             ClientSession session = member.openClientSession(HOUR).join();
             CompletableFuture<List<Appended>> second = session.append(2, payloads("b"));
             long first = session.append(1, payloads("a")).join().get(0).index();
@@ -55,7 +58,7 @@ final class ClientSessionTest {
 
     @Test
     void interruptEndsTheWaitForACommandWhoseRetryTakesEffectOnce() {
-        try (Member member = start(Raft.options().machine(WordCount.TYPE, WordCount::new))) {
+        try (Member member = start(TestOptions.realClock().machine(WordCount.TYPE, WordCount::new))) {
             ClientSession session = member.openClientSession(HOUR).join();
             Machine<String, Long> waitingForNumberOne = session.machine(WordCount.TYPE, 2);
 
@@ -73,7 +76,7 @@ final class ClientSessionTest {
 
     @Test
     void duplicateCommandReturnsItsFirstResult() {
-        try (Member member = start(Raft.options().machine(WordCount.TYPE, WordCount::new))) {
+        try (Member member = start(TestOptions.realClock().machine(WordCount.TYPE, WordCount::new))) {
             ClientSession session = member.openClientSession(HOUR).join();
             assertThat(session.machine(WordCount.TYPE, 1).submit("tree")).isEqualTo(1);
             assertThat(session.machine(WordCount.TYPE, 1).submit("tree")).isEqualTo(1);
@@ -91,7 +94,7 @@ final class ClientSessionTest {
 
     @Test
     void duplicateOutsideTheWindowFailsButReportsThatItTookEffect() {
-        try (Member member = start(Raft.options())) {
+        try (Member member = start(TestOptions.realClock())) {
             ClientSession session = member.openClientSession(HOUR).join();
             session.append(1, payloads("first")).join();
             session.append(2, Collections.nCopies(ClientSession.REMEMBERED, new byte[1]))
@@ -105,7 +108,7 @@ final class ClientSessionTest {
 
     @Test
     void unknownSessionAndInvalidArgumentsAreRejected() {
-        try (Member member = start(Raft.options().maxEntryBytes(10))) {
+        try (Member member = start(TestOptions.realClock().maxEntryBytes(10))) {
             ClientSession unknown = member.clientSession("00000000000000aa-1");
             assertThatThrownBy(() -> unknown.append(1, payloads("x")).join())
                     .hasCauseInstanceOf(OutcomeUnknownException.class)
@@ -121,7 +124,7 @@ final class ClientSessionTest {
 
     @Test
     void closingTheMemberFailsPendingAndLaterCalls() {
-        Member member = start(Raft.options());
+        Member member = start(TestOptions.realClock());
         ClientSession session = member.openClientSession(HOUR).join();
         CompletableFuture<List<Appended>> waiting = session.append(2, payloads("its predecessor never comes"));
         member.close();

@@ -2,6 +2,7 @@ package dev.pando;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;
@@ -10,22 +11,21 @@ import dev.pando.transport.tcp.TcpOptions;
 import dev.pando.transport.tcp.TcpTransport;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How command results reach a client over real threads and sockets. */
+@Tag("real-clock")
 final class ClientThreadsTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
     @TempDir
     Path dir;
 
     private Member start() {
-        return Raft.options()
+        return TestOptions.realClock()
                 .dataDir(dir)
                 .segmentBytes(8 << 10)
                 .machine(WordCount.TYPE, WordCount::new)
@@ -54,12 +54,12 @@ final class ClientThreadsTest {
                 PandoClient client = PandoClient.connect(List.of(member.self().address()))) {
             CompletableFuture<Long> first = client.machine(slow).submitAsync("tree");
             try {
-                assertThat(decoding).succeedsWithin(TIMEOUT);
+                assertThat(decoding).succeedsWithin(RealClock.TIMEOUT);
                 assertThat(client.machine(WordCount.TYPE).submit("tree")).isEqualTo(2);
             } finally {
                 mayContinue.complete(true);
             }
-            assertThat(first).succeedsWithin(TIMEOUT).isEqualTo(1L);
+            assertThat(first).succeedsWithin(RealClock.TIMEOUT).isEqualTo(1L);
         }
     }
 
@@ -68,7 +68,7 @@ final class ClientThreadsTest {
         RecordingTransport transport = new RecordingTransport();
         try (Member member = start();
                 PandoClient client = PandoClient.connect(
-                        () -> transport, List.of(member.self().address()), TIMEOUT)) {
+                        () -> transport, List.of(member.self().address()), RealClock.TIMEOUT)) {
             Machine<String, Long> words = client.machine(WordCount.TYPE);
             assertThat(words.submit("tree")).isEqualTo(1);
 

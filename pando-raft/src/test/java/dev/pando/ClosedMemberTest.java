@@ -18,16 +18,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeoutException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a member reports once it has stopped. */
+@Tag("real-clock")
 final class ClosedMemberTest {
     @TempDir
     Path dir;
 
     private RaftOptions at(String name) {
-        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(name));
+        return TestOptions.realClock().segmentBytes(256 << 10).dataDir(dir.resolve(name));
     }
 
     @Test

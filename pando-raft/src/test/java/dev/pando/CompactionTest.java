@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compaction and snapshots of the raw log, on real members (chapter 5). */
+@Tag("real-clock")
 final class CompactionTest {
     /** Small enough that compaction has segments to delete. */
     private static final int SEGMENT_BYTES = 8 << 10;
@@ -21,7 +23,7 @@ final class CompactionTest {
     Path dir;
 
     private RaftOptions options(String name) {
-        return Raft.options().dataDir(dir.resolve(name)).segmentBytes(SEGMENT_BYTES);
+        return TestOptions.realClock().dataDir(dir.resolve(name)).segmentBytes(SEGMENT_BYTES);
     }
 
     private static byte[] bytes(String text) {

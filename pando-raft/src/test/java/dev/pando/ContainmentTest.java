@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -18,12 +18,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Users' mistakes with state machines, on real threads, disks and sockets. */
+@Tag("real-clock")
 final class ContainmentTest {
     private static final MachineType<String, Long> OTHER = new MachineType<>("other", Codec.strings(), Codec.longs());
 
@@ -31,7 +33,7 @@ final class ContainmentTest {
     Path dir;
 
     private RaftOptions raw(String name) {
-        return Raft.options().dataDir(dir.resolve(name)).segmentBytes(1 << 16);
+        return TestOptions.realClock().dataDir(dir.resolve(name)).segmentBytes(1 << 16);
     }
 
     private RaftOptions words(String name) {
@@ -126,7 +128,8 @@ final class ContainmentTest {
         try (Member member = options.start(":0")) {
             Machine<String, Long> machine = member.machine(WordCount.TYPE);
             machine.submit("tree");
-            assertThat(thrown.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(thrown.tryAcquire(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS))
+                    .isTrue();
 
             while (!thrown.tryAcquire()) { // the next attempt comes once the first has ended and the log has grown
                 machine.submit("a".repeat(1000));
@@ -146,7 +149,7 @@ final class ContainmentTest {
             });
 
             assertThat(compacted)
-                    .failsWithin(Duration.ofSeconds(60))
+                    .failsWithin(RealClock.TIMEOUT)
                     .withThrowableThat()
                     .withCauseInstanceOf(StackOverflowError.class);
             assertThat(member.log().append(new byte[] {2}).index()).isEqualTo(index + 1);

@@ -20,12 +20,17 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members with corrupt logs or votes repair them from their peers when they resume. */
+@Tag("real-clock")
 @Tag("slow")
 final class CorruptLogTest {
     private static final int ENTRIES = 40;
+
+    @RegisterExtension
+    final ReservedPorts ports = new ReservedPorts();
 
     @TempDir
     Path dir;
@@ -38,10 +43,10 @@ final class CorruptLogTest {
     @BeforeEach
     void closedCluster() {
         List<Member> members = new ArrayList<>();
-        members.add(options(0).start(":0"));
+        members.add(options(0).start(ports.address()));
         addresses.add(members.get(0).self().address());
         for (int i = 1; i < 3; i++) {
-            members.add(options(i).join(":0", List.of(addresses.get(0))));
+            members.add(options(i).join(ports.address(), List.of(addresses.get(0))));
             addresses.add(members.get(i).self().address());
         }
         for (int i = 0; i < ENTRIES; i++) {
@@ -55,10 +60,7 @@ final class CorruptLogTest {
     }
 
     private RaftOptions options(int member) {
-        return Raft.options()
-                .segmentBytes(256 << 10)
-                .dataDir(dir.resolve("member" + member))
-                .electionTimeout(Duration.ofMillis(500));
+        return TestOptions.shortElections().segmentBytes(256 << 10).dataDir(dir.resolve("member" + member));
     }
 
     private Member resume(int member) {
@@ -184,7 +186,7 @@ final class CorruptLogTest {
     void soleMemberRepairsItsSegmentHeaderLocally() throws IOException {
         RaftOptions alone = options(9);
         String address;
-        try (Member member = alone.start(":0")) {
+        try (Member member = alone.start(ports.address())) {
             address = member.self().address();
             member.log().append("a line".getBytes(UTF_8));
         }
@@ -241,11 +243,12 @@ final class CorruptLogTest {
     void voteRecoveryTimeoutNamesOnlyUnresponsiveMembers() throws IOException {
         eraseVote(2);
         try (Member second = resume(1)) {
-            RaftOptions options = options(2).joinTimeout(Duration.ofMillis(700));
+            RaftOptions options = options(2).joinTimeout(TestOptions.BEYOND_A_STALL);
             assertThatThrownBy(() -> options.resume(addresses.get(2)))
                     .isInstanceOf(InvalidDataException.class)
-                    .hasMessageContaining("These members did not respond within 700 ms: "
-                            + ids.get(0).brief() + " at " + addresses.get(0) + ". Start this member again")
+                    .hasMessageContaining(
+                            "These members did not respond within " + TestOptions.BEYOND_A_STALL.toMillis() + " ms: "
+                                    + ids.get(0).brief() + " at " + addresses.get(0) + ". Start this member again")
                     .message()
                     .doesNotContain(second.self().id().brief());
         }
@@ -255,7 +258,7 @@ final class CorruptLogTest {
     void soleMemberRecoversALostVoteLocally() throws IOException {
         RaftOptions alone = options(9);
         String address;
-        try (Member member = alone.start(":0")) {
+        try (Member member = alone.start(ports.address())) {
             address = member.self().address();
             member.log().append("a line".getBytes(UTF_8));
         }

@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A running member detects corruption in its real data directory and repairs it from a peer. */
+@Tag("real-clock")
 final class CorruptionInUseTest {
     private static final List<String> LINES =
             IntStream.range(0, 500).mapToObj(i -> "line number " + i).toList();
@@ -28,7 +30,10 @@ final class CorruptionInUseTest {
 
     /** The scrubber reads the whole log several times a second. */
     private RaftOptions options(String name) {
-        return Raft.options().dataDir(dir.resolve(name)).segmentBytes(8 << 10).scrubBytesPerSecond(1 << 30);
+        return TestOptions.realClock()
+                .dataDir(dir.resolve(name))
+                .segmentBytes(8 << 10)
+                .scrubBytesPerSecond(1 << 30);
     }
 
     /** The offset of a line in the oldest segment that contains it. */

@@ -11,6 +11,7 @@ import dev.pando.storage.StorageException;
 import dev.pando.storage.offline.OfflineDirectory;
 import dev.pando.storage.testing.MemoryDisk;
 import dev.pando.storage.testing.MemoryLogStore;
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real members with a custom log store or disk, and the mistakes that are possible with them. */
+@Tag("real-clock")
 @Tag("slow")
 final class CustomStorageTest {
     private static final String ANY_PORT = "127.0.0.1:0";
@@ -35,7 +37,7 @@ final class CustomStorageTest {
     Path dir;
 
     private RaftOptions builtIn(String name) {
-        return Raft.options().dataDir(dir.resolve(name)).segmentBytes(64 << 10);
+        return TestOptions.realClock().dataDir(dir.resolve(name)).segmentBytes(64 << 10);
     }
 
     private RaftOptions custom(String name, CustomLogStore.Factory factory) {
@@ -241,11 +243,11 @@ final class CustomStorageTest {
             member.log().append("one".getBytes(UTF_8));
             store.setFull(true);
             CompletableFuture<?> waiting = member.log().appendAsync("two".getBytes(UTF_8));
-            wasFull.get(60, TimeUnit.SECONDS);
+            wasFull.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
             assertThat(waiting).isNotCompleted();
 
             store.setFull(false);
-            waiting.get(60, TimeUnit.SECONDS);
+            waiting.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
         }
         assertResumesWith(custom("a", store), "one", "two");
     }
@@ -257,7 +259,7 @@ final class CustomStorageTest {
             store.failWrites(new IOException("connection lost"));
             member.log().appendAsync("two".getBytes(UTF_8));
 
-            assertThatThrownBy(() -> member.closed().get(60, TimeUnit.SECONDS))
+            assertThatThrownBy(() -> member.closed().get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS))
                     .cause()
                     .isInstanceOf(StorageFailedException.class)
                     .hasMessageContainingAll("custom log store", "connection lost");
@@ -282,7 +284,7 @@ final class CustomStorageTest {
 
     @Test
     void anEphemeralMemberHasNeitherStoreNorDisk() {
-        RaftOptions options = Raft.options();
+        RaftOptions options = TestOptions.realClock();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> options.ephemeral().logStore(store));
         assertThatIllegalArgumentException()

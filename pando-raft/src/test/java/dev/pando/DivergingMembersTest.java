@@ -1,8 +1,9 @@
 package dev.pando;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.RealClock;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Divergence is detected on real threads and sockets. */
+@Tag("real-clock")
 @Tag("slow")
 final class DivergingMembersTest {
     private static final MachineType<String, String> TYPE = new MachineType<>("host", Codec.strings(), Codec.strings());
@@ -35,7 +37,7 @@ final class DivergingMembersTest {
     }
 
     private static RaftOptions options(String setting) {
-        return Raft.options().ephemeral().machine(TYPE, () -> new Leaky(setting));
+        return TestOptions.realClock().ephemeral().machine(TYPE, () -> new Leaky(setting));
     }
 
     private static MemberEvent awaitDivergence(Member member) throws Exception {
@@ -45,7 +47,7 @@ final class DivergingMembersTest {
                 diverged.complete(event);
             }
         });
-        return diverged.get(60, SECONDS);
+        return diverged.get(RealClock.TIMEOUT_MS, MILLISECONDS);
     }
 
     @Test

@@ -8,10 +8,12 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Data that was written under a higher maximum entry size is rejected at the start, or can be replicated. */
+@Tag("real-clock")
 final class EntryLimitTest {
     private static final String ANY_PORT = "127.0.0.1:0";
 
@@ -19,7 +21,7 @@ final class EntryLimitTest {
     Path folder;
 
     private RaftOptions options(String directory, int maxEntryBytes) {
-        return Raft.options()
+        return TestOptions.realClock()
                 .dataDir(folder.resolve(directory))
                 .segmentBytes(64 << 10)
                 .maxEntryBytes(maxEntryBytes);

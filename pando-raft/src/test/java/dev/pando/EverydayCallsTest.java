@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.ObjectInputStream;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Separate query types, waiting queries, timeouts and descriptions, on real threads and sockets. */
+@Tag("real-clock")
 @Tag("slow")
 final class EverydayCallsTest {
     private static final MachineType<String, String> WORDS =
@@ -78,7 +80,7 @@ final class EverydayCallsTest {
     }
 
     private RaftOptions at(String name) {
-        return Raft.options()
+        return TestOptions.realClock()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve(name))
                 .machine(WORDS, Words::new)
@@ -184,8 +186,8 @@ final class EverydayCallsTest {
         assertThat(member.log().toString()).matches("Log\\[committed=\\d+, head=\\d+]");
         assertThat(at("1"))
                 .hasToString(
-                        "RaftOptions[dataDir=%s, tls=false, electionTimeoutMs=1000, machines=[words, echo]]",
-                        dir.resolve("1"));
+                        "RaftOptions[dataDir=%s, tls=false, electionTimeoutMs=%d, machines=[words, echo]]",
+                        dir.resolve("1"), RealClock.ELECTION_TIMEOUT.toMillis());
         member.close();
         assertThat(member).hasToString("Member[%s, term=1, closed]", self);
         assertThat(member.isLeader()).isFalse();

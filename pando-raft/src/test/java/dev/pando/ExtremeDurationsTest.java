@@ -10,11 +10,13 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A very long duration means no timeout. A zero or negative one has already expired, or is rejected as an option. */
+@Tag("real-clock")
 final class ExtremeDurationsTest {
     @TempDir
     Path dir;
@@ -33,7 +35,7 @@ final class ExtremeDurationsTest {
     }
 
     private RaftOptions waiting(String name, Duration timeout) {
-        return Raft.options()
+        return TestOptions.realClock()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve(name))
                 .appendTimeout(timeout)
@@ -89,7 +91,7 @@ final class ExtremeDurationsTest {
     @ParameterizedTest
     @MethodSource("expired")
     void aSettingRejectsADurationThatIsNotPositive(Duration expired) {
-        RaftOptions options = Raft.options();
+        RaftOptions options = TestOptions.realClock();
         for (Function<Duration, Object> setter : List.<Function<Duration, Object>>of(
                 options::electionTimeout,
                 options::appendTimeout,
@@ -103,7 +105,7 @@ final class ExtremeDurationsTest {
     @ParameterizedTest
     @MethodSource("expired")
     void aCallWithAnExpiredTimeoutDoesNotWait(Duration expired) {
-        try (Member member = Raft.options().ephemeral().start(":0");
+        try (Member member = TestOptions.realClock().ephemeral().start(":0");
                 Listener listener = member.log().listen(1_000)) {
             assertThat(listener.poll(expired)).isEmpty();
             assertThatExceptionOfType(NotDoneException.class)

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fleets of real hosts that are ephemeral, or whose application hangs. */
+@Tag("real-clock")
 @Tag("slow")
 final class FleetApplicationTest {
     private static final MachineType<String, String> TYPE = new MachineType<>("m", Codec.strings(), Codec.strings());
@@ -40,10 +41,7 @@ final class FleetApplicationTest {
     }
 
     private static Host ephemeral() {
-        return Raft.options()
-                .ephemeral()
-                .electionTimeout(Duration.ofMillis(500))
-                .host("127.0.0.1:0", group -> Raft.options());
+        return TestOptions.realClock().ephemeral().host("127.0.0.1:0", group -> Raft.options());
     }
 
     private final class Hanging implements StateMachine<String, String> {
@@ -62,6 +60,8 @@ final class FleetApplicationTest {
 
     @Test
     void deletionEndsAlthoughAStateMachineHangs() {
+        // Each attempt to delete the replica waits ten election timeouts for it to stop.
+        hosts.use(Raft.options().electionTimeout(Duration.ofMillis(200)));
         Host host = hosts.add("127.0.0.1:0", group -> Raft.options().machine(TYPE, Hanging::new));
         Groups groups = hosts.groups(List.of(host));
         groups.create("g", 1);
@@ -98,6 +98,7 @@ final class FleetApplicationTest {
 
     @Test
     void cancellingFreesTheControllerFromAHungOptionsFunction() {
+        hosts.use(TestOptions.shortElections()); // the controller checks for a cancellation once per timeout
         Host controller = hosts.add();
         hosts.groups(List.of(controller)).create("first", 1);
         Host hanging = hosts.add("127.0.0.1:0", group -> {

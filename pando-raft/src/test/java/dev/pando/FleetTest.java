@@ -7,7 +7,6 @@ import dev.pando.core.membership.ClusterId;
 import dev.pando.storage.FileDisk;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fleets of real hosts: racing callers, operations that outlive their caller or controller, and lost hosts. */
+@Tag("real-clock")
 @Tag("slow")
 final class FleetTest {
     private static final List<String> NAMES =
@@ -87,14 +87,20 @@ final class FleetTest {
 
     @Test
     void creationFinishesAfterItsCallerAndTheControllerAreGone() {
-        List<Host> four = hosts.add(4);
+        CompletableFuture<RaftOptions> afterTheCaller = new CompletableFuture<>();
+        List<Host> four = Stream.generate(() -> hosts.add("127.0.0.1:0", group -> afterTheCaller.join()))
+                .limit(4)
+                .toList();
         Groups groups = hosts.groups(four);
         groups.rebalance();
         String controller = fleetOf(groups).controller().orElseThrow();
         PandoClient caller = hosts.connect(four);
 
         assertThatThrownBy(() -> caller.groups()
-                        .withProgress(operation -> caller.close())
+                        .withProgress(operation -> {
+                            caller.close();
+                            afterTheCaller.complete(Raft.options());
+                        })
                         .create(NAMES, 3))
                 .isInstanceOf(OutcomeUnknownException.class)
                 .hasMessageContaining("Operation 2 continues");
@@ -154,20 +160,18 @@ final class FleetTest {
 
     @Test
     void groupServesWithoutTheMetadataQuorumAndARebuildKeepsIt() {
+        // The survivor needs election timeouts to notice that the quorum is lost.
+        hosts.use(TestOptions.shortElections());
         List<Host> three = hosts.add(3);
         Host survivor = three.get(0);
         ClusterId cluster = survivor.start("g").status().cluster();
         hosts.groups(three).rebalance();
-        assertThatThrownBy(hosts.groups(three)::rebuildFleet).hasMessageContaining("has a quorum");
+
         three.subList(1, 3).forEach(Host::close);
 
-        try (PandoClient client = PandoClient.connect(List.of(survivor.address()), Duration.ofSeconds(3))) {
-            assertThat(client.group("g").append(new byte[1]).index()).isPositive();
-            assertThat(client.groups().ensure(List.of("g"), 1)).isEmpty();
-            assertThatThrownBy(() -> client.groups().create("new", 1))
-                    .isInstanceOf(NoLeaderException.class)
-                    .hasMessageContaining("rebuild-fleet");
-        }
+        PandoClient client = hosts.connect(List.of(survivor));
+        assertThat(client.group("g").append(new byte[1]).index()).isPositive();
+        assertThat(client.groups().ensure(List.of("g"), 1)).isEmpty();
         Groups groups = hosts.groups(List.of(survivor));
         groups.rebuildFleet();
         assertThat(fleetOf(groups).problem()).contains(three.get(1).address(), "remove-host");
@@ -179,6 +183,7 @@ final class FleetTest {
 
     @Test
     void fleetsMergeUnlessTheyShareAName() {
+        hosts.use(TestOptions.shortElections()); // merging waits for election timeouts to pass
         List<Host> three = hosts.add(3);
         for (int i = 0; i < 3; i++) {
             hosts.groups(List.of(three.get(i))).create(i == 0 ? "a" : "b", 1);

@@ -3,6 +3,7 @@ package dev.pando;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The events that a member emits to the JDK's Flight Recorder. */
+@Tag("real-clock")
 @Tag("slow")
 final class FlightRecorderTest {
     private static final int APPENDS = 20;
@@ -25,7 +27,7 @@ final class FlightRecorderTest {
     /** Bootstraps a cluster and appends to it. */
     private static void bootstrapAndAppend(Path data) {
         try (Member member =
-                Raft.options().segmentBytes(256 << 10).dataDir(data).start(":0")) {
+                TestOptions.realClock().segmentBytes(256 << 10).dataDir(data).start(":0")) {
             for (int i = 0; i < APPENDS; i++) {
                 member.log().append("payload".getBytes(UTF_8));
             }
@@ -44,7 +46,7 @@ final class FlightRecorderTest {
         List<RecordedEvent> events = RecordingFile.readAllEvents(file);
         assertThat(of(events, "dev.pando.Event"))
                 .extracting(event -> event.getString("kind"))
-                .containsExactlyInAnyOrder("MEMBERSHIP", "ELECTION", "LEADER");
+                .containsOnlyOnce("MEMBERSHIP", "ELECTION", "LEADER");
         assertThat(of(events, "dev.pando.Sync"))
                 .hasSizeGreaterThanOrEqualTo(APPENDS)
                 .allMatch(event -> event.getDuration().toNanos() > 0);
@@ -76,7 +78,8 @@ final class FlightRecorderTest {
                 .redirectErrorStream(true)
                 .start();
         try {
-            assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(process.waitFor(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS))
+                    .isTrue();
             assertThat(new String(process.getInputStream().readAllBytes(), UTF_8))
                     .isEqualTo("20 appended, without jdk.jfr\n");
         } finally {

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Resumes a member from a complete format 1 data directory: snapshot, log, term, vote and identity. Every later version
  * must be able to do so. A new format gets its own archive beside this one.
  */
+@Tag("real-clock")
 final class GoldenMemberTest {
     private static final String ARCHIVE = "/golden/member-format-1.zip";
     private static final int COMPACTED = 600;
@@ -44,7 +46,7 @@ final class GoldenMemberTest {
         unpack();
         Set<String> formats = formats();
         assertThat(formats).containsExactly("identity 1", "idx 1", "log 1", "snapshot 1", "vote 1");
-        try (Member member = Raft.options().dataDir(dir).resume("127.0.0.1:0")) {
+        try (Member member = TestOptions.realClock().dataDir(dir).resume("127.0.0.1:0")) {
             List<String> read = new ArrayList<>();
             try (Replay replay = member.log().listenFromSnapshot()) {
                 replay.snapshot().orElseThrow().forEach(event -> read.add(new String(event, UTF_8)));
@@ -100,7 +102,8 @@ final class GoldenMemberTest {
     /** Writes the archive for a new format. The arguments are the archive's path and an empty directory. */
     public static void main(String[] arguments) throws IOException {
         Path data = Path.of(arguments[1]);
-        try (Member member = Raft.options().dataDir(data).segmentBytes(64 << 10).start("127.0.0.1:0")) {
+        try (Member member =
+                TestOptions.realClock().dataDir(data).segmentBytes(64 << 10).start("127.0.0.1:0")) {
             Log log = member.log();
             List<byte[]> events = new ArrayList<>();
             long index = 0;

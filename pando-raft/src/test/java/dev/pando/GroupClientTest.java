@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.membership.ClusterId;
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.Transport;
 import dev.pando.transport.tcp.TcpOptions;
@@ -14,7 +15,6 @@ import dev.pando.transport.testing.TestAuthority;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -27,10 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients of real hosts on loopback. */
+@Tag("real-clock")
 @Tag("slow")
 final class GroupClientTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
     @TempDir
     Path dir;
 
@@ -42,7 +41,7 @@ final class GroupClientTest {
     }
 
     private Host host() {
-        return host(Raft.options());
+        return host(TestOptions.realClock());
     }
 
     /** The host's state machines answer every query with the number of the host. */
@@ -96,12 +95,12 @@ final class GroupClientTest {
     @Test
     void groupClientWorksOverTls() {
         TestAuthority authority = new TestAuthority("authority");
-        Host host = host(Raft.options().tls(authority.member().in(dir, "host", authority)));
+        Host host = host(TestOptions.realClock().tls(authority.member().in(dir, "host", authority)));
         host.start("g");
         TlsOptions tls = authority.client().in(dir, "client", authority);
 
-        try (PandoClient group =
-                PandoClient.connect(List.of(host.address()), TIMEOUT, tls).group("g")) {
+        try (PandoClient group = PandoClient.connect(List.of(host.address()), RealClock.TIMEOUT, tls)
+                .group("g")) {
             assertThat(count(group)).isEqualTo(1);
         }
     }
@@ -119,7 +118,7 @@ final class GroupClientTest {
                     return transports.get(0);
                 },
                 List.of(host.address()),
-                TIMEOUT);
+                RealClock.TIMEOUT);
         List<PandoClient> groups;
         try (client) {
             groups = IntStream.range(0, 200)
@@ -170,7 +169,7 @@ final class GroupClientTest {
     void wrongKindOfClientFailsWithTheRemedy() {
         Host host = host();
         host.start("g");
-        try (Member member = Raft.options().ephemeral().start("127.0.0.1:0");
+        try (Member member = TestOptions.realClock().ephemeral().start("127.0.0.1:0");
                 PandoClient ofHosts =
                         PandoClient.connect(host.address(), member.self().address());
                 PandoClient ofMember = PandoClient.connect(member.self().address(), host.address())) {
@@ -196,7 +195,8 @@ final class GroupClientTest {
         down.start("g");
         down.close();
 
-        try (PandoClient client = PandoClient.connect(List.of(up.address(), down.address()), Duration.ofSeconds(1))) {
+        try (PandoClient client =
+                PandoClient.connect(List.of(up.address(), down.address()), TestOptions.BEYOND_A_STALL)) {
             assertThatThrownBy(() -> client.group("g"))
                     .isInstanceOf(NoLeaderException.class)
                     .hasMessageContaining("Host " + down.address() + " did not respond");
@@ -235,6 +235,7 @@ final class GroupClientTest {
             group.leave();
         }
 
+        staying.sync().barrier();
         assertThat(staying.roster().voters()).containsExactly(staying.self());
     }
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores backups as groups of real hosts. */
+@Tag("real-clock")
 @Tag("slow")
 final class GroupRestoreTest {
     private static final RaftOptions WORDS = Raft.options().machine(WordCount.TYPE, WordCount::new);
@@ -63,7 +64,7 @@ final class GroupRestoreTest {
     }
 
     private Host openHost() {
-        return Raft.options()
+        return TestOptions.realClock()
                 .dataDir(folder.resolve("restarted"))
                 .host("127.0.0.1:0", group -> group.equals("raw") ? Raft.options() : WORDS);
     }

@@ -11,7 +11,6 @@ import dev.pando.core.membership.MemberId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lists, creates, deletes and replaces groups on real hosts. */
+@Tag("real-clock")
 @Tag("slow")
 final class GroupsTest {
     private LoopbackHosts hosts;
@@ -100,6 +100,7 @@ final class GroupsTest {
 
     @Test
     void aNameStartedTwiceIsTwoClustersThatAreNeverMixed() {
+        hosts.use(TestOptions.shortElections()); // a blocked drain fails after five election timeouts
         List<Host> three = hosts.add(3);
         Groups groups = hosts.groups(three);
         ClusterId kept = three.get(0).start("twin").status().cluster();
@@ -125,7 +126,7 @@ final class GroupsTest {
 
     @Test
     void deletingOneClusterSparesAReplicaWhoseClusterIsUnknown(@TempDir Path data) throws IOException {
-        RaftOptions options = Raft.options().dataDir(data).electionTimeout(Duration.ofMillis(500));
+        RaftOptions options = TestOptions.realClock().dataDir(data);
         try (Host before = options.host("127.0.0.1:0", group -> Raft.options())) {
             before.start("twin");
         }
@@ -189,7 +190,7 @@ final class GroupsTest {
     void aListingContinuesBeyondOnePage() {
         List<String> names =
                 IntStream.range(1_000, 1_260).mapToObj(i -> "g" + i).toList();
-        try (Host host = Raft.options().ephemeral().host("127.0.0.1:0", group -> Raft.options());
+        try (Host host = TestOptions.realClock().ephemeral().host("127.0.0.1:0", group -> Raft.options());
                 PandoClient client = PandoClient.connect(host.address())) {
             names.stream().map(host::startAsync).toList().forEach(CompletableFuture::join);
 

@@ -7,23 +7,34 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members join, leave and resume in one process, on real sockets and files. */
+@Tag("real-clock")
 final class GrowingTest {
+    @RegisterExtension
+    final ReservedPorts ports = new ReservedPorts();
+
     @TempDir
     Path dir;
 
     @Test
     void aClusterGrowsFromOneMemberAndShrinksToOne() {
-        Member seed = Raft.options().dataDir(dir.resolve("1")).start(":0");
+        Member seed = TestOptions.realClock()
+                .segmentBytes(256 << 10)
+                .dataDir(dir.resolve("1"))
+                .start(":0");
         seed.log().append("hello".getBytes(UTF_8));
-        Member second = Raft.options()
+        Member second = TestOptions.realClock()
+                .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("2"))
                 .join(":0", List.of(seed.self().address()));
         second.log().append("world".getBytes(UTF_8));
-        Member third = Raft.options()
+        Member third = TestOptions.realClock()
+                .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("3"))
                 .join(":0", List.of(second.self().address()));
         List<CompletableFuture<Appended>> futures = new ArrayList<>();
@@ -45,8 +56,8 @@ final class GrowingTest {
 
     @Test
     void closedMemberResumesWithAllAcknowledgedEntries() {
-        RaftOptions options = Raft.options().dataDir(dir.resolve("1"));
-        Member first = options.start(":0");
+        RaftOptions options = TestOptions.realClock().segmentBytes(256 << 10).dataDir(dir.resolve("1"));
+        Member first = options.start(ports.address());
         String address = first.self().address();
         Appended where = first.log().append("kept".getBytes(UTF_8));
         first.close();
@@ -63,9 +74,14 @@ final class GrowingTest {
 
     @Test
     void anEphemeralMemberLeavesWhenItIsClosed() {
-        try (Member seed = Raft.options().dataDir(dir.resolve("1")).start(":0")) {
-            Member ephemeralMember =
-                    Raft.options().ephemeral().join(":0", List.of(seed.self().address()));
+        try (Member seed = TestOptions.realClock()
+                .segmentBytes(256 << 10)
+                .dataDir(dir.resolve("1"))
+                .start(":0")) {
+            Member ephemeralMember = TestOptions.realClock()
+                    .segmentBytes(256 << 10)
+                    .ephemeral()
+                    .join(":0", List.of(seed.self().address()));
             ephemeralMember.log().append("hello".getBytes(UTF_8));
             assertThat(seed.roster().voters()).hasSize(2);
             ephemeralMember.close();

@@ -3,18 +3,18 @@ package dev.pando;
 import static dev.pando.HostedGroup.State.FAILED;
 import static dev.pando.HostedGroup.State.RUNNING;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.pando.storage.FileDisk;
 import dev.pando.storage.testing.ForwardingDisk;
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -29,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One group's files are lost, corrupt, copied or in the way, on hosts with real threads, sockets and files. */
+@Tag("real-clock")
 @Tag("slow")
 final class HostIsolationTest {
     private static final String SEGMENT = "groups/0000000000000000/log/0000000000000001.log";
@@ -38,6 +39,7 @@ final class HostIsolationTest {
     private Path root;
 
     private final List<Host> hosts = new ArrayList<>();
+    private RaftOptions base = TestOptions.realClock();
     private volatile Predicate<Path> isUndeletable = path -> false;
 
     @AfterEach
@@ -46,9 +48,7 @@ final class HostIsolationTest {
     }
 
     private Host host(String name) {
-        Host host = Raft.options()
-                .dataDir(root.resolve(name))
-                .electionTimeout(Duration.ofMillis(400))
+        Host host = base.dataDir(root.resolve(name))
                 .disk(new ForwardingDisk(new FileDisk()) {
                     @Override
                     public void delete(Path path) throws IOException {
@@ -95,7 +95,9 @@ final class HostIsolationTest {
 
         Files.move(file, root.resolve("away"));
 
-        assertThatThrownBy(() -> member.closed().get(10, SECONDS)).cause().isInstanceOf(StorageFailedException.class);
+        assertThatThrownBy(() -> member.closed().get(RealClock.TIMEOUT_MS, MILLISECONDS))
+                .cause()
+                .isInstanceOf(StorageFailedException.class);
         assertOnlyFailed(host, file + " is missing");
         Files.move(root.resolve("away"), file);
         host.resume("g");
@@ -139,6 +141,9 @@ final class HostIsolationTest {
 
     @Test
     void aPredecessorThatCannotBeDeletedDoesNotStopItsReplacement() {
+        base =
+                TestOptions
+                        .shortElections(); // a member is replaced once it has been unresponsive for an election timeout
         Host a = host("a");
         Host b = host("b");
         Host c = host("c");

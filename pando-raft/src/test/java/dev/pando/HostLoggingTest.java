@@ -3,27 +3,28 @@ package dev.pando;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.spi.LocationAwareLogger;
 
 /** What a host logs when many of its groups have the same event. */
+@Tag("real-clock")
 @Tag("slow")
 final class HostLoggingTest {
     private static final String LEADER = "This member is the leader.";
+
+    @RegisterExtension
+    final ReservedPorts ports = new ReservedPorts();
 
     @TempDir
     Path dir;
 
     private Host open(String name, String listen) {
-        return Raft.options()
-                .dataDir(dir.resolve(name))
-                .electionTimeout(Duration.ofMillis(500))
-                .host(listen, group -> Raft.options());
+        return TestOptions.realClock().dataDir(dir.resolve(name)).host(listen, group -> Raft.options());
     }
 
     /** Returns the messages that hosts logged themselves, without the address that ends each. */
@@ -38,8 +39,8 @@ final class HostLoggingTest {
     void aChangedAddressIsReportedOnce() throws Exception {
         String former;
         String current;
-        try (Host host = open("a", "127.0.0.1:0");
-                Host other = open("b", "127.0.0.1:0")) {
+        try (Host host = open("a", ports.address());
+                Host other = open("b", ports.address())) {
             List.of("x", "y", "z").forEach(host::start);
             former = host.address();
             current = other.address();
@@ -64,7 +65,7 @@ final class HostLoggingTest {
             Host a = running.add();
             Host b = running.add();
             String address;
-            try (Host c = open("c", "127.0.0.1:0")) {
+            try (Host c = open("c", ports.address())) {
                 address = c.address();
                 for (String group : groups) {
                     a.start(group);
@@ -108,7 +109,7 @@ final class HostLoggingTest {
     void similarMessagesOfManyGroupsAreSummarized() throws Exception {
         List<String> lines;
         try (CapturedLog log = new CapturedLog(LocationAwareLogger.INFO_INT)) {
-            try (Host host = Raft.options().ephemeral().host("127.0.0.1:0", group -> Raft.options())) {
+            try (Host host = TestOptions.realClock().ephemeral().host("127.0.0.1:0", group -> Raft.options())) {
                 IntStream.range(0, 12).forEach(group -> host.start("g" + group));
             }
             lines = log.lines();

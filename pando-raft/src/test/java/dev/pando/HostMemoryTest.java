@@ -14,12 +14,12 @@ import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.HostBudgets;
 import dev.pando.runtime.env.MemoryBudgets;
 import dev.pando.runtime.host.HostRuntime;
+import dev.pando.testsupport.RealClock;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -38,10 +38,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the replicas of real hosts keep in memory. */
+@Tag("real-clock")
 @Tag("slow")
 final class HostMemoryTest {
     private static final String LOOPBACK = "127.0.0.1:0";
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final byte[] PAYLOAD = new byte[64 << 10];
 
     @TempDir
@@ -57,7 +57,7 @@ final class HostMemoryTest {
     }
 
     private Host host(String name, RaftOptions group) {
-        Host host = Raft.options().dataDir(root.resolve(name)).host(LOOPBACK, any -> group);
+        Host host = TestOptions.realClock().dataDir(root.resolve(name)).host(LOOPBACK, any -> group);
         closers.add(host::close);
         return host;
     }
@@ -147,7 +147,7 @@ final class HostMemoryTest {
                 .start("group")
                 .join();
         List<ClientSession> sessions = Stream.generate(
-                        () -> member.openClientSession(TIMEOUT).join())
+                        () -> member.openClientSession(RealClock.TIMEOUT).join())
                 .limit(3)
                 .toList();
         sessions.forEach(session -> session.machine(Zeros.TYPE, 1).submit(900_000L));
@@ -228,7 +228,7 @@ final class HostMemoryTest {
                 .allSatisfy(bytes -> assertThat(bytes).isLessThan(6 << 20));
 
         unblock.complete(null);
-        assertThat(stalled.log().appendAsync(PAYLOAD)).succeedsWithin(TIMEOUT);
+        assertThat(stalled.log().appendAsync(PAYLOAD)).succeedsWithin(RealClock.TIMEOUT);
     }
 
     @Test
@@ -264,7 +264,7 @@ final class HostMemoryTest {
         }
 
         SmallHost(String name, RaftOptions groupOptions) {
-            RaftOptions options = Raft.options().dataDir(root.resolve(name));
+            RaftOptions options = TestOptions.realClock().dataDir(root.resolve(name));
             Environment real = MemberLauncher.pooledEnvironment(options, HostOptions.defaults(), LOOPBACK);
             Environment small = FakeReplica.fake(Environment.class, (proxy, method, args) -> switch (method.getName()) {
                 case "heapBytes" -> 32L << 20;

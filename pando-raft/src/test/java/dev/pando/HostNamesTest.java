@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Address;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,7 +12,6 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real members and a client that use host names, in a child JVM with a hosts file and a cache that never expires. */
+@Tag("real-clock")
 @Tag("slow")
 final class HostNamesTest {
     @Test
@@ -57,8 +58,6 @@ final class HostNamesTest {
 
     /** Runs in the child JVM. */
     static final class Scenario {
-        private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
         private Scenario() {}
 
         public static void main(String[] args) {
@@ -80,18 +79,19 @@ final class HostNamesTest {
             // The name lists the joiner itself before the seed.
             Member before = mover.join("127.0.0.3:" + port, all);
             System.out.println("joined through a name with several addresses");
-            PandoClient.connect(all, TIMEOUT).close();
+            PandoClient.connect(all, RealClock.TIMEOUT).close();
             System.out.println("a client connected through it");
 
             before.close();
             try (ServerSocket blackHole = new ServerSocket(port, 50, InetAddress.getByName("127.0.0.3"))) {
                 writeHosts(dir, "127.0.0.4");
                 Member moved = mover.resume("127.0.0.4:" + blackHole.getLocalPort());
-                moved.log().append(new byte[1], TIMEOUT);
+                moved.log().append(new byte[1], RealClock.TIMEOUT);
                 moved.transferLeadership(moved.self().id());
-                seed.log().append(new byte[1], TIMEOUT);
+                seed.log().append(new byte[1], RealClock.TIMEOUT);
                 System.out.println("a follower appended through the moved leader");
-                PandoClient.connect(List.of("mover.test:" + port), TIMEOUT).append(new byte[1]);
+                PandoClient.connect(List.of("mover.test:" + port), RealClock.TIMEOUT)
+                        .append(new byte[1]);
                 System.out.println("a client appended through the moved name");
             }
         }
@@ -103,7 +103,7 @@ final class HostNamesTest {
         }
 
         private static RaftOptions options(Path dir, String name) {
-            return Raft.options().dataDir(dir.resolve(name)).segmentBytes(1 << 20);
+            return TestOptions.realClock().dataDir(dir.resolve(name)).segmentBytes(1 << 20);
         }
     }
 }

@@ -8,10 +8,12 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@link Host#onMember} with real threads. */
+@Tag("real-clock")
 final class HostSubscribersTest {
     private final BlockingQueue<Member> received = new LinkedBlockingQueue<>();
 

@@ -5,13 +5,13 @@ import static dev.pando.HostedGroup.State.RUNNING;
 import static dev.pando.HostedGroup.State.STOPPED;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.pando.core.membership.MemberId;
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,12 +22,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Hosts with real threads, sockets and files. */
+@Tag("real-clock")
 final class HostTest {
     private static final String LOOPBACK = "127.0.0.1:0";
     private static final RaftOptions WORDS = Raft.options().machine(WordCount.TYPE, WordCount::new);
@@ -42,8 +44,10 @@ final class HostTest {
         hosts.forEach(Host::close);
     }
 
+    private RaftOptions base = TestOptions.realClock();
+
     private RaftOptions options(String name) {
-        return Raft.options().dataDir(root.resolve(name)).electionTimeout(Duration.ofMillis(400));
+        return base.dataDir(root.resolve(name));
     }
 
     private Host host(String name) {
@@ -116,7 +120,7 @@ final class HostTest {
                 moved.complete(roster);
             }
         });
-        assertThat(moved).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(moved).succeedsWithin(RealClock.TIMEOUT);
     }
 
     @Test
@@ -226,6 +230,9 @@ final class HostTest {
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows cannot move a directory with open files")
     void aReplicaWhoseFilesAreMissingIsReplacedAndNeverRecreated() throws IOException {
+        base =
+                TestOptions
+                        .shortElections(); // a member is replaced once it has been unresponsive for an election timeout
         Host a = host("a");
         Host b = host("b");
         Host c = host("c");
@@ -236,7 +243,9 @@ final class HostTest {
         count(c, "g", "x");
 
         Files.move(replicaDirectories("c").get(0), root.resolve("moved"));
-        assertThatThrownBy(() -> lost.closed().get(30, SECONDS)).cause().isInstanceOf(RaftException.class);
+        assertThatThrownBy(() -> lost.closed().get(RealClock.TIMEOUT_MS, MILLISECONDS))
+                .cause()
+                .isInstanceOf(RaftException.class);
         assertThat(count(c, "other", "x")).isEqualTo(1);
         c.close();
         Host restarted = host("c");
@@ -314,6 +323,7 @@ final class HostTest {
 
     @Test
     void anErrorInOneGroupsCodeStopsNeitherTheHostNorItsStart() {
+        base = base.joinTimeout(Duration.ofHours(1)); // a start that misses the error hangs
         Host first = host("a");
         first.start("good");
         first.start("bad");
@@ -322,7 +332,7 @@ final class HostTest {
         Host host = host("a", group -> switch (group) {
             case "bad" -> throw new NoClassDefFoundError("Tenant");
             case "store" ->
-                WORDS.logStore(folder -> {
+                WORDS.joinTimeout(Duration.ofHours(1)).logStore(folder -> {
                     throw new UnsatisfiedLinkError("driver");
                 });
             default -> WORDS;
@@ -338,20 +348,26 @@ final class HostTest {
     }
 
     @Test
+    @Tag("slow")
     void aResumedGroupDoesNotTimeOutWhileOthersHoldTheDiskThreads() {
         Host first = host("a");
         first.start("early");
         first.start("slow");
         first.close();
         CompletableFuture<Void> earlyRuns = new CompletableFuture<>();
-        RaftOptions early = Raft.options().joinTimeout(Duration.ofMillis(100)).machine(WordCount.TYPE, () -> {
-            earlyRuns.complete(null);
-            return new WordCount();
-        });
+        RaftOptions early = Raft.options()
+                .joinTimeout(TestOptions.BEYOND_A_STALL)
+                .machine(WordCount.TYPE, () -> {
+                    earlyRuns.complete(null);
+                    return new WordCount();
+                });
         Function<String, RaftOptions> groups = group -> group.equals("early")
                 ? early
                 : earlyRuns // simulates the many replicas that take longer than the timeout to open
-                        .thenApplyAsync(done -> WORDS, CompletableFuture.delayedExecutor(700, MILLISECONDS))
+                        .thenApplyAsync(
+                                done -> WORDS,
+                                CompletableFuture.delayedExecutor(
+                                        TestOptions.BEYOND_A_STALL.toMillis() + 500, MILLISECONDS))
                         .join();
 
         Host host = closedLater(
@@ -368,7 +384,9 @@ final class HostTest {
 
         Files.move(root.resolve("a"), root.resolve("moved"));
 
-        assertThatThrownBy(() -> host.closed().get(30, SECONDS)).cause().isInstanceOf(StorageFailedException.class);
+        assertThatThrownBy(() -> host.closed().get(RealClock.TIMEOUT_MS, MILLISECONDS))
+                .cause()
+                .isInstanceOf(StorageFailedException.class);
         assertThat(member.closed()).isCompletedExceptionally();
         assertThatThrownBy(() -> host.start("h")).isInstanceOf(ClosedException.class);
     }

@@ -2,8 +2,8 @@ package dev.pando;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -13,13 +13,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How the groups of a host share its threads. */
+@Tag("real-clock")
 final class HostThreadsTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
-
     @TempDir
     private Path root;
 
@@ -36,7 +36,7 @@ final class HostThreadsTest {
                 return super.apply(context, word);
             }
         });
-        host = Raft.options()
+        host = TestOptions.realClock()
                 .dataDir(root)
                 .threadFactory(task -> {
                     Thread thread = new Thread(task);
@@ -96,7 +96,7 @@ final class HostThreadsTest {
         start("calling").submit("outer");
 
         assertThat(nested)
-                .failsWithin(TIMEOUT)
+                .failsWithin(RealClock.TIMEOUT)
                 .withThrowableOfType(ExecutionException.class)
                 .havingCause()
                 .isInstanceOf(IllegalStateException.class)
@@ -121,7 +121,7 @@ final class HostThreadsTest {
         assertThat(healthy.submit("word")).isEqualTo(1);
 
         unblock.complete(null);
-        assertThat(hung).succeedsWithin(TIMEOUT).isEqualTo(1L);
+        assertThat(hung).succeedsWithin(RealClock.TIMEOUT).isEqualTo(1L);
     }
 
     @Test
@@ -141,7 +141,7 @@ final class HostThreadsTest {
             }
         };
         MachineType<String, Long> type = new MachineType<>("hanging", hanging, Codec.longs());
-        host = Raft.options()
+        host = TestOptions.realClock()
                 .dataDir(root)
                 .host(
                         "127.0.0.1:0",
@@ -158,7 +158,7 @@ final class HostThreadsTest {
             assertThat(healthy.submit("word")).isEqualTo(1);
 
             unblock.complete(null);
-            assertThat(hung).succeedsWithin(TIMEOUT).isEqualTo(1L);
+            assertThat(hung).succeedsWithin(RealClock.TIMEOUT).isEqualTo(1L);
         }
     }
 
@@ -171,7 +171,7 @@ final class HostThreadsTest {
             onApply = word -> fromMachine.completeAsync(hosts.groups()::list, Runnable::run);
             machine.submit("word");
             assertThat(fromMachine)
-                    .failsWithin(TIMEOUT)
+                    .failsWithin(RealClock.TIMEOUT)
                     .withThrowableOfType(ExecutionException.class)
                     .havingCause()
                     .isInstanceOf(IllegalStateException.class)
@@ -183,7 +183,7 @@ final class HostThreadsTest {
                     .submitAsync("word")
                     .thenApply(count -> hosts.groups().delete(List.of("g")));
             unblock.complete(null);
-            assertThat(fromCallback).succeedsWithin(TIMEOUT).isEqualTo(List.of("g"));
+            assertThat(fromCallback).succeedsWithin(RealClock.TIMEOUT).isEqualTo(List.of("g"));
         }
     }
 
@@ -199,7 +199,7 @@ final class HostThreadsTest {
             returned.complete(null);
         });
 
-        assertThat(returned).succeedsWithin(TIMEOUT);
+        assertThat(returned).succeedsWithin(RealClock.TIMEOUT);
         assertThat(member.closed()).isCompleted();
     }
 }

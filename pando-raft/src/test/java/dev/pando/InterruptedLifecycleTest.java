@@ -9,29 +9,28 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.stream.Collectors;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starting and closing on an interrupted thread, with real files and sockets. */
+@Tag("real-clock")
 final class InterruptedLifecycleTest {
+    @RegisterExtension
+    final ReservedPorts ports = new ReservedPorts();
+
     @TempDir
     Path dir;
 
-    @AfterEach
-    void clearInterrupt() {
-        Thread.interrupted();
-    }
-
     private RaftOptions at(String name) {
-        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(name));
+        return TestOptions.realClock().segmentBytes(256 << 10).dataDir(dir.resolve(name));
     }
 
     private static void assertInterrupted(ThrowingCallable call) {
@@ -71,10 +70,9 @@ final class InterruptedLifecycleTest {
     @Test
     void anInterruptDuringAStartLeavesPortAndDirectoryUsable() {
         assertInterrupted(() -> at("1").threadFactory(interrupting()).start(":0"));
-        String address;
+        String address = ports.address();
         Appended appended;
-        try (Member member = at("1").start(":0")) {
-            address = member.self().address();
+        try (Member member = at("1").start(address)) {
             appended = member.log().append(new byte[] {7});
         }
 
@@ -115,7 +113,7 @@ final class InterruptedLifecycleTest {
 
     @Test
     void closeOnAnInterruptedThreadFreesPortAndDirectory() {
-        Member member = at("1").start(":0");
+        Member member = at("1").start(ports.address());
 
         Thread.currentThread().interrupt();
         member.close();
@@ -127,7 +125,7 @@ final class InterruptedLifecycleTest {
 
     @Test
     void anEphemeralMemberLeavesOnAnInterruptedThread() {
-        RaftOptions options = Raft.options().ephemeral().electionTimeout(Duration.ofSeconds(5));
+        RaftOptions options = TestOptions.realClock().ephemeral();
         try (Member leader = options.start(":0")) {
             Member member = options.join(":0", List.of(leader.self().address()));
 

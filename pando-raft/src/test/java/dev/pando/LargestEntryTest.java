@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client reads an entry of the largest size that a cluster can allow. */
+@Tag("real-clock")
 @Tag("slow")
 final class LargestEntryTest {
     private static final int LARGEST = 64 << 20;
@@ -18,7 +19,10 @@ final class LargestEntryTest {
     void aClientTailsAndBacksUpWhatItAppended() throws IOException {
         byte[] payload = new byte[LARGEST];
         Arrays.fill(payload, (byte) 7);
-        try (Member member = Raft.options().ephemeral().maxEntryBytes(LARGEST).start("127.0.0.1:0");
+        try (Member member = TestOptions.realClock()
+                        .ephemeral()
+                        .maxEntryBytes(LARGEST)
+                        .start("127.0.0.1:0");
                 PandoClient client = PandoClient.connect(List.of(member.self().address()))) {
             long index = client.append(payload).index();
             try (Listener entries = client.tail(index, false)) {

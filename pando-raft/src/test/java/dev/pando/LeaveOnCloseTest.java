@@ -8,7 +8,6 @@ import dev.pando.storage.testing.MemoryLogStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -19,17 +18,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Closing a durable member that has {@link RaftOptions#leaveOnClose}, and what its directory allows afterwards. */
+@Tag("real-clock")
 @Tag("slow")
 final class LeaveOnCloseTest {
     @TempDir
     Path dir;
 
+    private RaftOptions base = TestOptions.realClock();
+
     private RaftOptions staying(String name) {
-        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(name));
+        return base.segmentBytes(256 << 10).dataDir(dir.resolve(name));
     }
 
     private RaftOptions leaving(String name) {
-        return Raft.options().leaveOnClose().segmentBytes(256 << 10).dataDir(dir.resolve(name));
+        return base.leaveOnClose().segmentBytes(256 << 10).dataDir(dir.resolve(name));
     }
 
     private static List<String> via(Member member) {
@@ -106,13 +108,14 @@ final class LeaveOnCloseTest {
 
     @Test
     void withoutAQuorumTheMemberClosesAndKeepsItsData() {
+        base = TestOptions.shortElections(); // the restarted members have to elect a leader
         Member seed = staying("1").start(":0");
         Member joined = staying("2").join(":0", via(seed));
         long index = append(joined, "kept");
         joined.close();
         seed.close();
 
-        Member alone = leaving("2").joinTimeout(Duration.ofSeconds(5)).resume(":0");
+        Member alone = leaving("2").joinTimeout(TestOptions.BEYOND_A_STALL).resume(":0");
         alone.close();
         assertThat(alone.closed()).isCompletedWithValue(null);
 

@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Index 0 means the beginning of the log, for listeners, publishers and tails. */
+@Tag("real-clock")
 final class ListenFromZeroTest {
     private final Member member =
-            Raft.options().ephemeral().segmentBytes(8 << 10).start(":0");
+            TestOptions.realClock().ephemeral().segmentBytes(8 << 10).start(":0");
     private final PandoClient client = PandoClient.connect(List.of(member.self().address()));
 
     @AfterEach

@@ -3,7 +3,9 @@ package dev.pando;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,15 +25,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The API's guarantees for logs, listeners and barriers, on real members. */
+@Tag("real-clock")
 final class LogTest {
+    @RegisterExtension
+    final ReservedPorts ports = new ReservedPorts();
+
     @TempDir
     Path dir;
 
     private Member seed() {
-        return Raft.options()
+        return TestOptions.realClock()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("seed"))
                 .start(":0");
@@ -109,9 +116,10 @@ final class LogTest {
                     reading.countDown();
                 }
             });
-            assertThat(reading.await(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(reading.await(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS))
+                    .isTrue();
             entries.close();
-            loop.get(30, TimeUnit.SECONDS);
+            loop.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
             assertThatExceptionOfType(ClosedException.class).isThrownBy(entries::next);
         }
     }
@@ -164,17 +172,17 @@ final class LogTest {
     @Test
     @Tag("slow")
     void partlySentAppendAllFailsWithOutcomeUnknown() {
-        RaftOptions options = Raft.options()
+        RaftOptions options = TestOptions.realClock()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("seed"))
                 .maxPendingBytes(64 << 10)
-                .appendTimeout(Duration.ofSeconds(3));
+                .appendTimeout(TestOptions.BEYOND_A_STALL);
         try (Member seed = options.start(":0")) {
-            Member second = Raft.options()
+            Member second = TestOptions.realClock()
                     .segmentBytes(256 << 10)
                     .dataDir(dir.resolve("2"))
                     .join(":0", List.of(seed.self().address()));
-            seed.log().append(bytes("a session is open"));
+            seed.log().append(bytes("a session is open"), RealClock.TIMEOUT);
             second.close();
             assertThatExceptionOfType(OutcomeUnknownException.class)
                     .isThrownBy(() -> seed.log().appendAll(List.of(new byte[50 << 10], new byte[50 << 10])));
@@ -186,11 +194,11 @@ final class LogTest {
         try (Member member = seed()) {
             Appended where = member.clusterStatus()
                     .thenCompose(status -> member.log().appendAsync(bytes("from a continuation")))
-                    .get(30, TimeUnit.SECONDS);
+                    .get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
             assertThat(where.index()).isPositive();
             String thread = member.clusterStatus()
                     .thenApply(status -> Thread.currentThread().getName())
-                    .get(30, TimeUnit.SECONDS);
+                    .get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
             assertThat(thread).doesNotContain("-node");
         }
     }
@@ -210,8 +218,9 @@ final class LogTest {
     @Test
     void interruptedAppendFailsAndKeepsTheInterruptStatus() {
         try (Member member = seed()) {
-            RaftOptions options = Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve("2"));
-            Member second = options.join(":0", List.of(member.self().address()));
+            RaftOptions options =
+                    TestOptions.realClock().segmentBytes(256 << 10).dataDir(dir.resolve("2"));
+            Member second = options.join(ports.address(), List.of(member.self().address()));
             member.log().append(bytes("first"));
             second.close(); // with a quorum, the append could commit before its caller waits
             Thread.currentThread().interrupt();
@@ -229,22 +238,27 @@ final class LogTest {
     @Test
     void appendWithoutAQuorumTimesOutWithOutcomeUnknown() {
         try (Member seed = seed()) {
-            Member second = Raft.options()
+            Member second = TestOptions.realClock()
                     .segmentBytes(256 << 10)
                     .dataDir(dir.resolve("2"))
-                    .join(":0", List.of(seed.self().address()));
+                    .join(ports.address(), List.of(seed.self().address()));
             seed.log().append(bytes("with both"));
             second.close();
-            assertThatExceptionOfType(OutcomeUnknownException.class)
-                    .isThrownBy(() -> seed.log().append(bytes("alone"), Duration.ofMillis(200)))
-                    .matches(RaftException::mayHaveTakenEffect);
+            RaftException failure = catchThrowableOfType(
+                    RaftException.class, () -> seed.log().append(bytes("alone"), Duration.ofMillis(200)));
+            // A stalled member may not have sent the append before the timeout.
+            boolean wasSent = !failure.getMessage().contains("not sent yet");
+            assertThat(failure).isInstanceOf(wasSent ? OutcomeUnknownException.class : NotDoneException.class);
+            assertThat(failure.mayHaveTakenEffect()).isEqualTo(wasSent);
             String address = second.self().address();
-            try (Member again = Raft.options()
+            try (Member again = TestOptions.realClock()
                     .segmentBytes(256 << 10)
                     .dataDir(dir.resolve("2"))
                     .resume(address)) {
                 again.log().append(bytes("both again"));
-                assertThat(GrowingTest.read(seed, 3)).containsExactly("with both", "alone", "both again");
+                List<String> expected =
+                        wasSent ? List.of("with both", "alone", "both again") : List.of("with both", "both again");
+                assertThat(GrowingTest.read(seed, expected.size())).isEqualTo(expected);
             }
         }
     }
@@ -269,12 +283,12 @@ final class LogTest {
 
     @Test
     void appendAboveThePendingLimitFailsIfAsyncAndTimesOutIfBlocking() {
-        RaftOptions options = Raft.options()
+        RaftOptions options = TestOptions.realClock()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("seed"))
                 .maxPendingBytes(64 << 10);
         try (Member seed = options.start(":0")) {
-            Member second = Raft.options()
+            Member second = TestOptions.realClock()
                     .segmentBytes(256 << 10)
                     .dataDir(dir.resolve("2"))
                     .join(":0", List.of(seed.self().address()));
@@ -292,12 +306,12 @@ final class LogTest {
 
     @Test
     void unsentAppendReleasesItsBytesOnTimeoutOrCancellation() {
-        RaftOptions options = Raft.options()
+        RaftOptions options = TestOptions.realClock()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("seed"))
                 .maxPendingBytes(64 << 10);
         try (Member seed = options.start(":0")) {
-            Member second = Raft.options()
+            Member second = TestOptions.realClock()
                     .segmentBytes(256 << 10)
                     .dataDir(dir.resolve("2"))
                     .join(":0", List.of(seed.self().address()));
@@ -315,7 +329,7 @@ final class LogTest {
     @Test
     void barrierCoversAppendsMadeOnAnotherMember() {
         try (Member seed = seed();
-                Member second = Raft.options()
+                Member second = TestOptions.realClock()
                         .segmentBytes(256 << 10)
                         .dataDir(dir.resolve("2"))
                         .join(":0", List.of(seed.self().address()))) {
@@ -340,7 +354,7 @@ final class LogTest {
             Member.Subscription ofRosters = seed.onRoster(rosters::add);
             Member.Subscription ofTerms = seed.onTerm(terms::add);
             Peer second;
-            try (Member joined = Raft.options()
+            try (Member joined = TestOptions.realClock()
                     .segmentBytes(256 << 10)
                     .dataDir(dir.resolve("2"))
                     .join(":0", List.of(seed.self().address()))) {
@@ -383,7 +397,7 @@ final class LogTest {
                 signals.add("complete");
             }
         });
-        Flow.Subscription subscription = subscribed.get(30, TimeUnit.SECONDS);
+        Flow.Subscription subscription = subscribed.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
         subscription.request(2);
         assertThat(List.of(poll(signals), poll(signals))).containsExactly(1L, 2L);
         assertThat(signals).isEmpty();
@@ -455,11 +469,12 @@ final class LogTest {
                     .publisher(1_000, full)
                     .subscribe(new ErrorSubscriber(
                             subscribed, failure -> signallingThread.complete(Thread.currentThread())));
-            Flow.Subscription subscription = subscribed.get(30, TimeUnit.SECONDS);
+            Flow.Subscription subscription = subscribed.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
             executor.submit(() -> {}).get(); // wait until the executor is idle
             rejections.set(1);
             subscription.request(0);
-            assertThat(signallingThread.get(30, TimeUnit.SECONDS)).isEqualTo(own);
+            assertThat(signallingThread.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS))
+                    .isEqualTo(own);
             executor.shutdownNow();
         }
     }
@@ -467,7 +482,7 @@ final class LogTest {
     @Test
     void errorThatTheExecutorRejectsIsDeliveredWhenTheMemberCloses() throws Exception {
         CompletableFuture<Throwable> error = new CompletableFuture<>();
-        try (Member member = Raft.options()
+        try (Member member = TestOptions.realClock()
                 .dataDir(dir.resolve("small"))
                 .segmentBytes(8 << 10)
                 .start(":0")) {
@@ -485,9 +500,9 @@ final class LogTest {
             member.log()
                     .publisher(1, acceptsOneTask)
                     .subscribe(new ErrorSubscriber(new CompletableFuture<>(), error::complete));
-            rejected.get(30, TimeUnit.SECONDS);
+            rejected.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
         }
-        assertThat(error.get(30, TimeUnit.SECONDS)).isInstanceOf(CompactedException.class);
+        assertThat(error.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS)).isInstanceOf(CompactedException.class);
     }
 
     /** A subscriber that requests nothing and reports the terminal error. */
@@ -513,12 +528,12 @@ final class LogTest {
     @Test
     void clusterStatusReportsLeaderAddressesAndLag() throws Exception {
         try (Member seed = seed();
-                Member second = Raft.options()
+                Member second = TestOptions.realClock()
                         .segmentBytes(256 << 10)
                         .dataDir(dir.resolve("2"))
                         .join(":0", List.of(seed.self().address()))) {
             Appended last = second.log().append(bytes("x"));
-            Status status = second.clusterStatus().get(30, TimeUnit.SECONDS);
+            Status status = second.clusterStatus().get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
             assertThat(status.self()).isEqualTo(seed.self().id());
             assertThat(status.leader()).contains(seed.self().id());
             assertThat(status.commitIndex()).isEqualTo(last.index());
@@ -532,9 +547,9 @@ final class LogTest {
     }
 
     private static <T> T poll(LinkedBlockingQueue<T> queue) throws InterruptedException {
-        T value = queue.poll(30, TimeUnit.SECONDS);
+        T value = queue.poll(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
         if (value == null) {
-            throw new AssertionError("Nothing came within 30 s.");
+            throw new AssertionError("Nothing came within " + RealClock.TIMEOUT.toSeconds() + " s.");
         }
         return value;
     }

@@ -1,7 +1,7 @@
 package dev.pando;
 
+import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -12,8 +12,15 @@ final class LoopbackHosts implements AutoCloseable {
     private final List<Host> hosts = new ArrayList<>();
     private final List<PandoClient> clients = new ArrayList<>();
 
+    private RaftOptions options = TestOptions.realClock();
+
     LoopbackHosts(Path folder) {
         this.folder = folder;
+    }
+
+    /** Replaces the options of the hosts that are added from now on. */
+    void use(RaftOptions hostOptions) {
+        options = hostOptions;
     }
 
     /** Starts a host with an empty data directory. */
@@ -22,10 +29,7 @@ final class LoopbackHosts implements AutoCloseable {
     }
 
     Host add(String listen, Function<String, RaftOptions> groups) {
-        Host host = Raft.options()
-                .dataDir(folder.resolve("host" + hosts.size()))
-                .electionTimeout(Duration.ofMillis(500))
-                .host(listen, groups);
+        Host host = options.dataDir(folder.resolve("host" + hosts.size())).host(listen, groups);
         hosts.add(host);
         return host;
     }
@@ -39,7 +43,7 @@ final class LoopbackHosts implements AutoCloseable {
     }
 
     PandoClient connect(List<Host> via) {
-        PandoClient client = PandoClient.connect(via.stream().map(Host::address).toList());
+        PandoClient client = PandoClient.connect(via.stream().map(Host::address).toList(), RealClock.TIMEOUT);
         clients.add(client);
         return client;
     }

@@ -3,6 +3,7 @@ package dev.pando;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A running member whose data directory is deleted, moved or replaced, on real files. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows cannot move a directory with open files")
+@Tag("real-clock")
 @Tag("slow")
 final class LostDirectoryTest {
     private static final String LOOPBACK = "127.0.0.1:0";
@@ -33,11 +35,11 @@ final class LostDirectoryTest {
     private Path root;
 
     private RaftOptions options(String name) {
-        return Raft.options().dataDir(root.resolve(name)).segmentBytes(64 << 10);
+        return TestOptions.realClock().dataDir(root.resolve(name)).segmentBytes(64 << 10);
     }
 
     private static void assertStops(Member member) {
-        assertThatThrownBy(() -> member.closed().get(30, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> member.closed().get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS))
                 .cause()
                 .isInstanceOf(StorageFailedException.class)
                 .hasMessageContaining("was deleted, moved or replaced while it was in use")

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A cluster of state machines is backed up and restored, with and without advancing its index. */
+@Tag("real-clock")
 @Tag("slow")
 final class MachineBackupTest {
     private static final String LISTEN = "127.0.0.1:0";
@@ -70,7 +71,10 @@ final class MachineBackupTest {
     }
 
     private RaftOptions wordsOnly(String name) {
-        return Raft.options().dataDir(dir.resolve(name)).segmentBytes(64 << 10).machine(WordCount.TYPE, WordCount::new);
+        return TestOptions.realClock()
+                .dataDir(dir.resolve(name))
+                .segmentBytes(64 << 10)
+                .machine(WordCount.TYPE, WordCount::new);
     }
 
     private RaftOptions options(String name) {
@@ -172,7 +176,8 @@ final class MachineBackupTest {
 
     @Test
     void anAdvanceHonoursSkipRequestsAndRejectsWhatWouldHalt() throws IOException {
-        Member old = keep(Raft.options()
+        Member old = keep(TestOptions.realClock()
+                .segmentBytes(64 << 10)
                 .dataDir(dir.resolve("old"))
                 .machine(WordCount.TYPE, WithoutSnapshots::new)
                 .machine(TOKENS, Tokens::new)
@@ -194,7 +199,8 @@ final class MachineBackupTest {
         assertThatThrownBy(() -> options("new").restore(LISTEN, file(), -1))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("The index can be advanced by 0 to 1000000000000000, not by -1.");
-        assertThatThrownBy(() -> Raft.options()
+        assertThatThrownBy(() -> TestOptions.realClock()
+                        .segmentBytes(64 << 10)
                         .dataDir(dir.resolve("half"))
                         .machine(WordCount.TYPE, WithoutSnapshots::new)
                         .machine(TOKENS, Tokens::new)

@@ -3,21 +3,26 @@ package dev.pando;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client uses the state machines of real members. */
+@Tag("real-clock")
 final class MachinesOfClientTest {
     @TempDir
     Path dir;
 
     private RaftOptions options(String name) {
-        return Raft.options().dataDir(dir.resolve(name)).segmentBytes(8 << 10).machine(WordCount.TYPE, WordCount::new);
+        return TestOptions.realClock()
+                .dataDir(dir.resolve(name))
+                .segmentBytes(8 << 10)
+                .machine(WordCount.TYPE, WordCount::new);
     }
 
     private static String address(Member member) {
@@ -55,7 +60,7 @@ final class MachinesOfClientTest {
                     .isThrownBy(() -> words.submit("!"))
                     .withMessage("'!' is no word.");
             assertThat(words.submitAsync("!"))
-                    .failsWithin(Duration.ofSeconds(30))
+                    .failsWithin(RealClock.TIMEOUT)
                     .withThrowableThat()
                     .withCauseInstanceOf(CommandRejectedException.class);
         }
@@ -106,7 +111,10 @@ final class MachinesOfClientTest {
 
     @Test
     void clusterWithoutStateMachinesRejectsCommandsAndQueries() {
-        try (Member member = Raft.options().dataDir(dir.resolve("a")).start(":0");
+        try (Member member = TestOptions.realClock()
+                        .segmentBytes(8 << 10)
+                        .dataDir(dir.resolve("a"))
+                        .start(":0");
                 PandoClient client = PandoClient.connect(List.of(address(member)))) {
             assertThatExceptionOfType(NotDoneException.class)
                     .isThrownBy(() -> client.machine(WordCount.TYPE).submit("tree"))
@@ -125,7 +133,7 @@ final class MachinesOfClientTest {
                 PandoClient client = PandoClient.connect(List.of(address(member)))) {
             Machine<String, Long> words = client.machine(WordCount.TYPE);
             assertThatExceptionOfType(MachineHaltedException.class)
-                    .isThrownBy(() -> words.submit("?", Duration.ofSeconds(2)))
+                    .isThrownBy(() -> words.submit("?"))
                     .withMessageContaining("machine words failed to apply entry");
             assertThat(words.read("tree", Consistency.LOCAL)).isZero();
         }

@@ -5,18 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** State machines on real members. */
+@Tag("real-clock")
 final class MachinesTest {
     private static final Codec<Long> LONGS = Codec.longs();
 
@@ -24,7 +26,7 @@ final class MachinesTest {
     Path dir;
 
     private RaftOptions options(String name, Supplier<WordCount> machine) {
-        return Raft.options()
+        return TestOptions.realClock()
                 .dataDir(dir.resolve(name))
                 .segmentBytes(8 << 10)
                 .compaction(CompactionPolicy.bySize(16 << 10))
@@ -88,7 +90,7 @@ final class MachinesTest {
                     .hasMessageContaining("machine words failed to apply entry " + halted.index())
                     .hasRootCauseMessage("What is '?'?");
             assertThat(halted.mayHaveTakenEffect()).isTrue();
-            assertThat(next).failsWithin(Duration.ofSeconds(30));
+            assertThat(next).failsWithin(RealClock.TIMEOUT);
             index = halted.index();
             assertThat(member.status().machines())
                     .contains(new MachinesStatus(
@@ -259,14 +261,15 @@ final class MachinesTest {
             member.machine(WordCount.TYPE).submit("tree");
         }
         assertThatExceptionOfType(InvalidDataException.class)
-                .isThrownBy(() -> Raft.options().dataDir(dir.resolve("a")).resume(":0"))
+                .isThrownBy(
+                        () -> TestOptions.realClock().dataDir(dir.resolve("a")).resume(":0"))
                 .withMessageEndingWith(
                         "The cluster has state machine 'words', which this member lacks. Register it with RaftOptions.machine.");
     }
 
     @Test
     void duplicateOrBlankStateMachineNameIsRejected() {
-        RaftOptions options = Raft.options().machine(WordCount.TYPE, WordCount::new);
+        RaftOptions options = TestOptions.realClock().machine(WordCount.TYPE, WordCount::new);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> options.machine(WordCount.TYPE, WordCount::new))
                 .withMessageContaining("'words' is already registered");

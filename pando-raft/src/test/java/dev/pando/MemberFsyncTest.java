@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member on the real disk fsyncs before it reports success. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows cannot fsync a directory")
+@Tag("real-clock")
 final class MemberFsyncTest {
     private static final String LOOPBACK = "127.0.0.1:0";
     private static final String GROUP = "/groups/0000000000000000";
@@ -32,7 +34,7 @@ final class MemberFsyncTest {
     }
 
     private RaftOptions options(String name) {
-        return Raft.options().dataDir(root.resolve(name)).segmentBytes(1 << 20);
+        return TestOptions.realClock().dataDir(root.resolve(name)).segmentBytes(1 << 20);
     }
 
     private Member closeAfterTest(Member member) {

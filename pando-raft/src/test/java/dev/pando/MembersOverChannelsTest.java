@@ -7,24 +7,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.loop.ThreadEventLoop;
 import dev.pando.mux.Multiplexer;
+import dev.pando.runtime.local.LocalMember;
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Transport;
 import dev.pando.transport.Verdict;
 import dev.pando.transport.tcp.TcpOptions;
 import dev.pando.transport.tcp.TcpTransport;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.spi.LocationAwareLogger;
 
 /** How members react to the rejections that only a host gives. */
+@Tag("real-clock")
 final class MembersOverChannelsTest {
     private static final String ANY_PORT = "127.0.0.1:0";
-    private static final int ELECTION_TIMEOUT_MS = 1_000;
+    private static final int ELECTION_TIMEOUT_MS = (int) RealClock.ELECTION_TIMEOUT.toMillis();
 
     private record Endpoint(Transport network, Multiplexer mux, String address) {}
 
@@ -56,10 +59,7 @@ final class MembersOverChannelsTest {
     }
 
     private RaftOptions options(String name) {
-        return Raft.options()
-                .dataDir(directory.resolve(name))
-                .segmentBytes(1 << 20)
-                .electionTimeout(Duration.ofMillis(ELECTION_TIMEOUT_MS));
+        return TestOptions.realClock().dataDir(directory.resolve(name)).segmentBytes(1 << 20);
     }
 
     private RaftOptions on(Endpoint endpoint, String name) {
@@ -99,6 +99,8 @@ final class MembersOverChannelsTest {
 
             log.awaitAll("The leader " + leader.self().id().brief() + " seems to be down");
             assertThat(third.log().append("after".getBytes(UTF_8)).term()).isGreaterThan(before.term());
+            // A graceful close would wait for a leadership transfer to a member that is gone.
+            List.of(leader, second, third).forEach(member -> ((LocalMember) member).closeImmediately());
         }
     }
 }

@@ -28,18 +28,24 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Passes null for each parameter of each public method in turn, and expects the call itself to throw. */
+@Tag("real-clock")
 final class NullArgumentsTest {
+    @RegisterExtension
+    final ReservedPorts ports = new ReservedPorts();
+
     @TempDir
     Path dir;
 
     private final List<String> accepted = new ArrayList<>();
 
     private RaftOptions at(String name) {
-        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(name));
+        return TestOptions.realClock().segmentBytes(256 << 10).dataDir(dir.resolve(name));
     }
 
     @Test
@@ -138,10 +144,8 @@ final class NullArgumentsTest {
 
     @Test
     void aThreadFactoryThatReturnsNullFailsTheStartAndLeavesNothingBehind() throws InterruptedException {
-        String address;
-        try (Member member = at("1").start(":0")) {
-            address = member.self().address();
-        }
+        String address = ports.address();
+        at("1").start(address).close();
         for (int limit = 0; limit < 5; limit++) {
             List<Thread> threads = new CopyOnWriteArrayList<>();
             int allowed = limit;

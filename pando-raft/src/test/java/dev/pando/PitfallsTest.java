@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;
@@ -14,21 +15,27 @@ import dev.pando.transport.tcp.TcpTransport;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Bugs of other Raft implementations that only a test with complete members can detect. */
+@Tag("real-clock")
 final class PitfallsTest {
+    @RegisterExtension
+    final ReservedPorts ports = new ReservedPorts();
+
     @TempDir
     Path dir;
 
     private RaftOptions at(String name) {
-        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(name));
+        return TestOptions.realClock().segmentBytes(256 << 10).dataDir(dir.resolve(name));
     }
 
     @Test
     void s5_aMemberThatLostItsDiskIsANewMember() {
-        Member first = at("1").start(":0");
+        Member first = at("1").start(ports.address());
         first.close();
         try (Member second = at("2").start(first.self().address())) {
             assertThat(second.self().address()).isEqualTo(first.self().address());
@@ -48,7 +55,7 @@ final class PitfallsTest {
     /** Returns the handshake result for an unknown peer that claims to belong to the given cluster. */
     private static String handshake(Member member, ClusterId cluster) throws Exception {
         CompletableFuture<String> result = new CompletableFuture<>();
-        RaftOptions options = Raft.options();
+        RaftOptions options = TestOptions.realClock();
         Hello hello = new Hello(
                 Hello.LEVEL,
                 Hello.LEVEL,
@@ -75,7 +82,7 @@ final class PitfallsTest {
                     result.complete(String.valueOf(reason.refusal()));
                 }
             });
-            return result.get(30, TimeUnit.SECONDS);
+            return result.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
         }
     }
 }

@@ -12,11 +12,13 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The Reactive Streams rules on failing executors and subscribers, which the TCK does not test. */
+@Tag("real-clock")
 final class PublisherFailuresTest {
-    private final Member member = Raft.options().ephemeral().start(":0");
+    private final Member member = TestOptions.realClock().ephemeral().start(":0");
     private final ExecutorService executor = Executors.newSingleThreadExecutor();
     private final Throwing subscriber = new Throwing();
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import dev.pando.testsupport.RealClock;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
@@ -18,8 +20,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.reactivestreams.FlowAdapters;
 import org.reactivestreams.tck.TestEnvironment;
 import org.reactivestreams.tck.flow.FlowPublisherVerification;
 import org.testng.SkipException;
@@ -29,15 +34,17 @@ import org.testng.SkipException;
  * class calls its test methods from JUnit, so that a skipped rule fails the build. Only the rules for which the TCK has
  * no test ({@code untested_}) may be skipped.
  */
+@Tag("real-clock")
 final class PublisherTckTest {
     /** How long to wait for an expected signal. Only a failing test waits this long. */
-    private static final long SIGNAL_TIMEOUT_MS = 30_000;
+    private static final long SIGNAL_TIMEOUT_MS = RealClock.TIMEOUT_MS;
 
     /** How long to watch for a signal that must not come. A slow host can only make such a check pass. */
     private static final long NO_SIGNAL_MS = 50;
 
-    /** How long a cancelled subscriber may stay reachable. */
-    private static final long RELEASE_MS = 1_000;
+    /** The TCK gives the publisher a fixed time to release a subscriber, so this rule has a test of its own. */
+    private static final String RELEASE_RULE =
+            "required_spec313_cancelMustMakeThePublisherEventuallyDropAllReferencesToTheSubscriber";
 
     /** More entries than any test of the TCK consumes. */
     private static final int ENTRIES = 1_000;
@@ -48,9 +55,9 @@ final class PublisherTckTest {
 
     @BeforeEach
     void start(@TempDir Path dir) {
-        running = Raft.options().segmentBytes(256 << 10).dataDir(dir).start(":0");
+        running = TestOptions.realClock().segmentBytes(256 << 10).dataDir(dir).start(":0");
         running.log().appendAll(Collections.nCopies(ENTRIES, new byte[1]));
-        closed = Raft.options().ephemeral().start(":0");
+        closed = TestOptions.realClock().ephemeral().start(":0");
         closed.close();
     }
 
@@ -67,7 +74,31 @@ final class PublisherTckTest {
                 .sorted(Comparator.comparing(Method::getName))
                 .toList();
         assertThat(rules).hasSize(38);
-        return rules.stream().map(rule -> dynamicTest(rule.getName(), () -> verify(rule)));
+        return rules.stream()
+                .filter(rule -> !rule.getName().equals(RELEASE_RULE))
+                .map(rule -> dynamicTest(rule.getName(), () -> verify(rule)));
+    }
+
+    @Test
+    void aCancelledSubscriberIsReleased() throws InterruptedException {
+        WeakReference<Object> subscriber = subscribeAndCancel();
+
+        long endNanos = System.nanoTime() + RealClock.TIMEOUT.toNanos();
+        while (!subscriber.refersTo(null)) {
+            assertThat(System.nanoTime() - endNanos)
+                    .as("the subscriber is still reachable")
+                    .isNegative();
+            System.gc();
+        }
+    }
+
+    private WeakReference<Object> subscribeAndCancel() throws InterruptedException {
+        TestEnvironment environment = new TestEnvironment(SIGNAL_TIMEOUT_MS);
+        TestEnvironment.ManualSubscriber<Entry> subscriber = environment.newManualSubscriber(
+                FlowAdapters.toPublisher(running.log().publisher(1, executor)));
+        subscriber.requestNextElement();
+        subscriber.cancel();
+        return new WeakReference<>(subscriber);
     }
 
     private void verify(Method rule) throws Throwable {
@@ -87,7 +118,7 @@ final class PublisherTckTest {
 
     private final class Verification extends FlowPublisherVerification<Entry> {
         Verification(TestEnvironment environment) {
-            super(environment, RELEASE_MS);
+            super(environment);
         }
 
         @Override

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Queries through a client and through a member, over real threads and sockets. */
+@Tag("real-clock")
 @Tag("slow")
 final class QueriesOfClientTest {
     private static final int MAX_ENTRY_BYTES = 5 << 20;
@@ -41,7 +42,7 @@ final class QueriesOfClientTest {
             Map.entry("own", () -> new OwnException("overdrawn")));
 
     private final RaftOptions options =
-            Raft.options().ephemeral().maxEntryBytes(MAX_ENTRY_BYTES).machine(TYPE, Notes::new);
+            TestOptions.realClock().ephemeral().maxEntryBytes(MAX_ENTRY_BYTES).machine(TYPE, Notes::new);
     private final Member member = options.start("127.0.0.1:0");
     private final PandoClient client = connect(member);
     private final Machine<String, String> remote = client.machine(TYPE);

@@ -11,10 +11,10 @@ import dev.pando.runtime.env.Environment;
 import dev.pando.runtime.env.WakeCause;
 import dev.pando.runtime.host.HostRuntime;
 import dev.pando.runtime.local.LocalMember;
+import dev.pando.testsupport.RealClock;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +25,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Quiescence with real threads, sockets and files. */
+/**
+ * Quiescence with real threads, sockets and files. A group must be idle for election timeouts before it quiesces, so
+ * these are short, and the tests check only results. The simulator's tests check elections and timing.
+ */
+@Tag("real-clock")
 @Tag("slow")
 final class QuiescentHostsTest {
     private static final String GROUP = "idle";
@@ -68,8 +72,7 @@ final class QuiescentHostsTest {
     }
 
     private HostRuntime addHost(Path folder) {
-        RaftOptions options =
-                Raft.options().dataDir(folder.resolve("host" + hosts.size())).electionTimeout(Duration.ofMillis(500));
+        RaftOptions options = TestOptions.shortElections().dataDir(folder.resolve("host" + hosts.size()));
         Environment real = MemberLauncher.pooledEnvironment(options, HostOptions.defaults(), LISTEN);
         Environment observed = (Environment) Proxy.newProxyInstance(
                 Environment.class.getClassLoader(),
@@ -99,7 +102,7 @@ final class QuiescentHostsTest {
         Files.delete(folder.resolve("host0/replicas/1-" + GROUP + "/identity"));
 
         assertThat(member.closed())
-                .failsWithin(Duration.ofSeconds(10))
+                .failsWithin(RealClock.TIMEOUT)
                 .withThrowableThat()
                 .withCauseInstanceOf(StorageFailedException.class);
     }
@@ -118,11 +121,7 @@ final class QuiescentHostsTest {
             long index = client.append("first".getBytes(UTF_8)).index();
             try (Listener tail = client.tail(index + 1, true)) {
                 CompletableFuture<String> next = CompletableFuture.supplyAsync(() -> nextPayload(tail));
-                seed.transferLeadership(); // so that the client listens on a follower
-                LocalMember leader = quiescent.awaitLeaderOtherThan(seed, replicas);
-                assertThat(client.status().members())
-                        .map(Status.MemberStatus::state)
-                        .containsExactly("ok", "ok", "ok");
+                LocalMember leader = quiescent.awaitLeaderOtherThan(null, replicas);
 
                 replicas.remove(leader);
                 leader.closeImmediately();

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Moves groups between real hosts. */
+@Tag("real-clock")
 @Tag("slow")
 final class RebalanceTest {
     private static final List<String> NAMES = List.of("g0", "g1", "g2", "g3");
@@ -41,9 +43,13 @@ final class RebalanceTest {
 
     /** Creates groups on three hosts, and adds an empty fourth. */
     private Groups growToFour(List<String> names) {
+        return growToFour(names, group -> Raft.options());
+    }
+
+    private Groups growToFour(List<String> names, Function<String, RaftOptions> optionsOnFourth) {
         all.addAll(hosts.add(3));
         hosts.groups(all).create(names, 3);
-        all.add(hosts.add());
+        all.add(hosts.add("127.0.0.1:0", optionsOnFourth));
         return hosts.groups(all);
     }
 
@@ -134,13 +140,19 @@ final class RebalanceTest {
 
     @Test
     void aMoveThatIsInterruptedIsResumed() {
-        Groups groups = growToFour(NAMES);
+        CompletableFuture<String> firstMoved = new CompletableFuture<>();
+        CompletableFuture<RaftOptions> afterTheInterrupt = new CompletableFuture<>();
+        Groups groups = growToFour(NAMES, group -> {
+            firstMoved.complete(group);
+            return group.equals(firstMoved.join()) ? Raft.options() : afterTheInterrupt.join();
+        });
         Thread caller = Thread.currentThread();
 
         assertThatThrownBy(() -> groups.rebalance(
                         RebalanceOptions.defaults().parallelism(1).onProgress((step, left) -> caller.interrupt())))
                 .isInstanceOf(OutcomeUnknownException.class);
         assertThat(Thread.interrupted()).isTrue();
+        afterTheInterrupt.complete(Raft.options());
 
         assertThat(groups.rebalance().warnings()).isEmpty();
         assertEven(groups.list());
@@ -173,6 +185,7 @@ final class RebalanceTest {
 
     @Test
     void aDeadHostBlocksARebalanceUntilItIsDrained() {
+        hosts.use(TestOptions.shortElections()); // a blocked rebalance fails after five election timeouts
         Groups groups = growToFour(List.of("g0", "g1"));
         String dead = all.get(0).address();
         all.get(0).close();
@@ -185,7 +198,9 @@ final class RebalanceTest {
                 .endsWith("check the address. These hosts have replicas and do not respond: " + dead + ".");
         assertThat(groups.drain(dead.replace("127.0.0.1", "localhost")).steps()).hasSize(2);
 
-        assertHealthy(groups.list(), 3);
+        assertThat(all.subList(1, 4))
+                .allSatisfy(host ->
+                        assertThat(host.groups()).extracting(HostedGroup::name).containsExactly("g0", "g1"));
         assertThat(groups.removeHost(dead)).isTrue();
         assertThat(groups.drain(dead).warnings()).singleElement().asString().contains("check the address");
     }

@@ -8,7 +8,6 @@ import dev.pando.core.membership.Change;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,11 +15,16 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Multi-member changes, read replicas and member replacement, on real sockets and files. */
+@Tag("real-clock")
 @Tag("slow")
 final class ReconfigurationTest {
+    @RegisterExtension
+    final ReservedPorts ports = new ReservedPorts();
+
     @TempDir
     Path dir;
 
@@ -32,7 +36,7 @@ final class ReconfigurationTest {
     }
 
     private RaftOptions options() {
-        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve("" + members.size()));
+        return TestOptions.realClock().segmentBytes(256 << 10).dataDir(dir.resolve("" + members.size()));
     }
 
     private Member seed() {
@@ -45,12 +49,12 @@ final class ReconfigurationTest {
     }
 
     private Member voter() {
-        members.add(options().join(":0", via()));
+        members.add(options().join(ports.address(), via()));
         return members.get(members.size() - 1);
     }
 
     private Member replica() {
-        members.add(options().readReplica().join(":0", via()));
+        members.add(options().readReplica().join(ports.address(), via()));
         return members.get(members.size() - 1);
     }
 
@@ -76,7 +80,7 @@ final class ReconfigurationTest {
 
         members.set(
                 1,
-                Raft.options()
+                TestOptions.realClock()
                         .segmentBytes(256 << 10)
                         .dataDir(dir.resolve("1"))
                         .resume(replica.self().address()));
@@ -173,18 +177,18 @@ final class ReconfigurationTest {
         Member lost = voter();
         String address = lost.self().address();
 
-        RaftOptions shortTimeout = Raft.options()
+        RaftOptions shortTimeout = TestOptions.realClock()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("new"))
                 .replaces(id(lost))
-                .joinTimeout(Duration.ofSeconds(2));
+                .joinTimeout(TestOptions.BEYOND_A_STALL);
         assertThatThrownBy(() -> shortTimeout.join(":0", via()))
                 .isInstanceOf(JoinException.class)
                 .hasMessageContaining("Cannot replace member " + id(lost).brief() + ": it is still responding");
         assertThat(seed.roster().voters()).containsExactlyInAnyOrderElementsOf(peers(seed, second, lost));
 
         lost.close();
-        Member replacement = Raft.options()
+        Member replacement = TestOptions.realClock()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("newer"))
                 .replaces(id(lost))
@@ -201,7 +205,7 @@ final class ReconfigurationTest {
         Member second = voter();
         Member lost = voter();
         String address = lost.self().address();
-        RaftOptions claiming = Raft.options()
+        RaftOptions claiming = TestOptions.realClock()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("other"))
                 .advertise(address);
@@ -210,7 +214,7 @@ final class ReconfigurationTest {
                 .hasMessageContaining("belongs to member " + id(lost).brief());
 
         lost.close();
-        Member joiner = Raft.options()
+        Member joiner = TestOptions.realClock()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("new"))
                 .join(address, via());

@@ -18,23 +18,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Recovery turns one member's data into a new cluster after its peers are lost. Uses real files. */
+@Tag("real-clock")
 @Tag("slow")
 final class RecoveryTest {
+    @RegisterExtension
+    final ReservedPorts ports = new ReservedPorts();
+
     @TempDir
     Path dir;
 
     private RaftOptions options(String name) {
-        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(name));
+        return TestOptions.realClock().segmentBytes(256 << 10).dataDir(dir.resolve(name));
     }
 
     @Test
     void survivorBecomesANewClusterThatExcludesFormerMembers() throws Exception {
-        Member first = options("1").start(":0");
+        Member first = options("1").start(ports.address());
         String address = first.self().address();
-        Member second = options("2").join(":0", List.of(address));
+        Member second = options("2").join(ports.address(), List.of(address));
         String secondAddress = second.self().address();
         Member third = options("3").join(":0", List.of(address));
         first.log().append("before".getBytes(UTF_8));
@@ -117,7 +122,7 @@ final class RecoveryTest {
 
     @Test
     void repeatedRecoveryKeepsTheDataAndACopyPerRun() {
-        Member member = options("1").start(":0");
+        Member member = options("1").start(ports.address());
         String address = member.self().address();
         member.log().append("a line".getBytes(UTF_8));
         member.close();
@@ -130,7 +135,7 @@ final class RecoveryTest {
         Member again = options("1").resume(address);
         assertThat(GrowingTest.read(again, 1)).containsExactly("a line");
         again.close();
-        Member before = Raft.options()
+        Member before = TestOptions.realClock()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("1.before-recovery"))
                 .resume(address);
@@ -149,7 +154,7 @@ final class RecoveryTest {
         assertThatThrownBy(() -> options("2").recovery())
                 .isInstanceOf(InvalidDataException.class)
                 .hasMessageContaining("was removed from its cluster, or left it");
-        assertThatThrownBy(() -> options("3").joinTimeout(Duration.ofMillis(50)).join(":0", List.of("127.0.0.1:1")))
+        assertThatThrownBy(() -> options("3").joinTimeout(Duration.ofMillis(50)).join(":0", List.of(ports.address())))
                 .isInstanceOf(JoinException.class);
         assertThatThrownBy(() -> options("3").recovery())
                 .isInstanceOf(InvalidDataException.class)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.storage.testing.MemoryLogStore;
+import dev.pando.testsupport.RealClock;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Retention and compaction on request with real files, threads and sockets. */
+@Tag("real-clock")
 final class RetentionOnDiskTest {
     private static final String LISTEN = "127.0.0.1:0";
     private static final int RETAINED_BYTES = 256 << 10;
@@ -26,7 +28,7 @@ final class RetentionOnDiskTest {
     Path dir;
 
     private RaftOptions options() {
-        return Raft.options().dataDir(dir).electionTimeout(Duration.ofMillis(500));
+        return TestOptions.realClock().dataDir(dir);
     }
 
     private static long append(Member member, int bytes) {
@@ -39,7 +41,8 @@ final class RetentionOnDiskTest {
         Semaphore events = new Semaphore(0);
         Member.Subscription subscription = member.onEvent(event -> events.release());
         while (snapshotIndex(member) < index) {
-            assertThat(events.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(events.tryAcquire(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS))
+                    .isTrue();
         }
         subscription.close();
     }
@@ -133,7 +136,8 @@ final class RetentionOnDiskTest {
 
     @Test
     void aMemberAtLevelOneIsNotAsked() {
-        try (Member member = Raft.options().ephemeral().maxProtocolLevel(1).start(LISTEN);
+        try (Member member =
+                        TestOptions.realClock().ephemeral().maxProtocolLevel(1).start(LISTEN);
                 PandoClient client = PandoClient.connect(member.self().address())) {
             assertThatThrownBy(() -> client.compact(member.self(), 1))
                     .isInstanceOf(NotDoneException.class)

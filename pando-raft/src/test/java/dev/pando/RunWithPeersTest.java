@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.storage.testing.MemoryDisk;
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -20,15 +21,22 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@link RaftOptions#run} with real sockets, files and threads. */
+@Tag("real-clock")
 @Tag("slow")
 final class RunWithPeersTest {
+    @RegisterExtension
+    final ReservedPorts ports = new ReservedPorts();
+
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Member> members = new CopyOnWriteArrayList<>();
 
@@ -38,22 +46,14 @@ final class RunWithPeersTest {
     @AfterEach
     void close() throws InterruptedException {
         threads.shutdownNow();
-        assertThat(threads.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(threads.awaitTermination(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS))
+                .isTrue();
         members.forEach(Member::close);
     }
 
     /** Peers must know each other's ports before any of them listens. */
-    private static List<String> freeAddresses(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        List<String> addresses = new ArrayList<>();
-        for (ServerSocket socket : sockets) {
-            addresses.add("127.0.0.1:" + socket.getLocalPort());
-            socket.close();
-        }
-        return addresses;
+    private List<String> freeAddresses(int count) {
+        return Stream.generate(ports::address).limit(count).collect(Collectors.toCollection(ArrayList::new));
     }
 
     private CompletableFuture<Member> inBackground(Supplier<Member> start) {
@@ -75,7 +75,7 @@ final class RunWithPeersTest {
     }
 
     private RaftOptions at(List<String> peers, int number, String directory) {
-        return Raft.options()
+        return TestOptions.shortElections()
                 .peers(peers)
                 .advertise(peers.get(number))
                 .segmentBytes(256 << 10)
@@ -111,7 +111,8 @@ final class RunWithPeersTest {
     @Test
     void peersOnOneHostEachTakeAFreePort() throws Exception {
         List<String> peers = freeAddresses(3);
-        RaftOptions same = Raft.options().peers(String.join(",", peers)).ephemeral();
+        RaftOptions same =
+                TestOptions.shortElections().peers(String.join(",", peers)).ephemeral();
 
         List<Member> three = all(List.of(inBackground(same::run), inBackground(same::run), inBackground(same::run)));
 
@@ -124,7 +125,7 @@ final class RunWithPeersTest {
 
     /** Writes a backup, and returns the index of its only payload. */
     private static long writeBackup(Path backup) throws IOException {
-        try (Member original = Raft.options().ephemeral().start(":0");
+        try (Member original = TestOptions.shortElections().ephemeral().start(":0");
                 PandoClient client = PandoClient.connect(original.self().address());
                 OutputStream file = Files.newOutputStream(backup)) {
             long index = original.log().append("saved".getBytes(UTF_8)).index();
@@ -152,7 +153,7 @@ final class RunWithPeersTest {
 
     @Test
     void aJoiningPeerThatTheLeaderCannotReachLogsThat() throws Exception {
-        RaftOptions options = Raft.options().ephemeral().electionTimeout(Duration.ofMillis(100));
+        RaftOptions options = TestOptions.shortElections().ephemeral().electionTimeout(Duration.ofMillis(100));
         try (CapturedLog log = new CapturedLog();
                 ServerSocket unresponsive = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Member leader = options.start("127.0.0.1:0")) {
@@ -168,14 +169,14 @@ final class RunWithPeersTest {
     void peersOnOneHostReturnToTheirDataFromSeparateWorkingDirectories() throws Exception {
         List<String> peers = freeAddresses(2).stream().sorted().toList();
         List<RaftOptions> separate = List.of(
-                Raft.options().peers(peers).disk(new MemoryDisk()),
-                Raft.options().peers(peers).disk(new MemoryDisk()));
+                TestOptions.shortElections().peers(peers).disk(new MemoryDisk()),
+                TestOptions.shortElections().peers(peers).disk(new MemoryDisk()));
         List<Member> two = all(IntStream.range(0, 2)
                 .mapToObj(i -> inBackground(separate.get(i).advertise(peers.get(i))::run))
                 .toList());
         two.forEach(Member::close);
 
-        Member second = inBackground(separate.get(1)::run).get(60, TimeUnit.SECONDS);
+        Member second = inBackground(separate.get(1)::run).get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
 
         assertThat(second.self()).isEqualTo(two.get(1).self());
     }
@@ -212,7 +213,7 @@ final class RunWithPeersTest {
 
         assertThatThrownBy(waiting::get).hasCauseInstanceOf(InterruptedOperationException.class);
         assertThat(folder.resolve("disk/identity")).doesNotExist();
-        Raft.options()
+        TestOptions.shortElections()
                 .segmentBytes(256 << 10)
                 .dataDir(folder.resolve("disk"))
                 .start(peers.get(0))
@@ -241,7 +242,7 @@ final class RunWithPeersTest {
     }
 
     @Test
-    void aListedReadReplicaIsRejected() throws IOException {
+    void aListedReadReplicaIsRejected() {
         RaftOptions replica = at(freeAddresses(1), 0, "disk").readReplica();
 
         assertThatThrownBy(replica::run).isInstanceOf(StartException.class).hasMessageContaining("is listed");

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The limits on client sessions and command results, with real members and sockets. */
+@Tag("real-clock")
 @Tag("slow")
 final class SessionLimitsTest {
     private static final Duration HOUR = Duration.ofHours(1);
@@ -43,7 +44,7 @@ final class SessionLimitsTest {
     }
 
     private static RaftOptions options() {
-        return Raft.options().ephemeral();
+        return TestOptions.realClock().ephemeral();
     }
 
     private static List<String> via(Member member) {
@@ -148,7 +149,7 @@ final class SessionLimitsTest {
             }
         };
         MachineType<Long, byte[]> type = new MachineType<>("zeros", picky, Codec.bytes());
-        RaftOptions options = options().maxProtocolLevel(level).appendTimeout(Duration.ofSeconds(5));
+        RaftOptions options = options().maxProtocolLevel(level);
         try (Member member = options.machine(type, Zeros::new).start(":0")) {
             ClientSession session = member.openClientSession(HOUR).join();
             Machine<Long, byte[]> numbered = session.machine(type, 1);

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.testing.TestAuthority;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,9 +17,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients back up and replay a raw log that the application compacts. */
+@Tag("real-clock")
 @Tag("slow")
 final class SnapshotBackupTest {
     private static final String LISTEN = "127.0.0.1:0";
@@ -27,6 +29,9 @@ final class SnapshotBackupTest {
     /** Several chunks on the wire, so that a download is still running at its first write. */
     private static final List<byte[]> EVENTS =
             IntStream.range(0, 5).mapToObj(i -> filled(i, 900_000)).toList();
+
+    @RegisterExtension
+    final ReservedPorts ports = new ReservedPorts();
 
     @TempDir
     Path dir;
@@ -39,7 +44,7 @@ final class SnapshotBackupTest {
     }
 
     private RaftOptions options(String name) {
-        return Raft.options().dataDir(dir.resolve(name)).segmentBytes(64 << 10).electionTimeout(Duration.ofSeconds(3));
+        return TestOptions.realClock().dataDir(dir.resolve(name)).segmentBytes(64 << 10);
     }
 
     private Member keep(Member member) {
@@ -150,7 +155,7 @@ final class SnapshotBackupTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (PandoClient client = PandoClient.connect(
                 List.of(member.self().address()),
-                Duration.ofSeconds(30),
+                RealClock.TIMEOUT,
                 authority.client().in(dir, "client", authority))) {
             assertThat(client.backup(out)).isEqualTo(Backup.verify(save(out)));
             assertReplays(
@@ -203,7 +208,7 @@ final class SnapshotBackupTest {
 
     @Test
     void aSnapshotContinuesAfterItsMemberRestarts() throws IOException {
-        Member member = keep(options("old").start(LISTEN));
+        Member member = keep(options("old").start(ports.address()));
         long snapshotIndex = appendAndCompact(member);
         long last = append(member, 1);
         List<Entry> entries = take(member.log().listen(last), last);

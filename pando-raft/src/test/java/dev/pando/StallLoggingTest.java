@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Application code that holds a real thread of a member or client is logged with its stack. */
+@Tag("real-clock")
 @Tag("slow")
 final class StallLoggingTest {
     @TempDir
@@ -44,7 +45,7 @@ final class StallLoggingTest {
     }
 
     private Member start(String name) {
-        return Raft.options()
+        return TestOptions.realClock()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve(name))
                 .machine(WordCount.TYPE, Stalling::new)

@@ -11,15 +11,20 @@ import dev.pando.transport.tcp.TcpTransport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A start binds its port once, however many phases it has. */
+@Tag("real-clock")
 final class StartupPortTest {
+    @RegisterExtension
+    final ReservedPorts ports = new ReservedPorts();
+
     private final List<String> calls = new CopyOnWriteArrayList<>();
 
     @TempDir
@@ -27,12 +32,11 @@ final class StartupPortTest {
 
     @Test
     void discoveryRepairAndTheMemberShareOneListener() throws IOException {
-        RaftOptions base =
-                Raft.options().electionTimeout(Duration.ofMillis(200)).segmentBytes(64 << 10);
+        RaftOptions base = TestOptions.shortElections().segmentBytes(64 << 10);
         RaftOptions options = base.dataDir(folder);
         try (Member other = base.ephemeral().start("127.0.0.1:0")) {
             Peer self;
-            try (Member joined = options.join("127.0.0.1:0", other.self().address())) {
+            try (Member joined = options.join(ports.address(), other.self().address())) {
                 self = joined.self();
             }
             try (Stream<Path> files = Files.walk(folder)) {

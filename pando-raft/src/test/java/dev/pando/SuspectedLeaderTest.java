@@ -3,10 +3,10 @@ package dev.pando;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.transport.tcp.TcpOptions;
 import dev.pando.transport.tcp.TcpTransport;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.spi.LocationAwareLogger;
 
 /** Real sockets give followers the evidence on which the simulator's tests of fast failover rely. */
+@Tag("real-clock")
 @Tag("slow")
 final class SuspectedLeaderTest {
     @TempDir
@@ -21,10 +22,7 @@ final class SuspectedLeaderTest {
 
     /** Members are durable, because an ephemeral one that closes without a quorum waits two election timeouts. */
     private RaftOptions options(String name) {
-        return Raft.options()
-                .segmentBytes(256 << 10)
-                .dataDir(directory.resolve(name))
-                .electionTimeout(Duration.ofSeconds(4));
+        return TestOptions.realClock().segmentBytes(256 << 10).dataDir(directory.resolve(name));
     }
 
     @Test
@@ -43,6 +41,8 @@ final class SuspectedLeaderTest {
 
             log.awaitAll("The leader " + leader.self().id().brief() + " seems to be down");
             assertThat(third.log().append("after".getBytes(UTF_8)).term()).isGreaterThan(before.term());
+            // A graceful close would wait for a leadership transfer to a member that is gone.
+            List.of(leader, second, third).forEach(member -> ((LocalMember) member).closeImmediately());
         }
     }
 }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.testing.TestAuthority;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members and clients that use mutual TLS. */
+@Tag("real-clock")
 final class TlsTest {
     private static final TestAuthority OLD_CA = new TestAuthority("old authority");
     private static final TestAuthority NEW_CA = new TestAuthority("next authority");
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MEMBERS = 3;
 
     @TempDir
@@ -36,10 +36,9 @@ final class TlsTest {
     }
 
     private RaftOptions options(int number) {
-        return Raft.options()
+        return TestOptions.realClock()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("data-" + number))
-                .electionTimeout(Duration.ofSeconds(3)) // so that a busy host causes no election
                 .tls(OLD_CA.member().in(dir, "member-" + number, OLD_CA));
     }
 
@@ -53,7 +52,8 @@ final class TlsTest {
 
     /** Connects so that the member reloads its TLS files, and checks that the member still commits. */
     private void triggerReload(Member member, TlsOptions probe) {
-        PandoClient.connect(List.of(member.self().address()), TIMEOUT, probe).close();
+        PandoClient.connect(List.of(member.self().address()), RealClock.TIMEOUT, probe)
+                .close();
         member.log().append("mark".getBytes(UTF_8));
     }
 
@@ -68,7 +68,7 @@ final class TlsTest {
         TlsOptions probe = NEW_CA.client().in(dir, "visitor", OLD_CA, NEW_CA);
         TlsOptions files = OLD_CA.client().in(dir, "client", OLD_CA, NEW_CA);
         AtomicBoolean isOver = new AtomicBoolean();
-        try (PandoClient client = PandoClient.connect(addresses(), TIMEOUT, files)) {
+        try (PandoClient client = PandoClient.connect(addresses(), RealClock.TIMEOUT, files)) {
             CompletableFuture<Integer> load = CompletableFuture.supplyAsync(() -> append(client, isOver));
             List<TestAuthority.Issued> next = new ArrayList<>();
             for (int i = 0; i < MEMBERS; i++) {
@@ -94,7 +94,7 @@ final class TlsTest {
         assertThat(members).extracting(member -> member.term().number()).containsOnly(term); // no election
         TlsOptions old = OLD_CA.client().in(dir, "late", OLD_CA, NEW_CA);
         assertThatExceptionOfType(NoLeaderException.class)
-                .isThrownBy(() -> PandoClient.connect(addresses(), TIMEOUT, old))
+                .isThrownBy(() -> PandoClient.connect(addresses(), RealClock.TIMEOUT, old))
                 .withMessageContaining("the peer rejected this side's certificate");
     }
 
@@ -136,10 +136,9 @@ final class TlsTest {
     void joinWithAClientCertificateIsRejected() {
         members.add(options(0).start("127.0.0.1:0"));
         List<String> via = addresses();
-        RaftOptions joiner = Raft.options()
+        RaftOptions joiner = TestOptions.realClock()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("thief"))
-                .joinTimeout(Duration.ofMillis(500))
                 .tls(OLD_CA.issue("IP:127.0.0.1").in(dir, "thief", OLD_CA));
         assertThatExceptionOfType(StartException.class)
                 .isThrownBy(() -> joiner.join("127.0.0.1:0", via))
@@ -150,7 +149,8 @@ final class TlsTest {
     @Test
     void publicAddressWithoutTlsIsRejectedWithTheRequiredOptions() {
         assertThatExceptionOfType(StartException.class)
-                .isThrownBy(() -> Raft.options().dataDir(dir.resolve("open")).start("0.0.0.0:0"))
+                .isThrownBy(() ->
+                        TestOptions.realClock().dataDir(dir.resolve("open")).start("0.0.0.0:0"))
                 .withMessageContaining("tls() (--tls-cert, --tls-key, --tls-ca)")
                 .withMessageContaining("insecure() (--insecure)");
         assertThat(dir.resolve("open")).doesNotExist();

@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.membership.MemberId;
+import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -20,11 +21,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members and clients transfer leadership and remove members, on real sockets and files. */
+@Tag("real-clock")
 @Tag("slow")
 final class TransferAndRemovalTest {
-    /** The election timeout is long, so that a stalled host neither starts an election nor aborts a transfer. */
-    private static final RaftOptions OPTIONS =
-            Raft.options().segmentBytes(256 << 10).electionTimeout(Duration.ofSeconds(10));
+
+    private static final RaftOptions OPTIONS = TestOptions.realClock().segmentBytes(256 << 10);
 
     @TempDir
     Path dir;
@@ -45,16 +46,15 @@ final class TransferAndRemovalTest {
         members.forEach(Member::close);
     }
 
+    /** Returns the leader once every member has heard from it. */
     private Member leader() {
-        return members.stream()
-                .filter(member ->
-                        member.term().leader().map(member.self()::equals).orElse(false))
-                .findFirst()
-                .orElseThrow();
+        members.forEach(member -> member.sync().barrier());
+        return members.stream().filter(Member::isLeader).findFirst().orElseThrow();
     }
 
     private Member follower() {
-        return members.stream().filter(member -> member != leader()).findFirst().orElseThrow();
+        Member leader = leader();
+        return members.stream().filter(member -> member != leader).findFirst().orElseThrow();
     }
 
     private static PandoClient connect(Member member) {
@@ -95,7 +95,17 @@ final class TransferAndRemovalTest {
         assertThat(successor.term().number()).as("the term after one election").isEqualTo(term + 1);
         successor.close(); // transfers again, because a quorum remains
         members.remove(successor);
-        assertThat(leader().term().number()).isEqualTo(term + 2);
+        Member last = members.get(0);
+        CompletableFuture<Term> led = new CompletableFuture<>();
+        last.onTerm(current -> {
+            if (current.leader().equals(Optional.of(last.self()))) {
+                led.complete(current);
+            }
+        });
+        assertThat(led)
+                .succeedsWithin(RealClock.TIMEOUT)
+                .extracting(Term::number)
+                .isEqualTo(term + 2);
     }
 
     @Test
@@ -186,7 +196,7 @@ final class TransferAndRemovalTest {
         CompletableFuture<Void> transfer =
                 requester.transferLeadershipAsync(follower().self().id());
         requester.close();
-        transfer.orTimeout(30, TimeUnit.SECONDS)
+        transfer.orTimeout(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .handle((done, failure) -> failure)
                 .thenAccept(failure -> assertThat(failure == null || failure instanceof OutcomeUnknownException)
                         .isTrue())
@@ -199,8 +209,10 @@ final class TransferAndRemovalTest {
 
     @Test
     void interruptedTransferFailsWithOutcomeUnknown() {
+        Member leader = leader();
         Thread.currentThread().interrupt();
-        assertThatThrownBy(() -> leader().transferLeadership()).isInstanceOf(OutcomeUnknownException.class);
+
+        assertThatThrownBy(leader::transferLeadership).isInstanceOf(OutcomeUnknownException.class);
         assertThat(Thread.interrupted()).isTrue();
     }
 }

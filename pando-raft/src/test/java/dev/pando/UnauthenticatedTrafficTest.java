@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Unauthenticated connections use few threads and block no member. {@link UnauthenticatedTrafficTiming} measures their
  * cost at a larger scale.
  */
+@Tag("real-clock")
 final class UnauthenticatedTrafficTest {
     private static final int IDLE_CONNECTIONS = 500;
     private static final int GARBAGE_BYTES = 32 << 20;
@@ -33,7 +35,7 @@ final class UnauthenticatedTrafficTest {
     private final AtomicInteger peakRunning = new AtomicInteger();
 
     private RaftOptions options(boolean hasTls, int number) {
-        RaftOptions options = Raft.options()
+        RaftOptions options = TestOptions.realClock()
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("" + number))
                 .threadFactory(this::counted);

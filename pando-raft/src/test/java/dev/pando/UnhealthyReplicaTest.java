@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Halted members on real sockets and files. */
+@Tag("real-clock")
 @Tag("slow")
 final class UnhealthyReplicaTest {
     private static final MachineType<byte[], Long> FRAGILE = new MachineType<>("fragile", Codec.bytes(), Codec.longs());
@@ -37,7 +38,7 @@ final class UnhealthyReplicaTest {
     }
 
     private static RaftOptions options(boolean fails) {
-        return Raft.options()
+        return TestOptions.realClock()
                 .segmentBytes(1 << 20)
                 .compaction(CompactionPolicy.bySize(1 << 20))
                 .machine(FRAGILE, () -> new Length(fails))
@@ -45,7 +46,9 @@ final class UnhealthyReplicaTest {
     }
 
     private Host host(boolean fails) {
-        return Raft.options().dataDir(dir.resolve("host-" + fails)).host("127.0.0.1:0", name -> options(fails));
+        return TestOptions.realClock()
+                .dataDir(dir.resolve("host-" + fails))
+                .host("127.0.0.1:0", name -> options(fails));
     }
 
     @Test

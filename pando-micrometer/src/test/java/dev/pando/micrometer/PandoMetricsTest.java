@@ -8,6 +8,7 @@ import dev.pando.Member;
 import dev.pando.MemberEvent;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.testsupport.RealClock;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -25,15 +26,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("real-clock")
 final class PandoMetricsTest {
     @TempDir
     Path dir;
 
     private Member seed() {
         return Raft.options()
+                .electionTimeout(RealClock.ELECTION_TIMEOUT)
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("seed"))
                 .start(":0");
@@ -62,7 +66,7 @@ final class PandoMetricsTest {
                 seen.complete(null);
             }
         });
-        seen.get(30, TimeUnit.SECONDS);
+        seen.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
         watching.close();
     }
 
@@ -102,14 +106,17 @@ final class PandoMetricsTest {
                             .value(TimeUnit.MICROSECONDS))
                     .isPositive();
         }
-        empty.get(30, TimeUnit.SECONDS);
+        empty.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
     @Test
     void peerMetersExistWhenBindingReturns() throws Exception {
         MeterRegistry registry = new SimpleMeterRegistry();
         CompletableFuture<Void> checked = new CompletableFuture<>();
-        RaftOptions options = Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve("other"));
+        RaftOptions options = Raft.options()
+                .electionTimeout(RealClock.ELECTION_TIMEOUT)
+                .segmentBytes(256 << 10)
+                .dataDir(dir.resolve("other"));
         try (Member member = seed();
                 Member other = options.join(":0", member.self().address())) {
             awaitVoters(member, 2);
@@ -130,6 +137,7 @@ final class PandoMetricsTest {
         try (Member member = seed()) {
             new PandoMetrics(member).bindTo(registry);
             try (Member second = Raft.options()
+                    .electionTimeout(RealClock.ELECTION_TIMEOUT)
                     .segmentBytes(256 << 10)
                     .dataDir(dir.resolve("second"))
                     .join(":0", List.of(member.self().address()))) {
@@ -222,10 +230,9 @@ final class PandoMetricsTest {
     @Test
     void aPeerThatNeverRespondedToThisLeaderIsReportedAsNotResponding() throws Exception {
         RaftOptions options = Raft.options().electionTimeout(Duration.ofMillis(200));
-        String address;
         try (Member member =
                 options.segmentBytes(256 << 10).dataDir(dir.resolve("seed")).start(":0")) {
-            address = member.self().address();
+            String address = member.self().address();
             options.segmentBytes(256 << 10)
                     .dataDir(dir.resolve("replica"))
                     .readReplica()
@@ -234,7 +241,7 @@ final class PandoMetricsTest {
         }
         MeterRegistry registry = new SimpleMeterRegistry();
         try (Member member =
-                options.segmentBytes(256 << 10).dataDir(dir.resolve("seed")).resume(address)) {
+                options.segmentBytes(256 << 10).dataDir(dir.resolve("seed")).resume(":0")) {
             new PandoMetrics(member).bindTo(registry);
             awaitVoters(member, 1);
             CompletableFuture<Void> unresponsive = new CompletableFuture<>();
@@ -243,7 +250,7 @@ final class PandoMetricsTest {
                     unresponsive.complete(null);
                 }
             });
-            unresponsive.get(30, TimeUnit.SECONDS);
+            unresponsive.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
 
             assertThat(registry.get("pando.peer.responding").gauge().value()).isZero();
             assertThat(registry.get("pando.peer.silence").timeGauge().value()).isNaN();
@@ -257,6 +264,7 @@ final class PandoMetricsTest {
         TreeSet<String> rows = new TreeSet<>();
         try (Member member = seed();
                 Member second = Raft.options()
+                        .electionTimeout(RealClock.ELECTION_TIMEOUT)
                         .segmentBytes(256 << 10)
                         .dataDir(dir.resolve("second"))
                         .join(":0", List.of(member.self().address()))) {

@@ -11,17 +11,21 @@ import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
 import dev.pando.Usage;
+import dev.pando.testsupport.RealClock;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-clock")
 final class UsageMetersTest {
     private static final MachineType<Long, Long> TYPE = new MachineType<>("sized", Codec.longs(), Codec.longs());
-    static final RaftOptions OPTIONS = Raft.options().machine(TYPE, Sized::new);
+    static final RaftOptions OPTIONS =
+            Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT).machine(TYPE, Sized::new);
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 

@@ -15,14 +15,15 @@ import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
 import dev.pando.PandoClient;
 import dev.pando.RaftException;
+import dev.pando.ReservedPorts;
 import dev.pando.Status;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Packet;
 import dev.pando.transport.Transport;
 import dev.pando.transport.tcp.TcpOptions;
 import dev.pando.transport.tcp.TcpTransport;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,10 +36,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The client as callers see it, over real sockets and with real threads. */
+@Tag("real-clock")
 class RemoteClientTest {
+    @RegisterExtension
+    final ReservedPorts ports = new ReservedPorts();
+
     private final FakeCluster cluster = new FakeCluster(new ClusterId(7, 7));
     private final List<Transport> transports = new ArrayList<>();
     private FakeMember a = new FakeMember(cluster, 1, "");
@@ -61,14 +68,9 @@ class RemoteClientTest {
         transports.add(transport);
         int port = transport.listen("127.0.0.1:0", member).port();
         member.setAddress("127.0.0.1:" + port);
+        member.stateElectionTimeout((int) RealClock.ELECTION_TIMEOUT.toMillis());
         cluster.admit(member);
         return member;
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 
     private PandoClient connect() {
@@ -161,8 +163,8 @@ class RemoteClientTest {
     }
 
     @Test
-    void connectToAnUnreachableAddressTimesOutAndNamesIt() throws IOException {
-        String unreachable = "127.0.0.1:" + freePort();
+    void connectToAnUnreachableAddressTimesOutAndNamesIt() {
+        String unreachable = ports.address();
 
         assertThatThrownBy(() -> PandoClient.connect(List.of(unreachable), Duration.ofMillis(300)))
                 .isInstanceOf(NoLeaderException.class)
@@ -314,7 +316,7 @@ class RemoteClientTest {
             assertThat(Thread.interrupted()).isTrue();
 
             assertThat(tail.next().index()).isEqualTo(2);
-            assertThat(tail.poll(Duration.ofSeconds(30)).map(Entry::index)).contains(3L);
+            assertThat(tail.poll(RealClock.TIMEOUT).map(Entry::index)).contains(3L);
             assertThat(tail.poll(Duration.ofMillis(1))).isEmpty();
         }
     }

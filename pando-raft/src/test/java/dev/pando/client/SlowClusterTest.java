@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Codec;
 import dev.pando.Consistency;
+import dev.pando.Entry;
 import dev.pando.MachineType;
 import dev.pando.NoLeaderException;
 import dev.pando.OutcomeUnknownException;
@@ -12,14 +13,16 @@ import dev.pando.admin.AdminOperation;
 import dev.pando.client.connection.FailoverConnection;
 import dev.pando.client.request.ClientQuery;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.internal.call.BufferedListener;
 import dev.pando.transport.Packet;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A client of members that are slow to join or have a long election timeout, on virtual time. */
+/** A client of members that are slow to join, behind a slow link, or have a long election timeout, on virtual time. */
 final class SlowClusterTest {
     private final ClientWorld world = new ClientWorld();
 
@@ -88,5 +91,35 @@ final class SlowClusterTest {
         assertThat(world.failure(download))
                 .isInstanceOf(NoLeaderException.class)
                 .hasMessageContaining("200 s");
+    }
+
+    /** Returns a client of member a, whose link needs ten election timeouts for the largest entry. */
+    private ClientEngine clientBehindASlowLink() {
+        world.a.stateElectionTimeout(400);
+        ClientEngine client = world.connected(world.a);
+        world.network.bandwidth("client", "a", FakeMember.MAX_ENTRY_BYTES / 4);
+        world.network.bandwidth("a", "client", FakeMember.MAX_ENTRY_BYTES / 4);
+        return client;
+    }
+
+    @Test
+    void aSlowUploadStaysOnItsConnection() {
+        ClientEngine client = clientBehindASlowLink();
+
+        long index = world.index(world.append(client, new byte[FakeMember.MAX_ENTRY_BYTES]));
+
+        assertThat(index).isEqualTo(2);
+        assertThat(world.cluster.members()).extracting(FakeMember::handshakes).containsExactly(1L, 0L, 0L);
+    }
+
+    @Test
+    void aSlowDownloadStaysOnItsConnection() {
+        world.cluster.addData(1, FakeMember.MAX_ENTRY_BYTES);
+        BufferedListener tail = clientBehindASlowLink().tail(1, true);
+
+        world.pass(seconds(5));
+
+        assertThat(tail.poll(Duration.ZERO).map(Entry::index)).contains(1L);
+        assertThat(world.cluster.members()).extracting(FakeMember::handshakes).containsExactly(2L, 0L, 0L);
     }
 }

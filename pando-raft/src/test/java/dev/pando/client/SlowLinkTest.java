@@ -6,22 +6,21 @@ import dev.pando.Listener;
 import dev.pando.PandoClient;
 import dev.pando.SlowRelay;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.tcp.TcpOptions;
 import dev.pando.transport.tcp.TcpTransport;
 import java.io.IOException;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * A member behind a real, slow link is not taken for unresponsive while one frame takes several election timeouts. The
- * frame fits into the sockets' buffers, so its sender cannot see the progress by itself.
- */
-@Tag("slow")
+/** Entries cross a real, slow link intact. {@link SlowClusterTest} checks that such a link causes no failover. */
+@Tag("real-clock")
 class SlowLinkTest {
-    private static final int ELECTION_TIMEOUT_MS = 400;
+    private static final int ENTRY_BYTES = 256 << 10;
 
     private final FakeCluster cluster = new FakeCluster(new ClusterId(7, 7));
     private final FakeMember member = new FakeMember(cluster, 1, "");
@@ -33,7 +32,7 @@ class SlowLinkTest {
         relay = new SlowRelay();
         relay.forwardTo(transport.listen("127.0.0.1:0", member).port());
         member.setAddress(relay.address());
-        member.stateElectionTimeout(ELECTION_TIMEOUT_MS);
+        member.stateElectionTimeout((int) RealClock.ELECTION_TIMEOUT.toMillis());
         cluster.admit(member);
     }
 
@@ -44,21 +43,15 @@ class SlowLinkTest {
     }
 
     @Test
-    void aSlowUploadStaysOnItsConnection() {
+    void aLargeEntryIsUploadedAndDownloaded() {
+        byte[] payload = new byte[ENTRY_BYTES];
+        new SplittableRandom(1).nextBytes(payload);
         try (PandoClient client = PandoClient.connect(List.of(member.address()))) {
-            assertThat(client.append(new byte[FakeMember.MAX_ENTRY_BYTES]).index())
-                    .isEqualTo(2);
-            assertThat(member.handshakes()).isOne();
-        }
-    }
+            long index = client.append(payload).index();
 
-    @Test
-    void aSlowDownloadStaysOnItsConnection() {
-        cluster.addData(1, FakeMember.MAX_ENTRY_BYTES);
-        try (PandoClient client = PandoClient.connect(List.of(member.address()));
-                Listener tail = client.tail(1, false)) {
-            assertThat(tail.next().index()).isOne();
-            assertThat(member.handshakes()).isEqualTo(2);
+            try (Listener tail = client.tail(index, false)) {
+                assertThat(tail.next().payload()).isEqualTo(payload);
+            }
         }
     }
 }

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compiles and runs an application that has Jackson 2, Jackson 3, both or neither, on each kind of path. */
+@Tag("real-clock")
 final class JacksonLinesTest {
     private static final String PROGRAM = """
         package app;

@@ -1,14 +1,17 @@
 package dev.pando.mux;
 
 import dev.pando.testkit.contract.TransportContract;
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Hello;
 import dev.pando.transport.Transport;
 import dev.pando.transport.tcp.TcpOptions;
 import dev.pando.transport.tcp.TcpTransport;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The transport contract for a client's channels over TCP, which the host serves from a selector. */
+@Tag("real-clock")
 final class TcpChannelContractTest extends TransportContract {
     @RegisterExtension
     static final Without UNREACHABLE_GROUPS = Without.UNREACHABLE_GROUPS;
@@ -25,7 +28,8 @@ final class TcpChannelContractTest extends TransportContract {
 
     @Override
     protected Transport newTransport(String name) {
-        Transport network = new TcpTransport(TcpOptions.defaults());
+        Transport network = new TcpTransport(
+                TcpOptions.builder().closeTimeout(RealClock.TIMEOUT).build());
         return new ContractTransport(
                 network,
                 name.equals("server")

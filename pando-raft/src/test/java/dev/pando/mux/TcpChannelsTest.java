@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.ThreadEventLoop;
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler.CloseReason;
 import dev.pando.transport.Hello;
@@ -30,10 +31,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Channels over real sockets and threads. */
+@Tag("real-clock")
 final class TcpChannelsTest {
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
@@ -69,7 +72,7 @@ final class TcpChannelsTest {
     }
 
     private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
-        T element = queue.poll(20, TimeUnit.SECONDS);
+        T element = queue.poll(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
         assertThat(element).as("the next event").isNotNull();
         return element;
     }

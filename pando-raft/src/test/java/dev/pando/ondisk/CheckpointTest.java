@@ -9,6 +9,7 @@ import dev.pando.MemberEvent;
 import dev.pando.NotDoneException;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.TestOptions;
 import dev.pando.storage.DiskFullException;
 import dev.pando.storage.FileDisk;
 import dev.pando.storage.testing.ForwardingDisk;
@@ -231,7 +232,7 @@ final class CheckpointTest extends OnDiskFixture {
     @Test
     void ephemeralMemberUsesATemporaryDirectory() {
         CompletableFuture<Path> directory = new CompletableFuture<>();
-        Member member = start(Raft.options().ephemeral().machineInDirectory(FileCounter.TYPE, context -> {
+        Member member = start(TestOptions.realClock().ephemeral().machineInDirectory(FileCounter.TYPE, context -> {
             directory.complete(context.directory());
             return new FileCounter(context);
         }));
@@ -261,7 +262,7 @@ final class CheckpointTest extends OnDiskFixture {
                         };
                     }
                 });
-        try (Host host = Raft.options().dataDir(root).host(LISTEN, name -> group)) {
+        try (Host host = TestOptions.realClock().dataDir(root).host(LISTEN, name -> group)) {
             for (String name : List.of("a", "b", "c", "d", "e")) {
                 assertThat(count(add(host.start(name), 2))).isEqualTo(2);
             }
@@ -270,7 +271,7 @@ final class CheckpointTest extends OnDiskFixture {
             mayEnd.complete(true);
             compact(host.member("e").orElseThrow());
         }
-        try (Host host = Raft.options().dataDir(root).host(LISTEN, name -> group)) {
+        try (Host host = TestOptions.realClock().dataDir(root).host(LISTEN, name -> group)) {
             assertThat(count(host.member("e").orElseThrow())).isEqualTo(2);
         }
     }

@@ -9,12 +9,12 @@ import dev.pando.PandoClient;
 import dev.pando.StorageFailedException;
 import dev.pando.storage.FileDisk;
 import dev.pando.storage.testing.ForwardingDisk;
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -60,7 +60,7 @@ final class FileSystemConditionsTest extends OnDiskFixture {
         add(member, 2).compactAsync();
 
         assertThat(member.closed())
-                .failsWithin(Duration.ofSeconds(10))
+                .failsWithin(RealClock.TIMEOUT)
                 .withThrowableThat()
                 .withCauseInstanceOf(StorageFailedException.class);
         assertThat(count(keep(options("a").resume(LISTEN)))).isEqualTo(2);

@@ -13,11 +13,11 @@ import dev.pando.PandoClient;
 import dev.pando.Queries;
 import dev.pando.QueryFailedException;
 import dev.pando.StateMachine;
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -288,7 +288,7 @@ final class LifecycleTest extends OnDiskFixture {
                     .isInstanceOf(QueryFailedException.class)
                     .hasMessageContaining("unreadable");
             assertThat(queries.read("")).isEqualTo(2);
-            assertThat(queries.await("", Duration.ofSeconds(30))).contains(2L);
+            assertThat(queries.await("", RealClock.TIMEOUT)).contains(2L);
         }
     }
 

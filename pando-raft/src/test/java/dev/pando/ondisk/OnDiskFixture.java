@@ -7,13 +7,12 @@ import dev.pando.MachineContext;
 import dev.pando.MachineHaltedException;
 import dev.pando.Member;
 import dev.pando.MemberEvent;
-import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.TestOptions;
 import dev.pando.runtime.local.LocalMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,9 +20,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts members with a {@link FileCounter} on real files and sockets. */
+@Tag("real-clock")
 abstract class OnDiskFixture {
 
     static final String LISTEN = "127.0.0.1:0";
@@ -40,7 +41,7 @@ abstract class OnDiskFixture {
     }
 
     RaftOptions bare(String name) {
-        return Raft.options().dataDir(root.resolve(name)).segmentBytes(8 << 10).electionTimeout(Duration.ofMillis(500));
+        return TestOptions.realClock().dataDir(root.resolve(name)).segmentBytes(8 << 10);
     }
 
     RaftOptions options(String name) {

@@ -26,6 +26,7 @@ import org.slf4j.simple.SimpleLogger;
  * Runs a durable member through a restart in a JVM that lacks optional JDK modules, as a {@code jlink} image may. This
  * test has its own package because the module path hides class path classes in the library's packages.
  */
+@Tag("real-clock")
 @Tag("slow")
 final class MinimalRuntimeTest {
     private static final String FALLBACK = "Direct I/O is unavailable";

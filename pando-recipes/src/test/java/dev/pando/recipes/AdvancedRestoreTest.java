@@ -1,7 +1,7 @@
 package dev.pando.recipes;
 
 import static dev.pando.recipes.DirectMap.bytes;
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -15,6 +15,7 @@ import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The recipes of a cluster that went on after its backup, and of a cluster restored with an advanced index. */
+@Tag("real-clock")
 final class AdvancedRestoreTest {
     private static final String LISTEN = "127.0.0.1:0";
     private static final long ADVANCE = 1_000_000_000_000L;
@@ -71,7 +73,7 @@ final class AdvancedRestoreTest {
         RaftOptions options = Raft.options()
                 .dataDir(dir.resolve(name))
                 .segmentBytes(64 << 10)
-                .electionTimeout(Duration.ofSeconds(3))
+                .electionTimeout(RealClock.ELECTION_TIMEOUT)
                 .machine(CANARY, () -> new Canary(name))
                 .compaction(situation -> isSnapshotDue.getAndSet(false));
         options = ReplicatedMap.register(options, "map");
@@ -94,7 +96,7 @@ final class AdvancedRestoreTest {
         });
         isSnapshotDue.set(true);
         ReplicatedMap.of(member, "map").put("other", bytes("x"));
-        taken.get(60, SECONDS);
+        taken.get(RealClock.TIMEOUT_MS, MILLISECONDS);
     }
 
     private void backUp(Member member) throws IOException {
@@ -118,7 +120,7 @@ final class AdvancedRestoreTest {
         assertThat(locks.unlock("lock", attempt.holder().token())).isTrue();
         LockHandle handle = locks.acquire("lock", "b", LONG, LONG).orElseThrow();
         tokens.add(handle.token());
-        handle.closeAsync().get(60, SECONDS);
+        handle.closeAsync().get(RealClock.TIMEOUT_MS, MILLISECONDS);
         tokens.add(elect(member));
         ReplicatedQueue queue = ReplicatedQueue.of(member, "queue");
         tokens.add(queue.offer(bytes("job")));
@@ -143,8 +145,8 @@ final class AdvancedRestoreTest {
             public void deposed() {}
         };
         Candidacy candidacy = LeaderElection.of(member, "elections").run("boss", "c", LONG, listener, Runnable::run);
-        long token = elected.get(60, SECONDS);
-        candidacy.closeAsync().get(60, SECONDS);
+        long token = elected.get(RealClock.TIMEOUT_MS, MILLISECONDS);
+        candidacy.closeAsync().get(RealClock.TIMEOUT_MS, MILLISECONDS);
         return token;
     }
 
@@ -175,7 +177,7 @@ final class AdvancedRestoreTest {
         assertThat(Collections.min(first)).isGreaterThan(highest);
         assertThat(Collections.min(second)).isGreaterThan(Collections.max(first));
         joined.machine(CANARY).submit("");
-        assertThat(diverged.get(60, SECONDS).toString()).contains("canary");
+        assertThat(diverged.get(RealClock.TIMEOUT_MS, MILLISECONDS).toString()).contains("canary");
     }
 
     /** @param before what the map had been used for when the backup was made */
@@ -197,7 +199,7 @@ final class AdvancedRestoreTest {
 
         ReplicatedMap map = ReplicatedMap.of(restore(), "map");
         for (MapSubscription<MapValue> watch : List.of(map.watchPrefix("", lost), map.watch("key", lost))) {
-            assertThatExceptionOfType(CompactedException.class).isThrownBy(() -> watch.next(Duration.ofSeconds(5)));
+            assertThatExceptionOfType(CompactedException.class).isThrownBy(() -> watch.next(RealClock.TIMEOUT));
         }
 
         long listed = map.list("", 1).version();

@@ -8,6 +8,7 @@ import dev.pando.Member;
 import dev.pando.OverloadedException;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
+import dev.pando.testsupport.RealClock;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,11 +17,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Leases on a client or member whose limit on pending commands is reached. */
+@Tag("real-clock")
 class BackPressureTest {
     private static final Duration LONG = Duration.ofMinutes(1);
 
@@ -38,7 +41,10 @@ class BackPressureTest {
     };
 
     private final Member member = ReplicatedMap.register(
-                    ReplicatedQueue.register(ReplicatedLock.register(Raft.options(), "locks"), "queue"),
+                    ReplicatedQueue.register(
+                            ReplicatedLock.register(
+                                    Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT), "locks"),
+                            "queue"),
                     "map",
                     stall,
                     Runnable::run)

@@ -11,6 +11,7 @@ import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftException;
 import dev.pando.RaftOptions;
+import dev.pando.testsupport.RealClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The waiting lock and queue with real threads and sockets. */
+@Tag("real-clock")
 @Tag("slow")
 final class BlockingRecipesTest {
     private static final Duration LONG = Duration.ofMinutes(10);
@@ -38,7 +40,12 @@ final class BlockingRecipesTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     private static Member start(RaftOptions options) {
-        return ReplicatedQueue.register(ReplicatedLock.register(options.ephemeral(), "locks"), "queue")
+        return ReplicatedQueue.register(
+                        ReplicatedLock.register(
+                                options.electionTimeout(RealClock.ELECTION_TIMEOUT)
+                                        .ephemeral(),
+                                "locks"),
+                        "queue")
                 .start("127.0.0.1:0");
     }
 

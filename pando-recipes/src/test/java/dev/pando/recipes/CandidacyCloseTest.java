@@ -8,6 +8,7 @@ import dev.pando.OutcomeUnknownException;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.testsupport.RealClock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -23,9 +24,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Closes candidacies on real threads, against a real member. */
+@Tag("real-clock")
 final class CandidacyCloseTest {
-    private final Member member =
-            LeaderElection.register(Raft.options().ephemeral(), "elections").start("127.0.0.1:0");
+    private final Member member = LeaderElection.register(
+                    Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT).ephemeral(), "elections")
+            .start("127.0.0.1:0");
     private final PandoClient client = PandoClient.connect(List.of(member.self().address()));
     private final LeaderElection elections = LeaderElection.of(client, "elections");
     private final ExecutorService oneThread = Executors.newSingleThreadExecutor();
@@ -148,7 +151,8 @@ final class CandidacyCloseTest {
             @Override
             public void replaced() {}
         };
-        RaftOptions options = LeaderElection.register(Raft.options().ephemeral(), "elections");
+        RaftOptions options = LeaderElection.register(
+                Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT).ephemeral(), "elections");
         try (Member own =
                 ReplicatedMap.register(options, "map", closing, Runnable::run).start("127.0.0.1:0")) {
             LeaderElection local = LeaderElection.of(own, "elections");

@@ -24,11 +24,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Cancellation, interrupts and bad arguments, for every method of the recipes that they concern. */
+@Tag("real-clock")
 final class CarelessCallsTest {
     private static final ElectionListener NO_LISTENER = fake(ElectionListener.class, () -> true);
 

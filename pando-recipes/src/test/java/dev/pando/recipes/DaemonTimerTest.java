@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The timers of locks, elections and queues, on real threads. */
+@Tag("real-clock")
 final class DaemonTimerTest {
     @Test
     void aTaskThatBlocksDelaysNoOtherTimerAndTheThreadEndsWithItsTimer() throws Exception {

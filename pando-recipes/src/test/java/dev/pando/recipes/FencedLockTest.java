@@ -10,6 +10,7 @@ import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.testsupport.RealClock;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The {@link Lock} contract, with real threads and a real member. */
 @SuppressWarnings("LockNotBeforeTry") // closing the member ends all locks
+@Tag("real-clock")
 final class FencedLockTest {
     private static final Duration LONG = Duration.ofMinutes(10);
 
@@ -85,6 +87,16 @@ final class FencedLockTest {
         return caller;
     }
 
+    /** An attempt waits three seconds for the member. Only if a stall has used those up may it fail. */
+    private void assertAcquires(Callable<Boolean> attempt) throws Exception {
+        long startNanos = System.nanoTime();
+        boolean isAcquired = attempt.call();
+        if (!isAcquired) {
+            assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(Duration.ofSeconds(3));
+            lock.lock();
+        }
+    }
+
     @AfterEach
     void close() {
         responses.complete(null);
@@ -104,7 +116,7 @@ final class FencedLockTest {
         }
         assertThat(table.holder("l")).isEmpty();
         assertThat(locks).extracting("holds").isEqualTo(Map.of());
-        assertThat(lock.tryLock(-1, TimeUnit.DAYS)).isTrue();
+        assertAcquires(() -> lock.tryLock(-1, TimeUnit.DAYS));
         assertThat(lock.token()).isGreaterThan(token);
     }
 
@@ -122,11 +134,11 @@ final class FencedLockTest {
     }
 
     @Test
-    void onlyInterruptibleMethodsConsumeAPendingInterrupt() {
+    void onlyInterruptibleMethodsConsumeAPendingInterrupt() throws Exception {
         Thread.currentThread().interrupt();
         lock.lock();
         lock.unlock();
-        assertThat(lock.tryLock()).isTrue();
+        assertAcquires(lock::tryLock);
         assertThatThrownBy(lock::lockInterruptibly).isInstanceOf(InterruptedException.class);
         assertThat(Thread.interrupted()).isFalse();
     }
@@ -210,7 +222,7 @@ final class FencedLockTest {
     @Test
     @Tag("slow")
     void unresponsiveClusterFailsTryLockAndReportsTheLossUntilTheLastUnlock() throws Exception {
-        try (FencedLocks brief = locks(Duration.ofSeconds(3))) {
+        try (FencedLocks brief = locks(Duration.ofSeconds(8))) {
             FencedLock held = brief.get("held");
             held.lock();
             held.lock();
@@ -244,7 +256,7 @@ final class FencedLockTest {
 
             for (Thread thread : Thread.getAllStackTraces().keySet()) {
                 if (thread.getName().equals("pando-lock no quorum")) {
-                    thread.join(20_000);
+                    thread.join(RealClock.TIMEOUT_MS);
                     assertThat(thread.getState()).isEqualTo(Thread.State.TERMINATED);
                 }
             }

@@ -12,9 +12,11 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Expiry on a real member that receives no further commands. */
+@Tag("real-clock")
 final class IdleExpiryTest {
     private static final long LEASE_MS = 200;
 

@@ -18,11 +18,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The order and isolation of listener calls, on executors of every sort. */
+@Tag("real-clock")
 final class ListenerQueueTest {
     private final List<String> events = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();

@@ -13,20 +13,23 @@ import dev.pando.NotDoneException;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Listings, transactions and watches with real threads, sockets and disks. */
+@Tag("real-clock")
 final class MapClusterTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String ANY_PORT = "127.0.0.1:0";
-    private static final RaftOptions OPTIONS = ReplicatedMap.register(Raft.options(), "m");
+    private static final RaftOptions OPTIONS =
+            ReplicatedMap.register(Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT), "m");
 
     private final List<Member> members = new ArrayList<>();
 
@@ -41,7 +44,7 @@ final class MapClusterTest {
     }
 
     private static String next(MapSubscription<MapValue> watch) {
-        return watch.next(TIMEOUT).orElseThrow().changes().toString();
+        return watch.next(RealClock.TIMEOUT).orElseThrow().changes().toString();
     }
 
     @Test
@@ -62,7 +65,8 @@ final class MapClusterTest {
             first.close();
             other.put("d", bytes("4"), Duration.ofMillis(1));
 
-            assertThat(waiting.get(TIMEOUT.toSeconds(), SECONDS).changes()).hasToString("[d set]");
+            assertThat(waiting.get(RealClock.TIMEOUT.toSeconds(), SECONDS).changes())
+                    .hasToString("[d set]");
             assertThat(next(watch)).isEqualTo("[d expired]");
             assertThat(map.list("", 5, page.cursor().orElseThrow()).entries().keySet())
                     .containsExactly("b");

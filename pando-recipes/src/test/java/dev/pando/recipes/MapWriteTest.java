@@ -8,13 +8,15 @@ import dev.pando.Listener;
 import dev.pando.Member;
 import dev.pando.NotDoneException;
 import dev.pando.Raft;
+import dev.pando.testsupport.RealClock;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-clock")
 final class MapWriteTest {
     /** Logs and snapshots hold these bytes, and later versions must compute the same fingerprint for a retry. */
     @Test
@@ -50,7 +52,7 @@ final class MapWriteTest {
                     Proxy.newProxyInstance(Member.class.getClassLoader(), new Class<?>[] {Member.class}, handler);
 
             assertThat(MapWrite.remove("k").ifVersionNotIn(List.of(1L)).submit(upgrading, "map"))
-                    .failsWithin(Duration.ofSeconds(30))
+                    .failsWithin(RealClock.TIMEOUT)
                     .withThrowableThat()
                     .withCauseInstanceOf(NotDoneException.class);
         }

@@ -10,11 +10,14 @@ import dev.pando.QuotaExceededException;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.Usage;
+import dev.pando.testsupport.RealClock;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-clock")
 final class QuotaTest {
     private static final byte[] VALUE = new byte[38];
 
@@ -86,7 +89,13 @@ final class QuotaTest {
     }
 
     private static RaftOptions options() {
-        return ReplicatedLock.register(ReplicatedQueue.register(Raft.options().ephemeral(), "q"), "l");
+        return ReplicatedLock.register(
+                ReplicatedQueue.register(
+                        Raft.options()
+                                .electionTimeout(RealClock.ELECTION_TIMEOUT)
+                                .ephemeral(),
+                        "q"),
+                "l");
     }
 
     @Test

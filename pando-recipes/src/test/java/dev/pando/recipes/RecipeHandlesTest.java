@@ -19,11 +19,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The recipes' per-call timeouts and descriptions. */
+@Tag("real-clock")
 final class RecipeHandlesTest {
     private static final Duration SHORT = Duration.ofMillis(20);
     private static final Duration LONG = Duration.ofMinutes(1);
@@ -51,7 +53,6 @@ final class RecipeHandlesTest {
         return ReplicatedCounter.register(options, "counter").start("127.0.0.1:0");
     }
 
-    /** With the default timeouts, the commands would exceed the test's timeout. */
     @ParameterizedTest
     @EnumSource
     void blockingCallsUseTheHandlesTimeout(Route route) throws Exception {
@@ -94,7 +95,8 @@ final class RecipeHandlesTest {
                         .isInstanceOf(NoLeaderException.class)
                         .hasMessageContaining(" 20 ms"));
                 commands.forEach(command -> assertThatThrownBy(command::run)
-                        .isInstanceOfAny(OutcomeUnknownException.class, NotDoneException.class));
+                        .isInstanceOfAny(OutcomeUnknownException.class, NotDoneException.class)
+                        .hasMessageContaining(" 20 ms"));
             } finally {
                 resumed.release();
             }

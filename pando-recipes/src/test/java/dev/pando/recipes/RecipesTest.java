@@ -16,9 +16,11 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Uses the recipes on a real member, as an application does. */
+@Tag("real-clock")
 final class RecipesTest {
     private final BlockingQueue<String> seen = new LinkedBlockingQueue<>();
     private final Member member = start();

@@ -21,10 +21,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The open calls of a client whose real cluster or hosted group is restored from a backup. */
+@Tag("real-clock")
 final class ReplacedClusterRecipesTest {
     private static final Duration HOUR = Duration.ofHours(1);
 

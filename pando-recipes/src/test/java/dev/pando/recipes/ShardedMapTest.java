@@ -13,6 +13,7 @@ import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.UnknownGroupException;
+import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A map with four shards on a real host. */
+@Tag("real-clock")
 @Tag("slow")
 final class ShardedMapTest {
     private static final int SHARDS = 4;
@@ -41,7 +43,10 @@ final class ShardedMapTest {
     @BeforeEach
     void start(@TempDir Path dir) {
         RaftOptions shard = ShardedMap.register(Raft.options(), "data");
-        host = Raft.options().dataDir(dir).host("127.0.0.1:0", group -> shard);
+        host = Raft.options()
+                .electionTimeout(RealClock.ELECTION_TIMEOUT)
+                .dataDir(dir)
+                .host("127.0.0.1:0", group -> shard);
         GROUPS.forEach(host::start);
         client = PandoClient.connect(host.address());
     }

@@ -7,6 +7,7 @@ import dev.pando.Member;
 import dev.pando.OverloadedException;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.testsupport.RealClock;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,9 +21,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members in a JVM of their own, which has a small heap and exits when it runs out of memory. */
+@Tag("real-clock")
 @Tag("slow")
 final class SmallHeapTest {
-    private static final RaftOptions MAP = ReplicatedMap.register(Raft.options().segmentBytes(4 << 20), "m");
+    private static final RaftOptions MAP = ReplicatedMap.register(
+            Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT).segmentBytes(4 << 20), "m");
     private static final String LOOPBACK = "127.0.0.1:0";
 
     @TempDir

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("real-clock")
 class FileDiskTest {
     private final FileDisk disk = new FileDisk();
     private final Path directory;

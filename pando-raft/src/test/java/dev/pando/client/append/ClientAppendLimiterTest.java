@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-clock")
 class ClientAppendLimiterTest {
     private final ClientAppendLimiter limiter = new ClientAppendLimiter(3, 100);
 

@@ -16,9 +16,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The contract of every event loop that runs on real threads. */
+@Tag("real-clock")
 abstract class EventLoopContract {
     final List<Throwable> failures = new CopyOnWriteArrayList<>();
     final CompletableFuture<Thread> thread = new CompletableFuture<>();

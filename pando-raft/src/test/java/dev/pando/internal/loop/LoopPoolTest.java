@@ -18,9 +18,11 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How the loops of a pool share its threads. {@link PooledLoopTest} covers a single loop. */
+@Tag("real-clock")
 final class LoopPoolTest {
     private static final MemberId MEMBER = new MemberId(1, 1);
 
@@ -59,7 +61,7 @@ final class LoopPoolTest {
 
     @Test
     void busyGroupsDoNotStarveLiveness() {
-        LoopPool pool = pool(1, Mode.NON_BLOCKING);
+        LoopPool pool = poolWithOneThread(Mode.NON_BLOCKING);
         block(loop(pool));
         EventLoop backlogged = loop(pool);
         for (int i = 0; i < 3; i++) {
@@ -85,7 +87,7 @@ final class LoopPoolTest {
 
     @Test
     void aPoolIsBusyWhenItsLoopsQueueForLong() {
-        LoopPool pool = pool(1, Mode.NON_BLOCKING);
+        LoopPool pool = poolWithOneThread(Mode.NON_BLOCKING);
         EventLoop first = loop(pool);
         assertThat(first.batchingDelayNanos(7)).isEqualTo(7);
         block(first);
@@ -303,7 +305,7 @@ final class LoopPoolTest {
 
     @Test
     void overloadedLoopsNeitherBlockTheirReaderNorTakeAllCapacity() {
-        LoopPool pool = pool(1, Mode.BLOCKING);
+        LoopPool pool = poolWithOneThread(Mode.BLOCKING);
         block(loop(pool));
         List<EventLoop> overloaded = List.of(loop(pool), loop(pool), loop(pool));
 
@@ -365,6 +367,13 @@ final class LoopPoolTest {
 
     private LoopPool pool(int size, Mode mode) {
         LoopPool pool = new LoopPool("pool", size, this::newThread, timer, mode);
+        pools.add(pool);
+        return pool;
+    }
+
+    /** Returns a pool that gets no temporary thread, even if a stall makes its blocked loop count as hung. */
+    private LoopPool poolWithOneThread(Mode mode) {
+        LoopPool pool = new LoopPool("pool", 1, task -> threads.isEmpty() ? newThread(task) : null, timer, mode);
         pools.add(pool);
         return pool;
     }

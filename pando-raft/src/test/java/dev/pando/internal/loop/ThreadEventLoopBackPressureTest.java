@@ -3,19 +3,20 @@ package dev.pando.internal.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.internal.limit.HeapLimit;
-import java.time.Duration;
+import dev.pando.testsupport.RealClock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Threads that are blocked on a loop's queue limit when the loop is closed or they are interrupted. */
+@Tag("real-clock")
 final class ThreadEventLoopBackPressureTest {
     private static final long QUEUE_LIMIT_BYTES = HeapLimit.RECEIVED_PACKETS.bytes() / 2;
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
     private final ThreadEventLoop loop = new ThreadEventLoop("loop", Thread::new, failures::add);
@@ -61,8 +62,8 @@ final class ThreadEventLoopBackPressureTest {
 
         unblockLoop.complete(null);
 
-        assertThat(ran).succeedsWithin(TIMEOUT);
-        assertThat(resumed).succeedsWithin(TIMEOUT);
+        assertThat(ran).succeedsWithin(RealClock.TIMEOUT);
+        assertThat(resumed).succeedsWithin(RealClock.TIMEOUT);
     }
 
     @Test
@@ -85,8 +86,8 @@ final class ThreadEventLoopBackPressureTest {
 
         loop.close();
 
-        assertThat(first).succeedsWithin(TIMEOUT);
-        assertThat(second).succeedsWithin(TIMEOUT);
+        assertThat(first).succeedsWithin(RealClock.TIMEOUT);
+        assertThat(second).succeedsWithin(RealClock.TIMEOUT);
         assertThat(ran).isNotDone();
     }
 
@@ -102,7 +103,7 @@ final class ThreadEventLoopBackPressureTest {
 
         unblockLoop.complete(null);
 
-        assertThat(producer).succeedsWithin(TIMEOUT).isEqualTo(true);
-        assertThat(ran).succeedsWithin(TIMEOUT);
+        assertThat(producer).succeedsWithin(RealClock.TIMEOUT).isEqualTo(true);
+        assertThat(ran).succeedsWithin(RealClock.TIMEOUT);
     }
 }

@@ -11,6 +11,7 @@ import dev.pando.core.entry.EntryKind;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.runtime.ManualLoop;
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Packet;
 import java.util.List;
 import java.util.Map;
@@ -19,9 +20,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A pending append holds its bytes until it completes, fails or is cancelled, and releases them exactly once. */
+@Tag("real-clock")
 final class PendingBytesLimiterTest {
     private static final int LIMIT_BYTES = 100;
     private static final long SESSION = 7;
@@ -148,7 +151,7 @@ final class PendingBytesLimiterTest {
         PendingPayload append = pending(LIMIT_BYTES);
         FutureTask<Boolean> waiting = startWaiter();
         append.cancel(true);
-        assertThat(waiting.get(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(waiting.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS)).isTrue();
     }
 
     @Test
@@ -156,7 +159,7 @@ final class PendingBytesLimiterTest {
         pending(LIMIT_BYTES);
         FutureTask<Boolean> waiting = startWaiter();
         limiter.close();
-        assertThat(waiting.get(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(waiting.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS)).isTrue();
         assertThat(limiter.tryAcquire(LIMIT_BYTES))
                 .as("admitted, so that the closed log rejects the append")
                 .isTrue();

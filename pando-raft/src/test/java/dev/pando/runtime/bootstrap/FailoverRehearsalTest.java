@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Member;
-import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.TestOptions;
 import dev.pando.runtime.local.LocalMember;
+import dev.pando.testsupport.RealClock;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,9 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("real-clock")
 @Tag("slow")
 final class FailoverRehearsalTest {
-    private static final RaftOptions OPTIONS = Raft.options().segmentBytes(64 << 10);
+    private static final RaftOptions OPTIONS = TestOptions.realClock().segmentBytes(64 << 10);
 
     /** Counts Pando's classes and lambdas. A few remain after the rehearsal, and a slow host may need a few more. */
     private static final int MAX_LOADED_CLASSES = 25;
@@ -112,7 +114,7 @@ final class FailoverRehearsalTest {
                     })
                     .join(":0", args[1]);
             member.log().append(new byte[1]);
-            rehearsed.get(50, TimeUnit.SECONDS);
+            rehearsed.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
             System.out.println("rehearsed");
             System.in.readAllBytes();
             member.log().append(new byte[1]);

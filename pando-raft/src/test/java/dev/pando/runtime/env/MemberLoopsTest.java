@@ -10,9 +10,11 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Uses real threads. */
+@Tag("real-clock")
 final class MemberLoopsTest {
     private final Environment environment =
             new SystemEnvironment(Thread::new, new InMemoryDisk(), new VirtualEnvironment().transport());

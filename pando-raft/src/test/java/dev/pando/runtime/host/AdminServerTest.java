@@ -11,6 +11,7 @@ import dev.pando.Peer;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.StaleRosterException;
+import dev.pando.TestOptions;
 import dev.pando.client.hosts.HostRequests;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
@@ -18,13 +19,13 @@ import dev.pando.fleet.protocol.Request;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.loop.ThreadEventLoop;
 import dev.pando.mux.Multiplexer;
+import dev.pando.runtime.local.LocalMember;
 import dev.pando.transport.HostPacket;
 import dev.pando.transport.HostPacket.Operate;
 import dev.pando.transport.HostPacket.Operation;
 import dev.pando.transport.Transport;
 import dev.pando.transport.tcp.TcpOptions;
 import dev.pando.transport.tcp.TcpTransport;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -32,14 +33,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a host does with requests that rest on an outdated listing, or are invalid. */
+@Tag("real-clock")
 final class AdminServerTest {
     private static final MemberId OTHER = new MemberId(1, 2);
 
     private final List<EventLoop> loops = new CopyOnWriteArrayList<>();
-    private final Host host = Raft.options().ephemeral().host("127.0.0.1:0", group -> Raft.options());
+    private final Host host = TestOptions.realClock().ephemeral().host("127.0.0.1:0", group -> Raft.options());
     private final Member member = host.start("g");
     private final ClusterId cluster = member.status().cluster();
     private final Transport network = new TcpTransport(TcpOptions.builder().build());
@@ -128,10 +131,11 @@ final class AdminServerTest {
      * data.
      */
     @Test
+    @Tag("slow")
     void aRepeatedTakeOverSucceedsOnlyIfALeaderConfirmsIt() {
         AtomicReference<RaftOptions> options = new AtomicReference<>(Raft.options());
-        try (Host second = Raft.options().ephemeral().host("127.0.0.1:0", group -> Raft.options());
-                Host third = Raft.options().ephemeral().host("127.0.0.1:0", group -> options.get())) {
+        try (Host second = TestOptions.realClock().ephemeral().host("127.0.0.1:0", group -> Raft.options());
+                Host third = TestOptions.realClock().ephemeral().host("127.0.0.1:0", group -> options.get())) {
             MemberId predecessor = second.join("g", host.address()).self().id();
             Function<Operation, CompletableFuture<?>> askThird = operation -> requests.operate(
                     third.address(),
@@ -140,14 +144,15 @@ final class AdminServerTest {
             askThird.apply(Operation.TAKE_OVER).join();
             askThird.apply(Operation.TAKE_OVER).join();
 
-            member.close(); // leaves the third host's replica without a quorum
-            third.member("g").orElseThrow().close();
-            options.set(Raft.options().joinTimeout(Duration.ofMillis(200)));
+            ((LocalMember) member).closeImmediately(); // leaves the third host's replica without a quorum
+            ((LocalMember) third.member("g").orElseThrow()).closeImmediately();
+            options.set(Raft.options().joinTimeout(TestOptions.BEYOND_A_STALL));
             assertThat(third.resume("g").roster().voters())
                     .extracting(Peer::address)
                     .containsExactlyInAnyOrder(host.address(), third.address());
             assertThatThrownBy(() -> askThird.apply(Operation.TAKE_OVER).join())
                     .hasCauseInstanceOf(NoLeaderException.class);
+            ((LocalMember) third.member("g").orElseThrow()).closeImmediately(); // it could not leave
         }
     }
 

@@ -31,10 +31,12 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.helpers.MessageFormatter;
 
+@Tag("real-clock")
 class HostDirectoryTest {
     private static final Path CATALOG = HOST.resolve("catalog");
     private static final Path IDENTITY = HOST.resolve("host-identity");

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Also runs a log on a disk so small that its own files evict each other. */
+@Tag("real-clock")
 class ReplicaDiskOnFileDiskTest extends LogStoreContract {
     private final Disk disk = new ReplicaDisk(new FileDisk(), 1);
     private final Path directory;

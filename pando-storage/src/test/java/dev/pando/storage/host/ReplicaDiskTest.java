@@ -22,10 +22,12 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("real-clock")
 class ReplicaDiskTest {
     private static final Path DIRECTORY = Path.of("/replica");
     private static final Path A = DIRECTORY.resolve("a");

@@ -17,6 +17,7 @@ import dev.pando.storage.Notices;
 import dev.pando.storage.host.HostDirectory;
 import dev.pando.storage.host.ReplicaRecord;
 import dev.pando.storage.wal.SegmentedLog;
+import dev.pando.testsupport.RealClock;
 import dev.pando.testsupport.Sweep;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logs that append, vote and roll concurrently with commits and checkpoints, on real threads and files. */
+@Tag("real-clock")
 @Tag("slow")
 class JournalOnFileDiskTest {
     private static final int LOGS = Sweep.isSampled() ? 4 : 12;
@@ -57,7 +59,8 @@ class JournalOnFileDiskTest {
     void stopThreads() throws InterruptedException {
         for (ExecutorService pool : List.of(writers, background)) {
             pool.shutdown();
-            assertThat(pool.awaitTermination(30, SECONDS)).isTrue();
+            assertThat(pool.awaitTermination(RealClock.TIMEOUT.toSeconds(), SECONDS))
+                    .isTrue();
         }
     }
 
@@ -128,7 +131,7 @@ class JournalOnFileDiskTest {
                 writes.add(done);
             }
             for (CompletableFuture<Void> done : writes) {
-                done.get(60, SECONDS);
+                done.get(RealClock.TIMEOUT.toSeconds(), SECONDS);
             }
             for (LogStore store : stores) {
                 store.close();
@@ -144,7 +147,7 @@ class JournalOnFileDiskTest {
     /** Returns when no checkpoint is running, so that the files can be copied. */
     private void awaitBackground() throws Exception {
         while (backgroundTasks.get() > 0) {
-            background.submit(() -> {}).get(60, SECONDS);
+            background.submit(() -> {}).get(RealClock.TIMEOUT.toSeconds(), SECONDS);
         }
     }
 

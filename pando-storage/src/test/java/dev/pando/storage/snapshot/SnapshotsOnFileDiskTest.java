@@ -8,8 +8,10 @@ import dev.pando.storage.testing.SnapshotStoreContract;
 import dev.pando.storage.wal.SegmentedLog;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("real-clock")
 class SnapshotsOnFileDiskTest extends SnapshotStoreContract {
     private final Path directory;
 

@@ -16,9 +16,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Readers see complete, correct entries while the log writer appends, truncates and rolls segments. */
+@Tag("real-clock")
 class ConcurrentReadTest {
     private static final int READERS = 3;
     private static final int ROUNDS = 400;

@@ -13,6 +13,7 @@ import dev.pando.Peer;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;
@@ -25,13 +26,13 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests members and clients with a custom transport. */
+@Tag("real-clock")
 final class CustomTransportTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
     private final InProcessNetwork network = new InProcessNetwork();
     private final List<String> events = new CopyOnWriteArrayList<>();
     private volatile boolean failsToClose;
@@ -40,7 +41,11 @@ final class CustomTransportTest {
     Path dir;
 
     private RaftOptions on(String host) {
-        return Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve(host)).transport(recorded(host));
+        return Raft.options()
+                .electionTimeout(RealClock.ELECTION_TIMEOUT)
+                .segmentBytes(256 << 10)
+                .dataDir(dir.resolve(host))
+                .transport(recorded(host));
     }
 
     private Supplier<Transport> recorded(String host) {
@@ -75,7 +80,7 @@ final class CustomTransportTest {
         try (Member first = on("a").start("a:0");
                 Member second =
                         on("b").advertise("b:7").join(":7", List.of(first.self().address()));
-                PandoClient client = PandoClient.connect(recorded("c"), List.of("b:7"), TIMEOUT)) {
+                PandoClient client = PandoClient.connect(recorded("c"), List.of("b:7"), RealClock.TIMEOUT)) {
             long index = client.append(new byte[] {42}).index();
 
             assertThat(second.sync().barrier()).isGreaterThanOrEqualTo(index);
@@ -94,7 +99,7 @@ final class CustomTransportTest {
         assertThatThrownBy(() -> PandoClient.connect(recorded("c"), List.of("a:1"), Duration.ofMillis(50)))
                 .isInstanceOf(NoLeaderException.class);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> PandoClient.connect(recorded("d"), List.of("no-port"), TIMEOUT));
+                .isThrownBy(() -> PandoClient.connect(recorded("d"), List.of("no-port"), RealClock.TIMEOUT));
 
         assertThat(events).containsExactly("create a", "close a", "create b", "close b", "create c", "close c");
     }
@@ -144,7 +149,7 @@ final class CustomTransportTest {
                 .isThrownBy(() -> on("a").transport(() -> null).start("a:1"))
                 .withMessage("The transport factory returned null.");
         assertThatNullPointerException()
-                .isThrownBy(() -> PandoClient.connect(() -> null, List.of("a:1"), TIMEOUT))
+                .isThrownBy(() -> PandoClient.connect(() -> null, List.of("a:1"), RealClock.TIMEOUT))
                 .withMessage("The transport factory returned null.");
     }
 }

@@ -21,9 +21,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests what the in-process network does beyond the transport contract. */
+@Tag("real-clock")
 final class InProcessNetworkTest {
     private static final Hello HELLO = Hello.client(ClusterId.UNKNOWN);
     private static final Verdict.Welcome WELCOME =

@@ -32,9 +32,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Preallocation of the next segment, including with little disk space and with large entries. */
+@Tag("real-clock")
 class SegmentPreallocatorTest {
     private static final int SEGMENT_BYTES = 64 << 10;
     private static final Path DIRECTORY = Path.of("/group");
