@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code If-Match} and {@code If-None-Match} on the map's keys. */
 @Tag("slow")
+@Tag("real-clock")
 class ConditionalRequestsTest {
     private static ServedCluster cluster;
     private static Client client;

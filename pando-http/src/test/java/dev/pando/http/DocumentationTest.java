@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs every curl command in the documentation with the real curl, and compares the response with the one shown. */
 @Tag("slow")
+@Tag("real-clock")
 class DocumentationTest {
     private static final Path ROOT = Path.of("..");
     private static final String TOKEN = "0123456789abcdef";

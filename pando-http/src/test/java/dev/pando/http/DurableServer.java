@@ -5,9 +5,9 @@ import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.recipes.ReplicatedMap;
+import dev.pando.testsupport.RealClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 
 /** A one-member cluster on disk with small log segments, and its server. Start another on the directory to restart. */
@@ -25,7 +25,7 @@ final class DurableServer implements AutoCloseable {
                 .dataDir(dir)
                 .segmentBytes(SEGMENT_BYTES)
                 .maxProtocolLevel(level)
-                .electionTimeout(Duration.ofMillis(500))
+                .electionTimeout(RealClock.ELECTION_TIMEOUT)
                 .compaction(CompactionPolicy.bySize(4 * SEGMENT_BYTES));
         RaftOptions options = hasMap ? map.register(plain) : plain;
         this.hasMap = hasMap;

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("real-clock")
 final class FleetRouteTest {
     @TempDir
     private Path dir;
@@ -108,8 +109,12 @@ final class FleetRouteTest {
         return client.get("/groups?after=" + after).json().findValuesAsText("name");
     }
 
+    /** Waits for the listing. The server responds without it after a few seconds, and the next request waits on. */
     private static JsonNode fleet(Client client) {
-        JsonNode fleet = client.get("/fleet").json();
+        JsonNode fleet;
+        do {
+            fleet = client.get("/fleet").json();
+        } while (fleet.path("listingProblem").asText().equals("Some hosts have yet to respond."));
         assertThat(OpenApi.of(client).violations("Fleet", fleet)).isEmpty();
         return fleet;
     }

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Many mostly idle clients that follow the log. */
 @Tag("slow")
+@Tag("real-clock")
 class FollowersTest {
     private static final int MANY = Integer.getInteger("pando.followers", 1_000);
 

@@ -18,9 +18,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Access control by token, origin and host name. */
+@Tag("real-clock")
 class GuardTest {
     private static final String TOKEN = "0123456789abcdef";
     private static Member member;

@@ -13,6 +13,7 @@ import dev.pando.RaftOptions;
 import dev.pando.Readiness;
 import dev.pando.StateMachine;
 import dev.pando.Status;
+import dev.pando.testsupport.RealClock;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.reflect.InvocationHandler;
@@ -21,10 +22,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The probes of real members. */
+@Tag("real-clock")
 class HealthTest {
     private static final MachineType<byte[], Long> TYPE = new MachineType<>("gated", Codec.bytes(), Codec.longs());
 
@@ -55,9 +59,23 @@ class HealthTest {
     }
 
     private static void await(Member member, MemberEvent.Kind kind) {
+        await(member, event -> event.kind() == kind);
+    }
+
+    /** Waits for a loss of the quorum. Ignores a loss that a stall has caused earlier, and that has ended. */
+    private static void awaitUnavailable(Member member) {
+        long lastRecovery = member.status().events().stream()
+                .filter(event -> event.kind() == MemberEvent.Kind.AVAILABLE)
+                .mapToLong(MemberEvent::number)
+                .max()
+                .orElse(0);
+        await(member, event -> event.kind() == MemberEvent.Kind.UNAVAILABLE && event.number() > lastRecovery);
+    }
+
+    private static void await(Member member, Predicate<MemberEvent> isAwaited) {
         CompletableFuture<Void> seen = new CompletableFuture<>();
         Member.Subscription events = member.onEvent(event -> {
-            if (event.kind() == kind) {
+            if (isAwaited.test(event)) {
                 seen.complete(null);
             }
         });
@@ -117,7 +135,7 @@ class HealthTest {
                     .dataDir(dir.resolve("2"))
                     .join(":0", List.of(member.self().address()))
                     .close();
-            await(member, MemberEvent.Kind.UNAVAILABLE);
+            awaitUnavailable(member);
             Client client = new Client(server);
 
             assertThat(client.get("/health/live").status()).isEqualTo(200);
@@ -129,18 +147,12 @@ class HealthTest {
 
     @Test
     void aLeaderThatClosesCausesNoOutageAndIsNoLongerReady() {
-        Member leader =
-                Raft.options().segmentBytes(256 << 10).dataDir(dir.resolve("1")).start(":0");
+        RaftOptions options = Raft.options().segmentBytes(256 << 10).electionTimeout(RealClock.ELECTION_TIMEOUT);
+        Member leader = options.dataDir(dir.resolve("1")).start(":0");
         List<String> via = List.of(leader.self().address());
         try (leader;
-                Member second = Raft.options()
-                        .segmentBytes(256 << 10)
-                        .dataDir(dir.resolve("2"))
-                        .join(":0", via);
-                Member third = Raft.options()
-                        .segmentBytes(256 << 10)
-                        .dataDir(dir.resolve("3"))
-                        .join(":0", via)) {
+                Member second = options.dataDir(dir.resolve("2")).join(":0", via);
+                Member third = options.dataDir(dir.resolve("3")).join(":0", via)) {
             leader.close();
             second.log().append(new byte[1]);
 

@@ -10,8 +10,11 @@ import dev.pando.Member;
 import dev.pando.MemberEvent;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
-import dev.pando.runtime.local.LocalMember;
+import dev.pando.Status;
+import dev.pando.Vitals;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +22,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A host's own routes, and a member's routes for each of its replicas. */
 @Tag("slow")
+@Tag("real-clock")
 class HostRoutesTest {
     private static final String TOKEN = "0123456789abcdef";
     private static final String READ_TOKEN = "fedcba9876543210";
@@ -231,16 +234,10 @@ class HostRoutesTest {
     }
 
     @Test
-    void groupsAreListedInPagesWithoutWakingThem() {
+    void groupsAreFilteredAndListedInPages() {
         try (ServedHosts hosts = new ServedHosts(dir, 2, 1)) {
-            List<LocalMember> leaders = List.of("Orders-1", "orders-2", "orders-3", "users").stream()
-                    .map(name -> (LocalMember) hosts.create(name, 0, 1))
-                    .toList();
+            List.of("Orders-1", "orders-2", "orders-3", "users").forEach(name -> hosts.create(name, 0, 1));
             Client client = hosts.client(0);
-            while (!leaders.stream().allMatch(LocalMember::isQuiescent)) {
-                LockSupport.parkNanos(1_000_000); // quiescence has no event
-            }
-            Instant quiescent = Instant.now();
 
             assertThat(names(client, "?contains=ORD&limit=2")).containsExactly("Orders-1", "orders-2", "…");
             assertThat(names(client, "?contains=ORD&limit=1&after=orders-2")).containsExactly("orders-3");
@@ -250,15 +247,66 @@ class HostRoutesTest {
             assertThat(client.get("/status").json().path("hosts"))
                     .containsExactlyInAnyOrder(share(hosts.host(0), 4, 4, 0), share(hosts.host(1), 4, 0, 0));
             assertThat(client.get("/groups/users/status").status()).isEqualTo(200);
-            JsonNode elected = client.get("/groups/users/events").lines().stream()
-                    .filter(event -> event.path("type").asText().equals("term"))
-                    .findFirst()
-                    .orElseThrow();
-            assertThat(Instant.parse(elected.path("at").asText()))
-                    .as("the time of the election, not of the first request")
-                    .isBefore(quiescent);
-            assertThat(leaders).allMatch(LocalMember::isQuiescent);
         }
+    }
+
+    /** A replica's timeline begins with the first request for it, which may come long after the election. */
+    @Test
+    void anElectionIsDatedByItsOwnTimeAndNotByTheFirstRequest() {
+        try (Host host = Raft.options().ephemeral().host(":0", group -> Raft.options())) {
+            Member replica = host.start("g");
+            replica.log().append(new byte[1]);
+            try (HttpServer server = HttpServer.start(anHourLater(replica), ":0")) {
+                JsonNode elected = new Client(server)
+                        .get("/events").lines().stream()
+                                .filter(event -> event.path("type").asText().equals("term"))
+                                .findFirst()
+                                .orElseThrow();
+
+                assertThat(Instant.parse(elected.path("at").asText()))
+                        .isBefore(Instant.now().minus(Duration.ofMinutes(59)));
+            }
+        }
+    }
+
+    /** Returns a wrapper whose status says that the member has run for another hour since its events. */
+    private static Member anHourLater(Member member) {
+        return (Member) Proxy.newProxyInstance(
+                Member.class.getClassLoader(),
+                new Class<?>[] {Member.class},
+                (proxy, method, arguments) -> method.getName().equals("status")
+                        ? anHourLater(member.status())
+                        : method.invoke(member, arguments));
+    }
+
+    private static Status anHourLater(Status status) {
+        Vitals vitals = status.vitals();
+        Vitals later = new Vitals(
+                vitals.uptimeMs() + Duration.ofHours(1).toMillis(),
+                vitals.storage(),
+                vitals.appends(),
+                vitals.writes(),
+                vitals.elections(),
+                vitals.network(),
+                vitals.waiting(),
+                vitals.divergedMachines());
+        return new Status(
+                status.cluster(),
+                status.self(),
+                status.term(),
+                status.leader(),
+                status.commitIndex(),
+                status.appliedIndex(),
+                status.lastIndex(),
+                status.canCommit(),
+                status.rosterIndex(),
+                status.protocolLevel(),
+                status.members(),
+                status.machines(),
+                status.obstacle(),
+                later,
+                status.events(),
+                status.spareVoters());
     }
 
     @Test

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** HTTPS authenticates clients with the same TLS files as the member's own port. */
 @Tag("slow")
+@Tag("real-clock")
 class HttpsTest {
     private static final String TOKEN = "0123456789abcdef";
     private static final TestAuthority CA = new TestAuthority("authority");
@@ -181,9 +182,9 @@ class HttpsTest {
 
     @Test
     void totalSizeOfIncompleteHeadersIsBoundedOverTls() throws Exception {
-        try (HttpServer server = options().start(member, ":0")) {
+        try (HttpServer server = options().clock(() -> 0).start(member, ":0")) {
             SlowClientTest.assertLargestHeadersAreDisconnected(
-                    server, trusting(CA, null).sslContext().getSocketFactory());
+                    server, trusting(CA, CA.client()).sslContext().getSocketFactory());
         }
     }
 

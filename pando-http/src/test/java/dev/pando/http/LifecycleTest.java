@@ -17,15 +17,16 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Null arguments, extreme timeouts and interrupted threads. */
+@Tag("real-clock")
 final class LifecycleTest {
     private final Member member = Raft.options().ephemeral().start(":0");
 
     @AfterEach
     void close() {
-        Thread.interrupted();
         member.close();
     }
 

@@ -7,6 +7,7 @@ import dev.pando.Log;
 import dev.pando.Member;
 import dev.pando.OverloadedException;
 import dev.pando.Raft;
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -29,9 +30,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** NDJSON appends that overlap with a timeout or with other requests. */
 @Tag("slow")
+@Tag("real-clock")
 class LineAppendsTest {
     private static final String LINES = "application/x-ndjson";
     private static final String LINE = "{\"payload\": \"a\"}\n";
+
+    /** A test waits for this timeout, and a retry must come first even if a thread stalls. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
     private static Member member;
 
@@ -57,8 +62,7 @@ class LineAppendsTest {
             responded.join();
             return new CompletableFuture<>();
         });
-        try (HttpServer server =
-                HttpServer.options().timeout(Duration.ofMillis(300)).start(slow, ":0")) {
+        try (HttpServer server = HttpServer.options().timeout(REQUEST_TIMEOUT).start(slow, ":0")) {
             responded.complete(new Client(server).post("/log", LINES, LINE));
         }
 
@@ -99,7 +103,8 @@ class LineAppendsTest {
                 isReceiving.acquireUninterruptibly();
             }
 
-            probed.completeAsync(() -> new Client(server).get("/health/live")).orTimeout(10, TimeUnit.SECONDS);
+            probed.completeAsync(() -> new Client(server).get("/health/live"))
+                    .orTimeout(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
             assertThat(probed.join().status()).isEqualTo(200);
             assertThat(new String(in.readAllBytes(), StandardCharsets.US_ASCII)).startsWith("HTTP/1.1 200 ");
         }

@@ -12,15 +12,17 @@ import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
+import dev.pando.testsupport.RealClock;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Skipping, retiring, and requests for state machines that are halted, retired or pending. */
+@Tag("real-clock")
 class MachineEndpointsTest {
     private static final MachineType<String, String> LEDGER =
             new MachineType<>("../<b>ö?#%", Codec.strings(), Codec.strings(), "ledger");
@@ -28,7 +30,7 @@ class MachineEndpointsTest {
     private final ServedMap map = new ServedMap("settings");
     private final RaftOptions options = Raft.options()
             .ephemeral()
-            .electionTimeout(Duration.ofMillis(500))
+            .electionTimeout(RealClock.ELECTION_TIMEOUT)
             .machine(LEDGER, () -> new Fragile<>("poison"::equals, () -> "done"));
     private final HttpOptions http = HttpServer.options().map(map);
 

@@ -16,9 +16,11 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.Fields;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The memory that a watch uses for a slow client. */
+@Tag("real-clock")
 class MapWatcherTest {
     private static final int KEYS = 10;
 

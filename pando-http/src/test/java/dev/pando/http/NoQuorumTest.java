@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Without a quorum, an NDJSON append times out and reports whether its lines may still be committed. */
+@Tag("real-clock")
 class NoQuorumTest {
     private static final String LINES = "application/x-ndjson";
     private static final int MAX_PENDING_BYTES = 2 << 20;

@@ -19,9 +19,11 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the OpenAPI document matches the server. */
+@Tag("real-clock")
 class OpenApiTest {
     private static Member member;
     private static HttpServer server;

@@ -7,6 +7,7 @@ import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.recipes.ReplicatedLock;
+import dev.pando.testsupport.RealClock;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A member with an HTTP server, in a process that may open few files. */
 @EnabledOnOs(OS.LINUX)
 @Tag("slow")
+@Tag("real-clock")
 final class OpenFilesTest {
     private static final int LIMIT = 512;
 
@@ -58,7 +60,7 @@ final class OpenFilesTest {
                     server.inputReader(StandardCharsets.UTF_8).readLine().split(" ", 2);
             int raftPort = Integer.parseInt(addresses[0].substring(addresses[0].lastIndexOf(':') + 1));
             int httpPort = Integer.parseInt(addresses[1]);
-            try (PandoClient client = PandoClient.connect(List.of(addresses[0]), Duration.ofSeconds(60))) {
+            try (PandoClient client = PandoClient.connect(List.of(addresses[0]), RealClock.TIMEOUT)) {
                 for (int i = 0; i < LIMIT; i++) {
                     idle.add(new Socket(InetAddress.getLoopbackAddress(), httpPort));
                     idle.add(new Socket(InetAddress.getLoopbackAddress(), raftPort));
@@ -111,7 +113,7 @@ final class OpenFilesTest {
 
     /** Returns null once the request waits at the given position, and otherwise the server's response. */
     private static String joinLine(Socket waiter, ReplicatedLock locks, int position) throws IOException {
-        RecipeServer.send(waiter, "/locks/l/acquire", "{\"owner\": \"b\", \"leaseMs\": 9000, \"waitMs\": 600000}");
+        RecipeServer.send(waiter, "/locks/l/acquire", "{\"owner\": \"b\", \"leaseMs\": 600000, \"waitMs\": 600000}");
         waiter.setSoTimeout(1);
         ByteArrayOutputStream response = new ByteArrayOutputStream();
         while (locks.list("l", null, 1).get(0).waiting() < position) {
@@ -146,7 +148,7 @@ final class OpenFilesTest {
 
     private static String statusLine(int port) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(60_000);
+            socket.setSoTimeout(RealClock.TIMEOUT_MS);
             socket.getOutputStream()
                     .write("GET /status HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readNBytes(15), StandardCharsets.US_ASCII);

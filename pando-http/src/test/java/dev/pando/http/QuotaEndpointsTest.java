@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("real-clock")
 class QuotaEndpointsTest {
     private static final String LARGE = "x".repeat(2_000);
 

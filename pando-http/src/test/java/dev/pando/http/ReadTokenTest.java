@@ -11,9 +11,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The read-only token. {@link HttpsTest} combines it with certificates. */
+@Tag("real-clock")
 class ReadTokenTest {
     private static final String FULL = "full-0123456789abcdef";
     private static final String READ = "read-0123456789abcdef";

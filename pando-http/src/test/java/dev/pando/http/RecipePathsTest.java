@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pando.Host;
 import dev.pando.Raft;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-clock")
 class RecipePathsTest {
     @Test
     void nameEndsAtTheFirstUnencodedSlash() {

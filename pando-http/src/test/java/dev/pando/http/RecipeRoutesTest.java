@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.Host;
 import dev.pando.Raft;
 import dev.pando.recipes.QueueStatus;
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URLEncoder;
@@ -15,9 +16,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Locks, elections, queues and counters over HTTP. JSON is written with single quotes. */
+@Tag("real-clock")
 class RecipeRoutesTest {
     private static final String ANN = "{'owner': 'ann', 'leaseMs': 600000}";
     private static final String TAKE = "{'leaseMs': 600000}";
@@ -57,7 +60,7 @@ class RecipeRoutesTest {
 
     private Socket begin(String path, String json) throws IOException {
         Socket socket = new Socket("localhost", served.server.uri().getPort());
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout(RealClock.TIMEOUT_MS);
         RecipeServer.send(socket, path, json.replace('\'', '"'));
         return socket;
     }
@@ -124,7 +127,7 @@ class RecipeRoutesTest {
 
     @Test
     void theServerDoesNotRenewALock() {
-        String request = "{'owner': 'ann', 'leaseMs': 100, 'waitMs': 20000}";
+        String request = "{'owner': 'ann', 'leaseMs': 100, 'waitMs': 600000}";
         assertThat(outcome("/locks/l/acquire", request)).isEqualTo("200");
         assertThat(outcome("/locks/l/acquire", request)).isEqualTo("200");
     }
@@ -270,7 +273,7 @@ class RecipeRoutesTest {
     void quotasAndRetirementAreReported() {
         served.locks.quota().set(1);
         served.jobs.quota().set(1);
-        assertThat(outcome("/locks/l/acquire", "{'owner': '', 'leaseMs': 100, 'waitMs': 9000}"))
+        assertThat(outcome("/locks/l/acquire", "{'owner': '', 'leaseMs': 600000, 'waitMs': 600000}"))
                 .isEqualTo("507 quota-exceeded");
         assertThat(outcome("/queues/jobs/offer", "{'payload': ''}")).isEqualTo("507 quota-exceeded");
         post("/retirement", "{'machine': 'jobs'}");

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.testing.TestAuthority;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests in the forms that RFC 9110 and RFC 9112 allow and real clients send. */
 @Tag("slow")
+@Tag("real-clock")
 class RequestFormsTest {
     private static final String TOKEN = "0123456789abcdef";
 
@@ -253,7 +255,7 @@ class RequestFormsTest {
         String request = start + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n" + content + "\r\n" + body;
         try (Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), to.server(0).uri().getPort())) {
-            socket.setSoTimeout(30_000);
+            socket.setSoTimeout(RealClock.TIMEOUT_MS);
             socket.getOutputStream().write(request.getBytes(ISO_8859_1));
             return new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
         }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With {@code Last-Event-ID}, each stream resumes without loss or reports that it cannot. */
+@Tag("real-clock")
 class ResumptionTest {
     private static final String ID = "Last-Event-ID";
 

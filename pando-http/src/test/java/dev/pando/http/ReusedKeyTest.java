@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An {@code Idempotency-Key} that is used for a different request never reports success. */
+@Tag("real-clock")
 class ReusedKeyTest {
     private static final String KEY = "Idempotency-Key";
 

@@ -3,6 +3,7 @@ package dev.pando.http;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.testsupport.RealClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,7 @@ final class ServedCluster implements AutoCloseable {
     ServedCluster(int size, boolean hasMap) {
         for (int i = 0; i < size; i++) {
             ServedMap map = new ServedMap("settings");
-            RaftOptions plain = Raft.options().ephemeral().electionTimeout(Duration.ofMillis(500));
+            RaftOptions plain = Raft.options().ephemeral().electionTimeout(RealClock.ELECTION_TIMEOUT);
             RaftOptions options = hasMap ? map.register(plain) : plain;
             Member member = i == 0
                     ? options.start(":0")
@@ -78,7 +79,6 @@ final class ServedCluster implements AutoCloseable {
     @Override
     public void close() {
         servers.forEach(HttpServer::close);
-        // Close in parallel: an ephemeral member leaves on close, and the last ones would wait for closed peers.
-        members.parallelStream().forEach(Member::close);
+        members.forEach(Member::close);
     }
 }

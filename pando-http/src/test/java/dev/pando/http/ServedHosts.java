@@ -4,8 +4,8 @@ import dev.pando.Host;
 import dev.pando.Member;
 import dev.pando.PandoClient;
 import dev.pando.Raft;
+import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -30,7 +30,7 @@ final class ServedHosts implements AutoCloseable {
             ServedMap map = new ServedMap("data");
             Host host = Raft.options()
                     .dataDir(dir.resolve("host" + i))
-                    .electionTimeout(Duration.ofMillis(500))
+                    .electionTimeout(RealClock.ELECTION_TIMEOUT)
                     .host(":0", group -> {
                         if (broken.contains(group)) {
                             throw new IllegalStateException("broken on purpose");

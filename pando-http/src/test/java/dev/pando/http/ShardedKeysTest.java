@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The keys of a sharded map, through a host that has only some of the shards. */
 @Tag("slow")
+@Tag("real-clock")
 class ShardedKeysTest {
     private static final String HERE = "data-0-of-2";
     private static final String THERE = "data-1-of-2";
@@ -177,7 +178,8 @@ class ShardedKeysTest {
 
     @Test
     void aStoppedShardTimesOutWithoutEffectWhileTheOthersServe() {
-        try (ServedHosts hosts = new ServedHosts(dir, 1, 2, options -> options.timeout(Duration.ofSeconds(2)))) {
+        Duration timeout = Duration.ofSeconds(5); // the running shard must respond within it, even after a stall
+        try (ServedHosts hosts = new ServedHosts(dir, 1, 2, options -> options.timeout(timeout))) {
             hosts.create(HERE, 0);
             hosts.create(THERE, 0).close();
             Client client = hosts.client(0);

@@ -20,10 +20,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@link HttpServer#close} waits for. */
+@Tag("real-clock")
 final class ShutdownTest {
     /** Never reaches its stop timeout, so it closes only once all requests have ended. */
     private static final HttpOptions OPTIONS = HttpServer.options().stopTimeout(Duration.ofHours(1));

@@ -7,12 +7,14 @@ import dev.pando.Raft;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import javax.net.SocketFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -24,7 +26,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Slow or stalled clients do not block other clients. */
 @Tag("slow")
+@Tag("real-clock")
 class SlowClientTest {
+    private static final String HEADER = "a:b\r\n";
+
     private static Member member;
 
     @BeforeAll
@@ -38,19 +43,46 @@ class SlowClientTest {
         member.close();
     }
 
-    /** Starts a server whose clock advances past every client timeout on each reading. */
-    private static HttpServer serverWithFastClock() {
-        AtomicLong nanos = new AtomicLong();
-        return HttpServer.options()
-                .clock(() -> nanos.addAndGet(Duration.ofSeconds(31).toNanos()))
-                .start(member, ":0");
+    /**
+     * A clock that stands still, except for one class of the server. Once the clock is started, it advances past every
+     * client timeout each time that this class reads it.
+     */
+    private static final class FastClock implements LongSupplier {
+        private final String reader;
+        private final AtomicLong nanos = new AtomicLong();
+        private volatile boolean isStarted;
+
+        FastClock(Class<?> reader) {
+            this.reader = reader.getName();
+        }
+
+        void start() {
+            isStarted = true;
+        }
+
+        @Override
+        public long getAsLong() {
+            boolean isReader = StackWalker.getInstance()
+                    .walk(frames ->
+                            frames.anyMatch(frame -> frame.getClassName().equals(reader)));
+            if (!isStarted || !isReader) {
+                return 0;
+            }
+            return nanos.addAndGet(Duration.ofSeconds(31).toNanos());
+        }
+    }
+
+    private static HttpServer serverWith(LongSupplier clock) {
+        return HttpServer.options().clock(clock).start(member, ":0");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"application/json", "application/octet-stream", "application/x-ndjson"})
     void slowBodyIsRejectedWith408(String type) {
         long head = member.log().head();
-        try (HttpServer server = serverWithFastClock()) {
+        FastClock clock = new FastClock(MinimumRate.class);
+        clock.start();
+        try (HttpServer server = serverWith(clock)) {
             Client.Response response = new Client(server).post("/log", type, "{\"payload\": \"a\"}");
 
             assertThat(response.status()).as(response.text()).isEqualTo(408);
@@ -83,22 +115,28 @@ class SlowClientTest {
 
     @Test
     void incompleteHeadersTimeOut() throws IOException {
-        try (HttpServer server = serverWithFastClock();
+        FastClock clock = new FastClock(Connections.class);
+        try (HttpServer server = serverWith(clock);
+                UnfinishedAppend older = new UnfinishedAppend(server, SocketFactory.getDefault());
                 Socket slow = connect(server)) {
             slow.getOutputStream().write("GET /status HTTP/1.1\r\nX: ".getBytes(StandardCharsets.US_ASCII));
 
-            assertThat(slow.getInputStream().read()).isEqualTo(-1);
+            clock.start();
+
+            assertDisconnected(slow);
+            older.assertStillSucceeds();
         }
     }
 
     @Test
     void streamOutlivesTheTimeoutForIdleConnections() throws IOException {
-        try (HttpServer server = serverWithFastClock();
+        FastClock clock = new FastClock(Connections.class);
+        try (HttpServer server = serverWith(clock);
                 Client.Stream stream = new Client(server).follow("/log")) {
             assertThat(stream.line()).isEqualTo(":");
+            clock.start();
             try (Socket connection = connect(server)) {
-                assertThat(connection.getInputStream().read())
-                        .isEqualTo(-1); // the stream is older than this timed-out connection
+                assertDisconnected(connection); // the stream is older than this timed-out connection
             }
             long index = member.log()
                     .append("still there".getBytes(StandardCharsets.UTF_8))
@@ -112,16 +150,17 @@ class SlowClientTest {
     void manyIdleConnectionsTimeOutEarlyAndBlockNoRequest() throws IOException {
         List<Socket> connections = new ArrayList<>();
         AtomicLong nanos = new AtomicLong();
-        try (HttpServer server = HttpServer.options().clock(nanos::get).start(member, ":0")) {
+        try (HttpServer server = serverWith(nanos::get);
+                UnfinishedAppend older = new UnfinishedAppend(server, SocketFactory.getDefault())) {
             for (int i = 0; i <= Connections.HIGH_IDLE_COUNT_PER_NETWORK; i++) {
                 connections.add(connect(server));
             }
             assertThat(new Client(server).get("/health/live").status()).isEqualTo(200);
 
             nanos.addAndGet(Duration.ofSeconds(11).toNanos());
-            for (Socket connection : connections) {
-                assertThat(connection.getInputStream().read()).isEqualTo(-1);
-            }
+            // The server may have registered the latest connections only after the clock has advanced.
+            assertDisconnected(connections.get(0));
+            older.assertStillSucceeds();
         } finally {
             for (Socket connection : connections) {
                 connection.close();
@@ -131,30 +170,57 @@ class SlowClientTest {
 
     @Test
     void totalSizeOfIncompleteHeadersIsBounded() throws IOException {
-        try (HttpServer server = HttpServer.start(member, ":0")) {
+        try (HttpServer server = serverWith(() -> 0)) {
             assertLargestHeadersAreDisconnected(server, SocketFactory.getDefault());
         }
     }
 
-    /** Short headers use many times their size in heap, so the server closes the connection that sent the most. */
+    /**
+     * Short headers use many times their size in heap, so the server closes the connection that sent the most.
+     *
+     * @param server a server whose clock stands still
+     */
     static void assertLargestHeadersAreDisconnected(HttpServer server, SocketFactory sockets) throws IOException {
+        int headersEach = 3_000;
+        int count = 9 * Connections.MAX_HEAD_BYTES / 8 / (headersEach * HEADER.length());
         List<Socket> connections = new ArrayList<>();
         try {
-            for (int sent = 0; sent < 9 * Connections.MAX_HEAD_BYTES / 8; sent += 15_000) {
+            while (connections.size() < count) {
                 Socket connection = sockets.createSocket(
                         InetAddress.getLoopbackAddress(), server.uri().getPort());
                 connections.add(connection);
-                String headers = "a:b\r\n".repeat(sent == 0 ? 3_200 : 3_000);
-                connection
-                        .getOutputStream()
-                        .write(("GET /status HTTP/1.1\r\n" + headers).getBytes(StandardCharsets.US_ASCII));
+                send(List.of(connection), "GET /status HTTP/1.1\r\n");
+                if (connections.size() % 20 == 0) {
+                    send(connections, HEADER); // on a busy host, the TLS handshakes can outlast Jetty's idle timeout
+                }
             }
 
-            assertThat(connections.get(0).getInputStream().read()).isEqualTo(-1);
+            try (UnfinishedAppend older = new UnfinishedAppend(server, sockets)) {
+                send(connections.subList(0, 1), HEADER.repeat(headersEach + 200));
+                send(connections.subList(1, count), HEADER.repeat(headersEach));
+
+                assertDisconnected(connections.get(0));
+                older.assertStillSucceeds();
+            }
         } finally {
             for (Socket connection : connections) {
                 connection.close();
             }
+        }
+    }
+
+    /** Waits for the server to close a connection, which is a reset if the server has left bytes unread. */
+    private static void assertDisconnected(Socket socket) throws IOException {
+        try {
+            assertThat(socket.getInputStream().read()).isEqualTo(-1);
+        } catch (SocketException e) {
+            assertThat(e).hasMessageContaining("reset");
+        }
+    }
+
+    private static void send(List<Socket> connections, String text) throws IOException {
+        for (Socket connection : connections) {
+            connection.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
         }
     }
 

@@ -11,10 +11,12 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code POST /transaction}. The bodies here have single quotes in place of double quotes. */
+@Tag("real-clock")
 class TransactionTest {
     private static final String KEY = "Idempotency-Key";
 

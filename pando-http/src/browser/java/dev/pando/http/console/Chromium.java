@@ -7,6 +7,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
+import dev.pando.testsupport.RealClock;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,6 @@ import java.util.stream.Stream;
 /** Runs the system's Chromium headless, and collects its pages' errors and warnings. Not thread-safe. */
 final class Chromium implements AutoCloseable {
     private static final List<String> NAMES = List.of("chromium", "chromium-browser", "google-chrome");
-    private static final double TIMEOUT_MS = 30_000;
 
     /** Flags that disable Chromium's background network traffic. */
     private static final List<String> QUIET = List.of(
@@ -30,7 +30,7 @@ final class Chromium implements AutoCloseable {
 
     Chromium() {
         // Assertions have their own timeout, of 5 s. Some wait for several of the console's polls, a second apart.
-        PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MS);
+        PlaywrightAssertions.setDefaultAssertionTimeout(RealClock.TIMEOUT_MS);
         Path executable = find();
         playwright = Playwright.create(
                 new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
@@ -69,7 +69,7 @@ final class Chromium implements AutoCloseable {
 
     Page blank(Browser.NewContextOptions options) {
         BrowserContext context = browser.newContext(options);
-        context.setDefaultTimeout(TIMEOUT_MS);
+        context.setDefaultTimeout(RealClock.TIMEOUT_MS);
         Page page = context.newPage();
         page.onConsoleMessage(message -> {
             if (message.type().equals("error") || message.type().equals("warning")) {
@@ -88,6 +88,12 @@ final class Chromium implements AutoCloseable {
     /** Discards the errors that contain the given text, which a test has caused on purpose. */
     void discardErrors(String part) {
         errors.removeIf(error -> error.contains(part));
+    }
+
+    /** Closes all pages, and discards their errors. */
+    void reset() {
+        browser.contexts().forEach(BrowserContext::close);
+        errors.clear();
     }
 
     @Override

@@ -15,18 +15,19 @@ import dev.pando.http.ServedMap;
 import dev.pando.recipes.ReplicatedMap;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console of a real member that serves a map. */
 @Tag("browser")
+@Tag("real-clock")
+@ExtendWith(SharedChromium.class)
 final class ConsoleKeysTest {
-    private static Chromium chromium;
+    private final Chromium chromium;
 
     private final ServedMap served = new ServedMap("<i>settings");
     private Member member;
@@ -34,14 +35,8 @@ final class ConsoleKeysTest {
     private ReplicatedMap map;
     private Page page;
 
-    @BeforeAll
-    static void startBrowser() {
-        chromium = new Chromium();
-    }
-
-    @AfterAll
-    static void stopBrowser() {
-        chromium.close();
+    ConsoleKeysTest(Chromium chromium) {
+        this.chromium = chromium;
     }
 
     @BeforeEach

@@ -20,19 +20,21 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console of a live cluster that loses its leader while the page is open. */
 @Tag("browser")
+@Tag("real-clock")
+@ExtendWith(SharedChromium.class)
 final class ConsoleOfClusterTest {
     @TempDir
     Path dir;
 
     @Test
-    void pageShowsAFailoverAndThenTransfersLeadership() throws IOException {
+    void pageShowsAFailoverAndThenTransfersLeadership(Chromium chromium) throws IOException {
         try (SeedProcess seed = new SeedProcess(dir);
-                ServedCluster cluster = new ServedCluster(dir, seed);
-                Chromium chromium = new Chromium()) {
+                ServedCluster cluster = new ServedCluster(dir, seed)) {
             String former = name(seed.address());
             Member watched = cluster.member(0);
             Member other = cluster.member(1);
@@ -65,12 +67,12 @@ final class ConsoleOfClusterTest {
         }
     }
 
+    /** Waits for several election timeouts, so it keeps the default. Additional elections only add to the history. */
     @Test
-    void losingAndRegainingTheQuorumIsShown() {
+    void losingAndRegainingTheQuorumIsShown(Chromium chromium) {
         RaftOptions second = Raft.options().dataDir(dir.resolve("second"));
         try (Member watched = Raft.options().dataDir(dir.resolve("first")).start(":0");
-                HttpServer server = HttpServer.start(watched, ":0");
-                Chromium chromium = new Chromium()) {
+                HttpServer server = HttpServer.start(watched, ":0")) {
             Page page = chromium.blank(1280, 900, ColorScheme.LIGHT);
             String address;
             try (Member other = second.join(":0", List.of(watched.self().address()))) {
@@ -80,14 +82,15 @@ final class ConsoleOfClusterTest {
             }
 
             assertThat(page.locator("#verdict h1")).hasText("No leader: appends are blocked");
-            assertThat(page.locator("#history [data-kind=unavailable]"))
+            assertThat(page.locator("#history [data-kind=unavailable]").first())
                     .containsText("This member has lost the leader or the quorum");
             assertThat(page.locator("#grove [data-role=leader]")).hasCount(0);
             page.screenshot(new Page.ScreenshotOptions().setPath(Path.of("target", "console-without-quorum.png")));
 
             try (Member resumed = second.resume(address)) {
                 resumed.log().append(new byte[1]);
-                assertThat(page.locator("#history [data-kind=available]")).containsText("The cluster can commit again");
+                assertThat(page.locator("#history [data-kind=available]").first())
+                        .containsText("The cluster can commit again");
                 assertThat(page.locator("#verdict h1")).hasText(HEALTHY);
             }
         }
@@ -95,7 +98,6 @@ final class ConsoleOfClusterTest {
 
     /** Also accepts the slow-disk warning, because the test host's disk may really be slow. */
     private static final Pattern HEALTHY = Pattern.compile("The cluster is healthy|The disk of this member is slow");
-
 
     /** Returns the latest history line that names either member as leader. Other events may precede or follow it. */
     private static Locator latestLeaderEvent(Page page, Member one, Member other) {

@@ -15,17 +15,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The overview of a live fleet. */
 @Tag("browser")
+@Tag("real-clock")
+@ExtendWith(SharedChromium.class)
 final class ConsoleOfFleetTest {
     private static final List<String> SHARDS = ShardedMap.groups("data", 27);
 
     @Test
-    void theOverviewFollowsAFleetFromItsFormationToTheLossOfItsQuorum(@TempDir Path dir) {
-        try (ServedFleet fleet = new ServedFleet(dir, "north", "south", "east", "east");
-                Chromium chromium = new Chromium()) {
+    void theOverviewFollowsAFleetFromItsFormationToTheLossOfItsQuorum(@TempDir Path dir, Chromium chromium) {
+        try (ServedFleet fleet = new ServedFleet(dir, "north", "south", "east", "east")) {
             Page page = chromium.open(fleet.url(), 1280, 900, ColorScheme.LIGHT);
             assertThat(page.locator("#controller")).hasText("None (standalone)");
             assertThat(page.locator("#operations")).isHidden();
@@ -35,7 +37,7 @@ final class ConsoleOfFleetTest {
             loseHosts(fleet, page);
 
             page.setViewportSize(390, 800);
-            assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(390);
+            page.waitForFunction("() => document.documentElement.scrollWidth === 390");
             assertThat(chromium.errors()).isEmpty();
         }
     }

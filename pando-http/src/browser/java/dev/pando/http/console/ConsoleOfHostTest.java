@@ -14,16 +14,20 @@ import dev.pando.Raft;
 import dev.pando.http.HttpServer;
 import dev.pando.http.ServedMap;
 import dev.pando.recipes.ReplicatedMap;
+import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The overview of a live host with 2,000 groups, and the page of one of them. */
 @Tag("browser")
+@Tag("real-clock")
+@ExtendWith(SharedChromium.class)
 final class ConsoleOfHostTest {
     private static final String TOKEN = "0123456789abcdef";
     private static final int GROUPS = 2_000;
@@ -32,11 +36,10 @@ final class ConsoleOfHostTest {
     Path dir;
 
     @Test
-    void groupsInTroubleComeFirstAndAnyGroupCanBeFoundAndOpened() {
+    void groupsInTroubleComeFirstAndAnyGroupCanBeFoundAndOpened(Chromium chromium) {
         ServedMap map = new ServedMap("data");
         try (Host host = Raft.options().ephemeral().host(":0", group -> map.registerForGroup(Raft.options(), group));
-                HttpServer server = HttpServer.options().map(map).token(TOKEN).start(host, ":0");
-                Chromium chromium = new Chromium()) {
+                HttpServer server = HttpServer.options().map(map).token(TOKEN).start(host, ":0")) {
             Page page = chromium.open(server.uri().toString(), 1280, 900, ColorScheme.LIGHT);
             Locator headline = page.locator("#verdict h1");
             Locator names = page.locator("#groups tbody th");
@@ -85,11 +88,10 @@ final class ConsoleOfHostTest {
     }
 
     @Test
-    void lostHostIsDistinguishedFromALostReplica() {
+    void lostHostIsDistinguishedFromALostReplica(Chromium chromium) {
         try (Host a = host("a");
                 Host b = host("b");
-                HttpServer server = HttpServer.start(a, ":0");
-                Chromium chromium = new Chromium()) {
+                HttpServer server = HttpServer.start(a, ":0")) {
             String lost;
             Page page = chromium.open(server.uri().toString(), 390, 800, ColorScheme.DARK);
             try (Host c = host("c")) {
@@ -115,7 +117,10 @@ final class ConsoleOfHostTest {
     }
 
     private Host host(String name) {
-        return Raft.options().dataDir(dir.resolve(name)).host(":0", group -> Raft.options());
+        return Raft.options()
+                .dataDir(dir.resolve(name))
+                .electionTimeout(RealClock.ELECTION_TIMEOUT)
+                .host(":0", group -> Raft.options());
     }
 
     private static Locator button(Page page, String name) {

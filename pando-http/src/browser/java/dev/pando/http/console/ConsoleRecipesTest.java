@@ -9,29 +9,25 @@ import dev.pando.http.HttpServer;
 import dev.pando.transport.testing.TestAuthority;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console of a real member that serves locks, a queue and a counter. */
 @Tag("browser")
+@Tag("real-clock")
+@ExtendWith(SharedChromium.class)
 final class ConsoleRecipesTest {
-    private static Chromium chromium;
+    private final Chromium chromium;
 
     private final BusyRecipes served = new BusyRecipes("<i>a/b?");
-    private final Page page = chromium.blank(new Browser.NewContextOptions().setIgnoreHTTPSErrors(true));
+    private final Page page;
 
-    @BeforeAll
-    static void startBrowser() {
-        chromium = new Chromium();
-    }
-
-    @AfterAll
-    static void stopBrowser() {
-        chromium.close();
+    ConsoleRecipesTest(Chromium chromium) {
+        this.chromium = chromium;
+        this.page = chromium.blank(new Browser.NewContextOptions().setIgnoreHTTPSErrors(true));
     }
 
     @AfterEach

@@ -16,15 +16,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** How the console shows rare cluster states and untrusted log content. */
 @Tag("browser")
+@Tag("real-clock")
+@ExtendWith(SharedChromium.class)
 final class ConsoleStatesTest {
     /** Sums the page's cumulative layout shift, which users notice from 0.1 upward, and lists the moved elements. */
     private static final String COUNT_SHIFTS = """
@@ -38,19 +39,12 @@ final class ConsoleStatesTest {
     private static final String AWAIT_PAINT =
             "new Promise((painted) => requestAnimationFrame(() => requestAnimationFrame(painted)))";
 
-    private static Chromium chromium;
-
-    @BeforeAll
-    static void start() {
-        chromium = new Chromium();
-    }
-
-    @AfterAll
-    static void stop() {
-        chromium.close();
-    }
-
+    private final Chromium chromium;
     private Page page;
+
+    ConsoleStatesTest(Chromium chromium) {
+        this.chromium = chromium;
+    }
 
     @BeforeEach
     void openPage() {

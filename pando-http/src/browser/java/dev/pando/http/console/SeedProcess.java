@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.Member;
 import dev.pando.Raft;
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,11 @@ final class SeedProcess implements AutoCloseable {
 
     /** Prints the member's address, and exits when standard input closes, as it does when the parent exits. */
     public static void main(String[] arguments) throws IOException {
-        try (Member seed = Raft.options().dataDir(Path.of(arguments[0])).priority(100).start(":0")) {
+        try (Member seed = Raft.options()
+                .electionTimeout(RealClock.ELECTION_TIMEOUT)
+                .dataDir(Path.of(arguments[0]))
+                .priority(100)
+                .start(":0")) {
             System.out.println(seed.self().address());
             System.in.readAllBytes();
         }

@@ -7,6 +7,7 @@ import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftException;
 import dev.pando.http.HttpServer;
+import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,12 @@ final class ServedCluster implements AutoCloseable {
 
     /** Starts all three members in this process. */
     ServedCluster(Path dir) {
-        this(dir, Raft.options().dataDir(dir.resolve("0")).start(":0"));
+        this(
+                dir,
+                Raft.options()
+                        .electionTimeout(RealClock.ELECTION_TIMEOUT)
+                        .dataDir(dir.resolve("0"))
+                        .start(":0"));
     }
 
     /** Joins two members to the seed. The other methods cover only those two. */
@@ -37,10 +43,14 @@ final class ServedCluster implements AutoCloseable {
     private ServedCluster(Path dir, List<Member> here, String seed) {
         members.addAll(here);
         for (int i = 1; i < 3; i++) {
-            members.add(Raft.options().dataDir(dir.resolve("" + i)).join(":0", List.of(seed)));
+            members.add(Raft.options()
+                    .electionTimeout(RealClock.ELECTION_TIMEOUT)
+                    .dataDir(dir.resolve("" + i))
+                    .join(":0", List.of(seed)));
         }
         members.forEach(member -> servers.add(HttpServer.start(member, ":0")));
-        client = PandoClient.connect(members.stream().map(ServedCluster::address).toList());
+        client =
+                PandoClient.connect(members.stream().map(ServedCluster::address).toList());
         appending = CompletableFuture.runAsync(this::append);
     }
 
@@ -57,10 +67,7 @@ final class ServedCluster implements AutoCloseable {
     }
 
     Member leader() {
-        return members.stream()
-                .filter(ServedCluster::leads)
-                .findFirst()
-                .orElseThrow();
+        return members.stream().filter(ServedCluster::leads).findFirst().orElseThrow();
     }
 
     static boolean leads(Member member) {

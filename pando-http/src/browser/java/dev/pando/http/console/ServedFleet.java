@@ -7,6 +7,7 @@ import dev.pando.PandoClient;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.http.HttpServer;
+import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,7 @@ final class ServedFleet implements AutoCloseable {
         for (String zone : zones) {
             hosts.add(Raft.options()
                     .dataDir(dir.resolve("host" + hosts.size()))
+                    .electionTimeout(RealClock.ELECTION_TIMEOUT)
                     .host(":0", this::optionsOf, HostOptions.defaults().zone(zone)));
         }
         server = HttpServer.options()
