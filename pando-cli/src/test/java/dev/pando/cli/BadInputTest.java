@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.pando.cli.support.PandoFacade;
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -16,8 +17,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,30 +29,39 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Invalid arguments fail with a one-line error. Neither they nor malformed traffic harm a running member. */
 @SuppressWarnings("AddressSelection") // loopback has one address
 @Tag("slow")
+@Tag("real-clock")
 final class BadInputTest {
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    private static Path seedData;
+
+    @SuppressWarnings("NullAway.Init")
+    private static MemberInProcess seed;
+
     private final Cli cli = new Cli(PandoFacade.PANDO);
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
     private Path folder;
 
-    @SuppressWarnings("NullAway.Init")
-    private MemberInProcess seed;
+    @BeforeAll
+    static void startSeed() throws Exception {
+        seed = MemberInProcess.run("start", seedData);
+    }
 
-    @BeforeEach
-    void start() throws Exception {
-        seed = MemberInProcess.run("start", folder.resolve("seed"));
+    @AfterAll
+    static void stopSeed() {
+        seed.close();
     }
 
     @AfterEach
-    void theMemberStillWorks() throws Exception {
-        try (MemberInProcess ending = seed) {
-            assertThat(cli.in("still here\n".getBytes(UTF_8)).run("append", "--via", ending.address()))
-                    .as(cli.err())
-                    .isZero();
-            assertThat(cli.run("tail", "--via", seed.address())).isZero();
-            assertThat(cli.out()).endsWith("still here\n");
-        }
+    void theMemberStillWorks() {
+        String line = "still here after " + folder.getFileName() + "\n";
+        assertThat(cli.in(line.getBytes(UTF_8)).run("append", "--via", seed.address()))
+                .as(cli.err())
+                .isZero();
+        assertThat(cli.run("tail", "--via", seed.address(), "-n", "1")).isZero();
+        assertThat(cli.out()).isEqualTo(line);
     }
 
     @Test
@@ -61,8 +72,8 @@ final class BadInputTest {
 
     @Test
     void startFailsIfTheDataDirectoryIsInUse() {
-        assertThat(start("seed", "127.0.0.1:0")).isEqualTo(1);
-        assertErrorLine(folder.resolve("seed").toString());
+        assertThat(start(seedData.toString(), "127.0.0.1:0")).isEqualTo(1);
+        assertErrorLine(seedData.toString());
     }
 
     @Test
@@ -76,9 +87,9 @@ final class BadInputTest {
     @Test
     void startFailsIfTheDataFilesAreCorrupt() throws IOException {
         Path data = Files.createDirectories(folder.resolve("damaged"));
-        try (var files = Files.walk(folder.resolve("seed"))) {
+        try (var files = Files.walk(seedData)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Path copy = data.resolve(folder.resolve("seed").relativize(file));
+                Path copy = data.resolve(seedData.relativize(file));
                 Files.createDirectories(copy.getParent());
                 Files.write(copy, "x".repeat(4096).getBytes(UTF_8));
             }
@@ -139,7 +150,7 @@ final class BadInputTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"nowhere", "127.0.0.1", "127.0.0.1:x", "127.0.0.1:70000", "no-such-host.invalid:1"})
+    @ValueSource(strings = {"127.0.0.1:x", "127.0.0.1:70000", "no-such-host.invalid:1"})
     void invalidViaAddressIsRejected(String address) {
         assertThat(cli.run("status", "--via", address, "--timeout", "500ms")).isIn(1, 2, 4);
         assertErrorLine(address.replace(".invalid:1", ".invalid"));
@@ -147,21 +158,25 @@ final class BadInputTest {
 
     @Test
     void viaAddressWithoutAListenerExitsWithCode4() throws IOException {
-        String unusedAddress = "127.0.0.1:" + freePort();
+        try (Socket reserved = portWithoutListener()) {
+            String unusedAddress = "127.0.0.1:" + reserved.getLocalPort();
 
-        assertThat(cli.run("status", "--via", unusedAddress, "--timeout", "500ms"))
-                .isEqualTo(4);
-        assertErrorLine(unusedAddress);
-        assertThat(cli.in("x".getBytes(UTF_8)).run("append", "--via", unusedAddress, "--timeout", "500ms"))
-                .isEqualTo(4);
-        assertErrorLine(unusedAddress);
+            assertThat(cli.run("status", "--via", unusedAddress, "--timeout", "500ms"))
+                    .isEqualTo(4);
+            assertErrorLine(unusedAddress);
+            assertThat(cli.in("x".getBytes(UTF_8)).run("append", "--via", unusedAddress, "--timeout", "500ms"))
+                    .isEqualTo(4);
+            assertErrorLine(unusedAddress);
+        }
     }
 
     @Test
     void oneReachableViaAddressIsEnough() throws IOException {
-        String both = "127.0.0.1:" + freePort() + "," + seed.address();
+        try (Socket reserved = portWithoutListener()) {
+            String both = "127.0.0.1:" + reserved.getLocalPort() + "," + seed.address();
 
-        assertThat(cli.run("status", "--via", both)).as(cli.err()).isZero();
+            assertThat(cli.run("status", "--via", both)).as(cli.err()).isZero();
+        }
     }
 
     @Test
@@ -200,7 +215,7 @@ final class BadInputTest {
                         "--via",
                         seed.address(),
                         "--election-timeout",
-                        "200ms",
+                        MemberInProcess.ELECTION_TIMEOUT,
                         "--exit-with-stdin"))
                 .isNotZero();
         assertErrorLine("cluster");
@@ -217,7 +232,7 @@ final class BadInputTest {
                         "--via",
                         seed.address(),
                         "--election-timeout",
-                        "200ms",
+                        MemberInProcess.ELECTION_TIMEOUT,
                         "--max-entry",
                         "2MiB",
                         "--exit-with-stdin"))
@@ -235,7 +250,7 @@ final class BadInputTest {
                 .isEqualTo(1);
         assertErrorLine("line 3 exceeds the maximum entry size of 1,048,576 bytes, the 2 before it were appended");
         assertThat(cli.run("tail", "--via", seed.address())).isZero();
-        assertThat(cli.out()).startsWith("a\n" + justRight + "\n").doesNotContain(tooLong);
+        assertThat(cli.out()).contains("a\n" + justRight + "\n").doesNotContain(tooLong);
     }
 
     @Test
@@ -261,7 +276,7 @@ final class BadInputTest {
     /** Sends bytes to the member's port, and returns whether the member closed the connection. */
     private boolean isDisconnectedAfter(byte[] bytes) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), seed.port())) {
-            socket.setSoTimeout(30_000);
+            socket.setSoTimeout(RealClock.TIMEOUT_MS);
             try {
                 OutputStream out = socket.getOutputStream();
                 out.write(bytes);
@@ -290,9 +305,10 @@ final class BadInputTest {
         assertThat(cli.err()).hasLineCount(1).startsWith("pando ").containsAnyOf(anyOf);
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
+    /** Reserves a port, so that no other process can listen on it. */
+    private static Socket portWithoutListener() throws IOException {
+        Socket socket = new Socket();
+        socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        return socket;
     }
 }

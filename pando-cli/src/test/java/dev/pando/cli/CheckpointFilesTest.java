@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Runs the commands on the data of a {@link FileStateMachine}, with "first" in its checkpoint and "second" in its log.
  */
 @Tag("slow")
+@Tag("real-clock")
 final class CheckpointFilesTest {
     private static final MachineType<String, String> TYPE =
             new MachineType<>("notes", Codec.strings(), Codec.strings());
@@ -204,14 +205,7 @@ final class CheckpointFilesTest {
         try (Member member = startMember()) {
             Damage.CHANGED.applyTo(checkpointFile());
 
-            assertThat(run(
-                            4,
-                            "backup",
-                            "--timeout",
-                            "1s",
-                            "--via",
-                            member.self().address(),
-                            backup))
+            assertThat(run(4, "backup", "--via", member.self().address(), backup))
                     .contains("corrupt");
             assertThat(backup).doesNotExist();
         }

@@ -17,6 +17,12 @@ import picocli.CommandLine;
 
 /** Runs commands in this process and captures what they print. */
 public final class Cli {
+    /**
+     * The {@code --timeout} of a command that must complete some steps, even after a stall, before it times out. A test
+     * waits for this long.
+     */
+    static final String EXPIRING_TIMEOUT = "5s";
+
     private final PandoFacade library;
     private InputStream in = new ByteArrayInputStream(new byte[0]);
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Guards the start-up time of client commands, which is mostly class loading. */
+@Tag("real-clock")
 final class ClientStartTest {
     private static final String SERVER_CLASSES =
             "dev\\.pando\\.(runtime|http|fleet|micrometer|storage\\.[a-z]+|cli\\.(member|groups|certs))\\..*"

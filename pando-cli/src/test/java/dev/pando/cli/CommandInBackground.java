@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.PandoFacade;
+import dev.pando.testsupport.RealClock;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs a command against real members on a thread of its own. Its buffered output is read line by line, as a pipe. */
 final class CommandInBackground implements AutoCloseable {
-    private static final int TIMEOUT_S = 60;
 
     private final Pipe out = new Pipe();
     private final Pipe err = new Pipe();
@@ -46,7 +46,7 @@ final class CommandInBackground implements AutoCloseable {
     }
 
     private String next(Pipe pipe) throws InterruptedException {
-        String line = pipe.lines.poll(TIMEOUT_S, TimeUnit.SECONDS);
+        String line = pipe.lines.poll(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
         assertThat(line).as("a line; standard error has %s", err.lines).isNotNull();
         return String.valueOf(line);
     }
@@ -62,7 +62,7 @@ final class CommandInBackground implements AutoCloseable {
     }
 
     int exitCode() {
-        return exitCode.orTimeout(TIMEOUT_S, TimeUnit.SECONDS).join();
+        return exitCode.orTimeout(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
     }
 
     @Override

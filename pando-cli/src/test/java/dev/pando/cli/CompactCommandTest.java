@@ -10,14 +10,17 @@ import dev.pando.RaftOptions;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.recipes.ReplicatedMap;
+import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code pando compact} and the retention flags, against real members. */
+@Tag("real-clock")
 final class CompactCommandTest {
     private static final String SEGMENT = "--segment=64KiB";
 
@@ -61,7 +64,8 @@ final class CompactCommandTest {
 
     @Test
     void aMapIsCompactedOnEveryMemberThatIsUp() {
-        RaftOptions options = ReplicatedMap.register(Raft.options().ephemeral(), "m");
+        RaftOptions options =
+                ReplicatedMap.register(Raft.options().ephemeral().electionTimeout(RealClock.ELECTION_TIMEOUT), "m");
         try (Member a = options.start("127.0.0.1:0");
                 Member b = options.join("127.0.0.1:0", List.of(a.self().address()))) {
             String via = a.self().address();

@@ -19,12 +19,14 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import javax.management.NotificationEmitter;
 import javax.management.NotificationListener;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the Grafana dashboards with scrapes of real servers. {@code dev/lint/dashboard} runs their queries. */
+@Tag("real-clock")
 final class DashboardTest {
     private static final Path FOLDER = Path.of("..", "deploy", "grafana");
     private static final Pattern SELECTOR = Pattern.compile("\\b((?:pando|jvm|process|system)_\\w+)(?:\\{([^}]*)})?");

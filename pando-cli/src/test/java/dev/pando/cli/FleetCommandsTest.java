@@ -11,6 +11,7 @@ import dev.pando.cli.output.Json;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.recipes.ShardedMap;
 import dev.pando.storage.offline.OfflineHost;
+import dev.pando.testsupport.RealClock;
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,13 +32,22 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands for a fleet's operations, backups and recovery, against real hosts in this process. */
 @Tag("slow")
+@Tag("real-clock")
 final class FleetCommandsTest {
+    /**
+     * The election timeout of the tests that rebuild a fleet, which takes about ten election timeouts. These tests do
+     * not depend on which host leads, and their operations continue after an election.
+     */
+    private static final Duration SHORT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
+
     @TempDir
     Path folder;
 
     private final Cli cli = new Cli(PandoFacade.PANDO);
     private final List<Host> hosts = new ArrayList<>();
     private final CompletableFuture<Void> mayStart = new CompletableFuture<>();
+
+    private Duration electionTimeout = RealClock.ELECTION_TIMEOUT;
 
     @AfterEach
     void stopHosts() {
@@ -48,7 +58,7 @@ final class FleetCommandsTest {
     private Host start(Path data, String listen) {
         Host host = Raft.options()
                 .dataDir(data)
-                .electionTimeout(Duration.ofMillis(300))
+                .electionTimeout(electionTimeout)
                 .host(listen, this::optionsOf, HostOptions.defaults().zone("z"));
         hosts.add(host);
         return host;
@@ -120,7 +130,9 @@ final class FleetCommandsTest {
     void aCommandThatTimesOutSaysHowToFollowItsOperation() throws Exception {
         Host host = addHost();
         run(0, "groups create g --replicas 1");
-        String[] line = ("groups create slow --replicas 1 --timeout 1s --via " + host.address()).split(" ");
+        String[] line = ("groups create slow --replicas 1 --timeout " + Cli.EXPIRING_TIMEOUT + " --via "
+                        + host.address())
+                .split(" ");
         try (CommandInBackground create = new CommandInBackground(line)) {
             String error = create.nextErrorLine();
             CompletableFuture.runAsync(host::close);
@@ -158,13 +170,14 @@ final class FleetCommandsTest {
 
     @Test
     void aLostMetadataMajorityIsReportedWithTheCommandThatEndsIt() {
+        electionTimeout = SHORT_ELECTION_TIMEOUT;
         Host first = addHost();
         run(0, "groups create g --replicas 1");
         addHost();
         run(0, "groups create pair --replicas 2");
         first.close();
 
-        run(4, "groups create new --replicas 1 --timeout 1s");
+        run(4, "groups create new --replicas 1 --timeout " + Cli.EXPIRING_TIMEOUT);
         assertThat(cli.err()).contains("run `pando groups rebuild-fleet`");
         assertThat(run(1, "groups list")).contains("run `pando groups rebuild-fleet`");
         assertThat(run(0, "groups rebuild-fleet --json")).isEqualTo("{\"unreachable\":[\"" + first.address() + "\"]}");
@@ -233,6 +246,7 @@ final class FleetCommandsTest {
 
     @Test
     void aHostIsRecoveredInOneRunAndThePrintedCommandsCompleteIt() throws Exception {
+        electionTimeout = SHORT_ELECTION_TIMEOUT;
         Host a = addHost();
         run(0, "groups create alone --replicas 1");
         Host x = addHost();
@@ -278,7 +292,10 @@ final class FleetCommandsTest {
 
         cli.variable("PANDO_VIA", a.address());
         assertThat(run(0, "get k --group pair")).isEqualTo("v");
-        assertThat(Json.parse(run(0, "groups list --json")).path("groups"))
+        assertThat(cli.run("groups", "list", "--json"))
+                .as("1 while a group elects a leader")
+                .isIn(0, 1);
+        assertThat(Json.parse(cli.out()).path("groups"))
                 .extracting(group -> group.path("name").asText() + " "
                         + group.path("replicas").size())
                 .containsExactly("alone 1", "pair 2", "wide 4");

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands for hosts and groups, against real hosts in this process. */
 @Tag("slow")
+@Tag("real-clock")
 final class GroupsCommandsTest {
     @TempDir
     Path folder;
@@ -294,7 +295,8 @@ final class GroupsCommandsTest {
         String elsewhere = addHost();
         hosts.remove(1).close();
         cli.variable("PANDO_VIA", host);
-        assertThat(fails(2, "groups wait-to-stop --timeout 1s " + elsewhere)).contains("use one of " + host);
+        assertThat(fails(2, "groups wait-to-stop --timeout " + Cli.EXPIRING_TIMEOUT + " " + elsewhere))
+                .contains("use one of " + host);
         assertThat(fails(1, "status --group other")).contains("sharded map", "such as other-0-of-1");
         assertThat(fails(1, "status --group OTHER-0-of-1")).contains("did you mean 'other-0-of-1'?");
         assertThat(fails(1, "groups drain " + host)).contains("Too few hosts would remain");
@@ -305,7 +307,7 @@ final class GroupsCommandsTest {
         try (Member plain = Raft.options().ephemeral().start("127.0.0.1:0")) {
             assertThat(fails(
                             4,
-                            "groups create g --timeout 1s --via " + addHost() + ","
+                            "groups create g --timeout " + Cli.EXPIRING_TIMEOUT + " --via " + addHost() + ","
                                     + plain.self().address()))
                     .contains("create: " + plain.self().address() + " is a single-group member, not a host. Remove it");
             cli.variable("PANDO_VIA", plain.self().address());

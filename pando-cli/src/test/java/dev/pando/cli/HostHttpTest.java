@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code pando host --http}, and the flags that a host shares with a member. */
 @Tag("slow")
+@Tag("real-clock")
 final class HostHttpTest {
     private static final String TOKEN = "0123456789abcdef";
 

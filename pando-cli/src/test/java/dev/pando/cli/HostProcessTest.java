@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code pando host} as a process. */
 @EnabledOnOs(OS.LINUX)
 @Tag("slow")
+@Tag("real-clock")
 final class HostProcessTest {
     @Test
     void aHostReadsItsSettingsExitsWithZeroOnSigtermAndResumesItsGroups(@TempDir Path folder) throws Exception {

@@ -23,10 +23,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The HTTP flags of the commands that run a member. */
+@Tag("real-clock")
 final class HttpServerOptionsTest {
     private static final String TOKEN = "0123456789abcdef";
 

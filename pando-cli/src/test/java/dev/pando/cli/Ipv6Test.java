@@ -12,6 +12,7 @@ import dev.pando.RaftOptions;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.http.HttpServer;
+import dev.pando.testsupport.RealClock;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -21,7 +22,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real cluster, a client, HTTP and the CLI on {@code [::1]}, in a child JVM because test JVMs use IPv4 only. */
 @Tag("slow")
+@Tag("real-clock")
 final class Ipv6Test {
     private static final String NO_IPV6 = "This host has no ::1.";
 
@@ -70,7 +71,6 @@ final class Ipv6Test {
 
     /** Runs in the child JVM. */
     static final class Scenario {
-        private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
         private Scenario() {}
 
@@ -103,8 +103,8 @@ final class Ipv6Test {
             Member third = options(dir, "c").join("[::1]:0", via);
             System.out.println("voters: "
                     + third.roster().voters().stream().map(Peer::address).toList());
-            PandoClient client = PandoClient.connect(via, TIMEOUT);
-            third.log().append("member".getBytes(UTF_8), TIMEOUT);
+            PandoClient client = PandoClient.connect(via, RealClock.TIMEOUT);
+            third.log().append("member".getBytes(UTF_8), RealClock.TIMEOUT);
 
             HttpRequest post = HttpRequest.newBuilder(
                             HttpServer.start(second, "[::1]:0").uri().resolve("log"))
@@ -132,7 +132,10 @@ final class Ipv6Test {
         }
 
         private static RaftOptions options(Path dir, String name) {
-            return Raft.options().dataDir(dir.resolve(name)).segmentBytes(1 << 20);
+            return Raft.options()
+                    .dataDir(dir.resolve(name))
+                    .segmentBytes(1 << 20)
+                    .electionTimeout(RealClock.ELECTION_TIMEOUT);
         }
     }
 }

@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The flags that {@code GET /status} offers for the console's "Add a member" command must work in the CLI. */
+@Tag("real-clock")
 final class JoinFlagsTest {
     @Test
     void aMemberJoinsAMapClusterWithTlsAndOtherOptionsByTheFlagsInItsStatus(@TempDir Path dir) throws Exception {
@@ -34,7 +36,7 @@ final class JoinFlagsTest {
                 .segmentBytes(256 << 10)
                 .dataDir(dir.resolve("1"))
                 .tls(tls)
-                .electionTimeout(Duration.ofMillis(1_500))
+                .electionTimeout(Duration.ofMillis(5_500))
                 .maxEntryBytes(96 << 10)
                 .removeSilentAfter(Duration.ofHours(1));
         try (Member seed = map.register(options).start("127.0.0.1:0");
@@ -49,7 +51,7 @@ final class JoinFlagsTest {
 
             assertThat(String.join(" ", flags))
                     .isEqualTo(
-                            "--election-timeout 1500ms --max-entry 96KiB --remove-silent-after 1h --tls-dir " + certs);
+                            "--election-timeout 5500ms --max-entry 96KiB --remove-silent-after 1h --tls-dir " + certs);
 
             flags.addAll(List.of(
                     "--map", status.path("map").asText(), "--via", seed.self().address()));

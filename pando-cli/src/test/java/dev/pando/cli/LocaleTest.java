@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("slow")
+@Tag("real-clock")
 final class LocaleTest {
     private static final String UTF_8_NAME = "d\\303\\251";
     private static final String LATIN_1_NAME = "d\\351";

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code pando lock} as a real process. Its output ends only when all descendants have closed the pipe. */
 @Tag("slow")
+@Tag("real-clock")
 final class LockProcessTest {
     /** Ignores SIGTERM, as its child does. */
     private static final String STUBBORN = "trap '' TERM; sleep 200 & echo $PANDO_LOCK_TOKEN; wait";
@@ -113,7 +114,7 @@ final class LockProcessTest {
 
     @Test
     void losingTheLockKillsDescendantsThatIgnoreSigterm() throws Exception {
-        lock("c --ttl 5s -- sh -c \"$1\"", STUBBORN);
+        lock("c -- sh -c \"$1\"", STUBBORN);
 
         assertThat(cli.run("unlock", "c", output.readLine())).isZero();
 

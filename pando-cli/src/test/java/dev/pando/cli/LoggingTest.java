@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What commands print to standard error with the logging options. */
+@Tag("real-clock")
 final class LoggingTest {
     private static final String TOKEN = "0123456789abcdef-secret";
 

@@ -25,11 +25,13 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code skip}, {@code retire} and the commands that show state machines against a real member. */
 @SuppressWarnings("NullAway.Init")
+@Tag("real-clock")
 final class MachineCommandsTest {
     private static final MachineType<String, String> LEDGER =
             new MachineType<>("ledger", Codec.strings(), Codec.strings(), "echo");

@@ -9,9 +9,11 @@ import dev.pando.RaftOptions;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.recipes.ReplicatedMap;
 import dev.pando.recipes.ReplicatedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How the map commands find their map on real members. */
+@Tag("real-clock")
 final class MapChoiceTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs {@code get}, {@code put}, {@code delete} and {@code list} against one real member. Each test has its own keys.
  */
 @SuppressWarnings("NullAway.Init")
+@Tag("real-clock")
 final class MapCommandsTest {
     private static final byte[] BINARY = {0, (byte) 0xff, '\r', '\n', (byte) 0xc3};
 

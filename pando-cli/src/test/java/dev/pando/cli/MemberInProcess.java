@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.PandoFacade;
+import dev.pando.testsupport.RealClock;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,7 +22,8 @@ import java.util.concurrent.TimeoutException;
 
 /** A real member, run by its command on a thread of this process. Closing it ends its standard input. */
 final class MemberInProcess implements AutoCloseable {
-    private static final int TIMEOUT_S = 60;
+    /** The default value of {@code --election-timeout}. A member that joins must have the same. */
+    static final String ELECTION_TIMEOUT = RealClock.ELECTION_TIMEOUT.toMillis() + "ms";
 
     private final CountDownLatch inputEnds = new CountDownLatch(1);
     private final CompletableFuture<String> firstLine = new CompletableFuture<>();
@@ -47,7 +49,7 @@ final class MemberInProcess implements AutoCloseable {
         arguments.addAll(List.of("--json", "--exit-with-stdin"));
         arguments.addAll(List.of(more));
         if (!arguments.contains("--election-timeout")) {
-            arguments.addAll(List.of("--election-timeout", "200ms"));
+            arguments.addAll(List.of("--election-timeout", ELECTION_TIMEOUT));
         }
         if (arguments.stream().noneMatch(word -> word.startsWith("--segment") || word.startsWith("--retain-size"))) {
             arguments.addAll(List.of("--segment", "256KiB"));
@@ -56,7 +58,7 @@ final class MemberInProcess implements AutoCloseable {
             arguments.addAll(List.of("--listen", "127.0.0.1:0"));
         }
         MemberInProcess member = new MemberInProcess(arguments);
-        member.up = Json.parse(member.firstLine.get(TIMEOUT_S, TimeUnit.SECONDS));
+        member.up = Json.parse(member.firstLine.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS));
         return member;
     }
 
@@ -79,13 +81,13 @@ final class MemberInProcess implements AutoCloseable {
 
     /** Waits for the command to exit. */
     int exitCode() throws InterruptedException, ExecutionException, TimeoutException {
-        return exitCode.get(TIMEOUT_S, TimeUnit.SECONDS);
+        return exitCode.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
     @Override
     public void close() {
         inputEnds.countDown();
-        exitCode.orTimeout(TIMEOUT_S, TimeUnit.SECONDS).join();
+        exitCode.orTimeout(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
     }
 
     private void run(CliContext environment, List<String> arguments) {

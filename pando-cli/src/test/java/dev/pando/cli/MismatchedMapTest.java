@@ -8,10 +8,12 @@ import dev.pando.cli.support.PandoFacade;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A wrong or missing {@code --map} fails one command with one line, and harms no real member. */
+@Tag("real-clock")
 final class MismatchedMapTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 
@@ -80,7 +82,7 @@ final class MismatchedMapTest {
     private int runMember(String command, String data, String... more) {
         List<String> arguments =
                 new ArrayList<>(List.of(command, "--data", folder.resolve(data).toString()));
-        arguments.addAll(List.of("--election-timeout", "200ms", "--exit-with-stdin"));
+        arguments.addAll(List.of("--election-timeout", MemberInProcess.ELECTION_TIMEOUT, "--exit-with-stdin"));
         arguments.addAll(List.of(more));
         return input("").run(arguments.toArray(String[]::new));
     }

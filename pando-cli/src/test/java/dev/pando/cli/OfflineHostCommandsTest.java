@@ -19,10 +19,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The offline tools on a real host's directory, in which only the journal holds the last entries of groups a and b. */
+@Tag("real-clock")
 final class OfflineHostCommandsTest {
     private final Cli cli = new Cli(new FakeCluster());
 

@@ -15,7 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("real-clock")
 class QuotaCommandTest {
+    /** Another thread sets the default quota. Storing this many values takes far longer than that thread can stall. */
+    private static final int MAX_VALUES = 300_000;
+
     private final Cli cli = new Cli(PandoFacade.PANDO);
 
     @TempDir
@@ -30,7 +34,7 @@ class QuotaCommandTest {
 
     /** Returns how many values of 1 KiB were stored before the first rejection. */
     private static int fill(BiConsumer<String, byte[]> put) {
-        for (int stored = 0; stored < 20_000; stored++) {
+        for (int stored = 0; stored < MAX_VALUES; stored++) {
             try {
                 put.accept("key" + stored, new byte[1024]);
             } catch (QuotaExceededException e) {

@@ -9,10 +9,12 @@ import dev.pando.cli.support.PandoFacade;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands against members with real sockets and files. */
+@Tag("real-clock")
 final class RealMembersTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 
@@ -90,12 +92,10 @@ final class RealMembersTest {
 
     @Test
     void stoppedMemberIsRemovedAndLeadershipIsTransferred() throws Exception {
-        try (MemberInProcess seed = MemberInProcess.run("start", folder.resolve("1"), "--election-timeout", "2s");
-                MemberInProcess second = MemberInProcess.run(
-                        "join", folder.resolve("2"), "--election-timeout", "2s", "--via", seed.address())) {
+        try (MemberInProcess seed = MemberInProcess.run("start", folder.resolve("1"));
+                MemberInProcess second = MemberInProcess.run("join", folder.resolve("2"), "--via", seed.address())) {
             String gone;
-            try (MemberInProcess third = MemberInProcess.run(
-                    "join", folder.resolve("3"), "--election-timeout", "2s", "--via", seed.address())) {
+            try (MemberInProcess third = MemberInProcess.run("join", folder.resolve("3"), "--via", seed.address())) {
                 gone = third.address();
             }
             assertThat(cli.run("remove", gone, "--via", seed.address(), "--json"))
@@ -162,7 +162,7 @@ final class RealMembersTest {
                 "--data",
                 folder.resolve(data).toString(),
                 "--election-timeout",
-                "200ms",
+                MemberInProcess.ELECTION_TIMEOUT,
                 "--exit-with-stdin");
     }
 }

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The CLI as a process with a 32 MiB heap: on a pseudo-terminal from script(1), and with endless lines as input. */
 @EnabledOnOs(OS.LINUX)
 @Tag("slow")
+@Tag("real-clock")
 final class RealProcessTest {
     private static final String PAYLOAD = "\u001b]0;title\u0007 \u009b31m \u202egrün\u007f";
     private static final String ESCAPED = "\\u001b]0;title\\u0007 \\u009b31m \\u202egrün\\u007f";

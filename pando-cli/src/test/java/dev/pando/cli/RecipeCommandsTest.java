@@ -25,7 +25,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
+@Tag("real-clock")
 final class RecipeCommandsTest {
+    /** Another thread sets the default quota. Offering this many items takes far longer than that thread can stall. */
+    private static final int MAX_ITEMS = 300_000;
+
     private static MemberInProcess member;
 
     private final Cli cli = new Cli(PandoFacade.PANDO).variable("PANDO_VIA", member.address());
@@ -179,7 +183,7 @@ final class RecipeCommandsTest {
             client.groups().create(List.of("g"), 1);
             try (PandoClient group = client.group("g")) {
                 ReplicatedQueue queue = ReplicatedQueue.of(group, "q");
-                assertThatThrownBy(() -> IntStream.range(0, 20_000).forEach(i -> queue.offer(new byte[1024])))
+                assertThatThrownBy(() -> IntStream.range(0, MAX_ITEMS).forEach(i -> queue.offer(new byte[1024])))
                         .isInstanceOf(QuotaExceededException.class);
             }
             cli.variable("PANDO_VIA", host.address()).variable("PANDO_LOCKS", "l");

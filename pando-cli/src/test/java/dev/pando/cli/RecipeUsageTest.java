@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Mistakes on the command lines of locks, elections, queues and counters. */
 @Tag("slow")
+@Tag("real-clock")
 final class RecipeUsageTest {
     private static MemberInProcess member;
 
@@ -81,7 +82,11 @@ final class RecipeUsageTest {
 
     @Test
     void joinWithoutTheRecipesNamesTheirFlags() {
-        assertThat(cli.run("join", "--election-timeout=200ms", "--listen=127.0.0.1:0", "--data=" + dir))
+        assertThat(cli.run(
+                        "join",
+                        "--election-timeout=" + MemberInProcess.ELECTION_TIMEOUT,
+                        "--listen=127.0.0.1:0",
+                        "--data=" + dir))
                 .isEqualTo(1);
         assertThat(cli.err()).contains("--locks l)", "--queue jobs)", "--counter ids)");
     }
@@ -92,7 +97,7 @@ final class RecipeUsageTest {
             cli.variable("PANDO_VIA", raw.address());
             assertThat(cli.run(
                             "join",
-                            "--election-timeout=200ms",
+                            "--election-timeout=" + MemberInProcess.ELECTION_TIMEOUT,
                             "--listen=127.0.0.1:0",
                             "--data=" + dir,
                             "--locks=l",

@@ -17,10 +17,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code pando start --restore --advance-index} with backups that it cannot replay. */
+@Tag("real-clock")
 final class RestoreBackupTest {
     @TempDir
     Path dir;

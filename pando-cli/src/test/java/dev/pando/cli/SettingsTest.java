@@ -28,6 +28,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** Options from {@code PANDO_*} variables and a configuration file. */
 @Tag("slow")
+@Tag("real-clock")
 final class SettingsTest {
     private static final String START = "start --listen :0 --data d";
 

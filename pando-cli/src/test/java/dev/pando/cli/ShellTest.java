@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Map;
 import org.jline.reader.Candidate;
 import org.jline.reader.impl.DefaultParser;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code pando shell} against a fake cluster, and against a real member with a map. */
+@Tag("real-clock")
 final class ShellTest {
     private final FakeCluster cluster = new FakeCluster();
     private final Cli cli = new Cli(cluster);

@@ -13,10 +13,12 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code tail} against a real member whose log no longer starts at index 1. */
+@Tag("real-clock")
 final class TailCompactedLogTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 

@@ -13,6 +13,7 @@ import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.Connection;
 import dev.pando.transport.ConnectionHandler;
 import dev.pando.transport.Hello;
@@ -39,6 +40,7 @@ import picocli.CommandLine.Mixin;
 
 /** Runs real members and client commands with {@code --tls-dir} and the files of {@code pando certs}. */
 @Tag("slow")
+@Tag("real-clock")
 final class TlsDirTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 
@@ -140,7 +142,8 @@ final class TlsDirTest {
         CompletableFuture<String> verdict = new CompletableFuture<>();
         try (Transport transport =
                 new TcpTransport(TcpOptions.builder().tls(tls).build())) {
-            Hello joiner = new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 1 << 20, 200, 1);
+            int electionTimeoutMs = (int) RealClock.ELECTION_TIMEOUT.toMillis();
+            Hello joiner = new Hello(1, Hello.LEVEL, ClusterId.UNKNOWN, null, null, 1 << 20, electionTimeoutMs, 1);
             transport.connect(member.address(), joiner, new ConnectionHandler() {
                 @Override
                 public void opened(Connection connection, Verdict.Welcome welcome) {

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs members and client commands with key stores and SPIFFE certificates. */
 @Tag("slow")
+@Tag("real-clock")
 final class TlsFileOptionsTest {
     private static final Path CERTIFICATES =
             Path.of("../pando-transport/src/test/resources/dev/pando/transport/testing/certificates");

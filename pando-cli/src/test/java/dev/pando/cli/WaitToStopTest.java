@@ -3,7 +3,6 @@ package dev.pando.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Member;
-import dev.pando.MemberEvent;
 import dev.pando.Raft;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.core.membership.MemberId;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code pando status --wait-to-stop}. In the fake cluster, the voter at port 10241 is unreachable. */
 @Tag("slow")
+@Tag("real-clock")
 final class WaitToStopTest {
     private final FakeCluster cluster = new FakeCluster();
     private final Cli cli = new Cli(cluster);
@@ -80,16 +80,13 @@ final class WaitToStopTest {
                     .join(":0", List.of(address))
                     .close();
             CompletableFuture<Void> down = new CompletableFuture<>();
-            Member.Subscription events = member.onEvent(event -> {
-                if (event.kind() == MemberEvent.Kind.UNAVAILABLE) {
+            Member.Subscription terms = member.onTerm(term -> {
+                if (term.leader().isEmpty()) {
                     down.complete(null);
                 }
             });
-            if (!member.status().canCommit()) {
-                down.complete(null);
-            }
             down.join();
-            events.close();
+            terms.close();
             Cli real = new Cli(PandoFacade.PANDO);
 
             assertThat(real.run("status", "--via", address, "--wait-to-stop", address, "--timeout", "2s"))

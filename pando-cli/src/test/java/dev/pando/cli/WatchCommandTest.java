@@ -8,12 +8,14 @@ import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.recipes.ReplicatedMap;
-import java.time.Duration;
+import dev.pando.testsupport.RealClock;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@code watch} against real members. */
+@Tag("real-clock")
 final class WatchCommandTest {
     private static final byte[] VALUE = "v".getBytes(UTF_8);
 
@@ -23,7 +25,7 @@ final class WatchCommandTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 
     private static RaftOptions options() {
-        return ReplicatedMap.register(Raft.options().ephemeral().electionTimeout(Duration.ofMillis(500)), "m");
+        return ReplicatedMap.register(Raft.options().ephemeral().electionTimeout(RealClock.ELECTION_TIMEOUT), "m");
     }
 
     @AfterEach

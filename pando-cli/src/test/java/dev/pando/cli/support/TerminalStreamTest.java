@@ -9,11 +9,13 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("real-clock")
 final class TerminalStreamTest {
     private final ByteArrayOutputStream shown = new ByteArrayOutputStream();
     private final PrintStream terminal = new PrintStream(shown, false, UTF_8);
