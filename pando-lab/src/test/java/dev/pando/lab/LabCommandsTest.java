@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** How the lab's commands read their options and input. */
+@Tag("real-clock")
 final class LabCommandsTest {
     private final Cli cli = new Cli(new FakeCluster());
 

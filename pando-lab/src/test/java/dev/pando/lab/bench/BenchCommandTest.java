@@ -8,6 +8,7 @@ import dev.pando.cli.Cli;
 import dev.pando.cli.FakeCluster;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.PandoFacade;
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs short benchmarks on real members. Checks the reported metrics and the clean-up, but not the speed. */
 @Tag("slow")
+@Tag("real-clock")
 final class BenchCommandTest {
+    private static final String ELECTION_TIMEOUT = "--election-timeout=" + RealClock.ELECTION_TIMEOUT.toMillis() + "ms";
+
+    /** A closed loop starts no operation during a stall, so a measurement must outlast the stall. */
+    private static final String OUTLASTING_A_STALL = " --seconds 4";
+
     private final Cli cli = new Cli(PandoFacade.PANDO);
 
     @TempDir
@@ -31,7 +38,7 @@ final class BenchCommandTest {
 
     private JsonNode run(String arguments) throws Exception {
         List<String> all = new ArrayList<>(List.of(arguments.split(" ")));
-        all.addAll(List.of("--json", "--dir", folder.toString()));
+        all.addAll(List.of(ELECTION_TIMEOUT, "--json", "--dir", folder.toString()));
         assertThat(cli.run(all.toArray(String[]::new))).as(cli.err()).isZero();
         assertThatNothingIsLeft();
         return Json.parse(cli.out());
@@ -64,7 +71,7 @@ final class BenchCommandTest {
 
     @Test
     void closedLoopAppendRunReportsItsSettingsAndMetrics() throws Exception {
-        JsonNode run = run("bench --in-flight 16 --seconds 1 --warm-up 1");
+        JsonNode run = run("bench --in-flight 16 --warm-up 1" + OUTLASTING_A_STALL);
         assertValidMetrics(run);
         assertThat(run.path("syncsPerOperation").asDouble()).isPositive();
         assertThat(run.path("processes").asBoolean(true)).isFalse();
@@ -79,9 +86,9 @@ final class BenchCommandTest {
     }
 
     @Test
-    void mapIsReadAtAFollowerAtAFixedRate() throws Exception {
-        JsonNode run =
-                run("bench --operation read --reads lease --at follower --rate 50 --keys 10 --seconds 1 --warm-up 0");
+    void mapIsReadAtAFollowerInASeparateProcessAtAFixedRate() throws Exception {
+        JsonNode run = run("bench --processes --members 2 --operation read --reads lease --at follower --rate 50"
+                + " --keys 10 --seconds 1 --warm-up 0");
         assertValidMetrics(run);
         assertThat(run.path("reads").asText()).isEqualTo("lease");
         assertThat(run.path("at").asText()).isEqualTo("follower");
@@ -91,7 +98,7 @@ final class BenchCommandTest {
 
     @Test
     void clientsLoadMembersInSeparateProcesses() throws Exception {
-        JsonNode run = run("bench --processes --tls --clients 2 --in-flight 1 --seconds 3 --warm-up 1");
+        JsonNode run = run("bench --processes --tls --clients 2 --in-flight 1 --warm-up 0" + OUTLASTING_A_STALL);
         assertValidMetrics(run);
         assertThat(run.path("tls").asBoolean()).isTrue();
         assertThat(run.path("processes").asBoolean()).isTrue();
@@ -99,14 +106,6 @@ final class BenchCommandTest {
         assertThat(run.path("members").asInt()).isEqualTo(3);
         assertThat(run.path("syncsPerOperation").asDouble()).isGreaterThan(1); // at least a majority syncs
         assertThat(run.path("mostOnDiskBytes").asLong()).isGreaterThan(32 << 20);
-    }
-
-    @Test
-    void mapIsReadAtAFollowerInASeparateProcess() throws Exception {
-        JsonNode run = run("bench --processes --members 2 --operation read --at follower --in-flight 4 --keys 10"
-                + " --seconds 1 --warm-up 0");
-        assertValidMetrics(run);
-        assertThat(run.path("at").asText()).isEqualTo("follower");
     }
 
     @Test
@@ -122,20 +121,9 @@ final class BenchCommandTest {
 
     @Test
     void severalLoadsGiveATableWithARowEach() throws Exception {
-        assertThat(cli.run(
-                        "bench",
-                        "--members",
-                        "1",
-                        "--operation",
-                        "put",
-                        "--in-flight",
-                        "1,4",
-                        "--seconds",
-                        "1",
-                        "--warm-up",
-                        "0"))
-                .as(cli.err())
-                .isZero();
+        String line = "bench --members 2 --at follower --operation put --in-flight 1,4 --seconds 1 --warm-up 0 ";
+
+        assertThat(cli.run((line + ELECTION_TIMEOUT).split(" "))).as(cli.err()).isZero();
         assertThat(cli.out().lines().toList())
                 .satisfiesExactly(
                         header -> assertThat(header).startsWith("load  ").contains("per second"),
@@ -153,10 +141,11 @@ final class BenchCommandTest {
         assertThat(run.path("p99Ratio").asDouble()).isPositive();
     }
 
+    /** The second half of the transfer takes four seconds, so that a stall cannot delay the kill beyond its end. */
     @Test
     void joinerKilledHalfwayResumesItsSnapshotTransfer() throws Exception {
         JsonNode run =
-                run("bench join --members 1 --snapshot 16 --snapshot-rate 8MiB --heap 64MiB --rate 100 --seconds 1");
+                run("bench join --members 1 --snapshot 16 --snapshot-rate 2MiB --heap 64MiB --rate 100 --seconds 1");
         assertValidMetrics(run.path("before"));
         assertValidMetrics(run.path("during"));
         assertThat(run.path("snapshotBytes").asLong()).isGreaterThan(16 << 20);

@@ -11,8 +11,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.HistogramIterationValue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-clock")
 final class LoadGeneratorTest {
     private static final long MS = 1_000_000;
     private static final LoadGenerator.Meter NOTHING_USED = () -> new Usage(0, 0, 0);

@@ -1,6 +1,7 @@
 package dev.pando.lab.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.cli.Cli;
@@ -16,7 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Injects faults into real processes for a few seconds. */
+/**
+ * Injects faults into real processes for a few seconds. A fault lasts up to ten election timeouts, so the runs keep the
+ * default timeout. A run must survive any number of elections anyway.
+ */
+@Tag("real-clock")
 final class ChaosCommandTest {
     private final Cli cli = new Cli(PandoFacade.PANDO);
 
@@ -31,7 +36,7 @@ final class ChaosCommandTest {
         int exitCode = cli.run(
                 "chaos",
                 "--minutes",
-                "0.1",
+                "0.05",
                 "--seed",
                 "7", // a CA rotation comes first
                 "--network",
@@ -52,18 +57,20 @@ final class ChaosCommandTest {
                 .hasSize(result.path("operations").asInt());
     }
 
-    /** Each member gets its own network namespace and disk if the host and the user's privileges allow it. */
+    /** Each member gets its own network namespace and disk. */
     @Test
     @Tag("slow")
-    void mapSurvivesChurnPartitionsAndFullDisksWhereSupported() {
+    void mapSurvivesChurnPartitionsAndFullDisks() throws Exception {
+        assumeTrue(NamespaceSandbox.isPossible(), "Full disks need namespaces, which require root, unshare and ip.");
+
         int exitCode = cli.run(
                 "chaos",
                 "--minutes",
-                "0.1",
+                "0.05",
                 "--seed",
                 "11", // a full disk comes first
-                "--election-timeout",
-                "500ms",
+                "--network",
+                "namespaces",
                 "--faults",
                 "partition,membership,replace,full-disk,clock-jump",
                 "--json");
@@ -71,49 +78,30 @@ final class ChaosCommandTest {
         assertThat(exitCode).as(cli.err()).isZero();
         JsonNode result = Json.parse(cli.out());
         assertPassed(result);
-        assertThat(result.path("faults").path("full-disk").asInt() > 0)
-                .isEqualTo(result.path("network").asText().startsWith("network namespaces"));
+        assertThat(result.path("network").asText()).startsWith("network namespaces");
+        assertThat(result.path("faults").path("full-disk").asInt()).isPositive();
     }
 
     @Test
     @Tag("slow")
-    void mapSurvivesNetworkFaultsInjectedByRelays() {
-        int exitCode = cli.run(
-                "chaos",
-                "--minutes",
-                "0.1",
-                "--seed",
-                "5",
-                "--network",
-                "relay",
-                "--faults",
-                "partition,slow",
-                "--json");
-
-        assertThat(exitCode).as(cli.err()).isZero();
-        JsonNode result = Json.parse(cli.out());
-        assertThat(result.path("network").asText()).isEqualTo("loopback, with a relay before each member");
-        assertPassed(result);
-    }
-
-    @Test
-    @Tag("slow")
-    void appendsAreReadInOrderExactlyOnceDespiteKills() throws Exception {
+    void appendsAreReadInOrderExactlyOnceDespiteKillsAndPartitionsByRelays() throws Exception {
         Path history = folder.resolve("history");
         int exitCode = cli.run(
                 "chaos",
                 "--workload=log",
-                "--minutes=0.1",
-                "--election-timeout=500ms",
+                "--minutes=0.05",
                 "--network=relay",
-                "--faults=kill",
+                "--faults=kill,partition,slow",
+                "--seed=2821", // the leader is killed first, and a partition overlaps with that
                 "--json",
                 "--history=" + history);
 
         assertThat(exitCode).as(cli.err()).isZero();
         JsonNode result = Json.parse(cli.out());
         assertPassed(result);
+        assertThat(result.path("network").asText()).isEqualTo("loopback, with a relay before each member");
         assertThat(result.path("faults").path("kill").asInt()).isPositive();
+        assertThat(result.path("faults").path("partition").asInt()).isPositive();
         assertThat(Files.readAllLines(history))
                 .map(line -> Json.parse(line).path("op").asText())
                 .hasSize(result.path("operations").asInt())

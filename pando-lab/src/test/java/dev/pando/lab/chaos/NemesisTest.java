@@ -19,14 +19,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("real-clock")
 final class NemesisTest {
-    private final Calls calls = new Calls(Writer.nullWriter(), System::nanoTime);
+    /** The run's deadline, which the clock reaches during the first fault. */
+    private static final long END_NS = 1;
+
+    private final AtomicLong clockNs = new AtomicLong();
+    private final Calls calls = new Calls(Writer.nullWriter(), clockNs::get);
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
@@ -43,7 +49,7 @@ final class NemesisTest {
             cluster.grow(1);
             MemberProcess member = cluster.members().get(0);
 
-            assertThatThrownBy(() -> nemesis(cluster, member::kill).run(soon(), part -> {}))
+            assertThatThrownBy(() -> nemesis(cluster, member::kill).run(END_NS, part -> {}))
                     .isInstanceOf(CommandException.class)
                     .hasMessageContaining("exited unexpectedly");
         }
@@ -54,15 +60,10 @@ final class NemesisTest {
         try (Cluster cluster = cluster()) {
             cluster.grow(1);
             Nemesis nemesis = nemesis(cluster, () -> {});
-            nemesis.run(soon(), part -> {});
+            nemesis.run(END_NS, part -> {});
 
             assertThat(nemesis.counts()).isEqualTo(Map.of(FaultKind.RESTART, 1));
         }
-    }
-
-    /** Returns a deadline that has passed by the time the first fault is healed. */
-    private long soon() {
-        return calls.nowNs() + 100_000_000;
     }
 
     private interface Action {
@@ -72,6 +73,7 @@ final class NemesisTest {
     private Nemesis nemesis(Cluster cluster, Action action) {
         Fault fault = () -> {
             action.run();
+            clockNs.set(END_NS);
             return Fault.Injection.completed("did something");
         };
         return new Nemesis(

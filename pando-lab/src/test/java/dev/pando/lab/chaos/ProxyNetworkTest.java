@@ -9,24 +9,26 @@ import dev.pando.lab.process.Cluster;
 import dev.pando.lab.process.HostCluster;
 import dev.pando.lab.process.MemberProcess;
 import dev.pando.lab.process.ProgramCommand;
+import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Partitions member and host processes with relays. */
+/**
+ * Partitions member and host processes with relays. The tests wait for the election timeout, so they keep the default.
+ * Their results do not depend on which member leads, or on how many elections there are.
+ */
+@Tag("real-clock")
 final class ProxyNetworkTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Test
     @Tag("slow")
     void oneWayPartitionLeavesTwoMembersLeaderlessUntilHealed(@TempDir Path folder) throws Exception {
         try (ProxyNetwork network = new ProxyNetwork(ProgramCommand.ofThisProcess(), new Random(1), false);
-                Cluster cluster =
-                        new Cluster(folder, network, List.of("--election-timeout", "200ms"), PandoFacade.PANDO)) {
+                Cluster cluster = new Cluster(folder, network, List.of(), PandoFacade.PANDO)) {
             cluster.grow(2);
             MemberProcess leader = cluster.leader().member();
             MemberProcess other = cluster.members().stream()
@@ -35,13 +37,15 @@ final class ProxyNetworkTest {
                     .orElseThrow();
 
             network.cut(other, leader); // the leader can send but not receive
-            Await.until(() -> "no member leads", TIMEOUT, () -> cluster.status().isEmpty());
+            Await.until(() -> "no member leads", RealClock.TIMEOUT, () -> cluster.status()
+                    .isEmpty());
 
             network.heal();
             assertThat(cluster.leader().term()).isPositive();
 
             network.cut(leader, other);
-            Await.until(() -> "no member leads", TIMEOUT, () -> cluster.status().isEmpty());
+            Await.until(() -> "no member leads", RealClock.TIMEOUT, () -> cluster.status()
+                    .isEmpty());
             network.heal();
             assertThat(cluster.leader().term()).isPositive();
         }
@@ -60,12 +64,13 @@ final class ProxyNetworkTest {
             try (PandoClient client = cluster.clientOf(0)) {
                 Await.until(
                         () -> "no host leads",
-                        TIMEOUT,
+                        RealClock.TIMEOUT,
                         () -> client.groups().list().groups().get(0).leader().isEmpty());
             }
 
             network.heal();
-            assertThat(cluster.awaitHealthy(TIMEOUT).groups().get(0).leader()).isPresent();
+            assertThat(cluster.awaitHealthy(RealClock.TIMEOUT).groups().get(0).leader())
+                    .isPresent();
         }
     }
 }

@@ -13,6 +13,7 @@ import dev.pando.cli.support.PandoFacade;
 import dev.pando.lab.process.Cluster;
 import dev.pando.lab.process.PlacementStrategy;
 import dev.pando.lab.process.ScriptedMember;
+import dev.pando.testsupport.RealClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs each scenario with real processes and small inputs. */
+@Tag("real-clock")
 final class ScenarioTest {
+    private static final String ELECTION_TIMEOUT = "--election-timeout=" + RealClock.ELECTION_TIMEOUT.toMillis() + "ms";
+
     private final Cli cli = new Cli(PandoFacade.PANDO);
 
     @TempDir
@@ -76,7 +80,8 @@ final class ScenarioTest {
     @Test
     @Tag("slow")
     void aShardedMapKeepsEveryKeyWhileAHostIsAddedAndOneIsKilled() {
-        int exitCode = cli.run("demo", "--scenario", "shards", "--shards", "4", "--lines", "50", "--json");
+        int exitCode =
+                cli.run("demo", "--scenario", "shards", "--shards", "4", "--lines", "50", "--json", ELECTION_TIMEOUT);
 
         assertThat(exitCode).as(cli.err()).isZero();
         ObjectNode result = (ObjectNode) Json.parse(cli.out());
@@ -111,7 +116,7 @@ final class ScenarioTest {
 
     private ObjectNode run(String scenario, String... more) {
         List<String> arguments = new ArrayList<>(List.of("demo", "--scenario", scenario, "--lines", "50", "--json"));
-        arguments.addAll(List.of("--election-timeout", "300ms"));
+        arguments.add(ELECTION_TIMEOUT);
         arguments.addAll(List.of(more));
         int exitCode = cli.run(arguments.toArray(String[]::new));
 

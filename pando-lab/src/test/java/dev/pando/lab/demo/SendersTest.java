@@ -8,6 +8,7 @@ import dev.pando.NotDoneException;
 import dev.pando.PandoClient;
 import dev.pando.cli.FakeCluster;
 import dev.pando.cli.support.CommandException;
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,11 +19,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("real-clock")
 final class SendersTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final FakeCluster cluster = new FakeCluster();
 
@@ -35,7 +37,7 @@ final class SendersTest {
         Input input = numbers(1000);
         try (Senders senders = new Senders(input, clients(3), new Gate(input.lines()), count -> {})) {
             senders.start();
-            senders.acknowledgements().awaitCount(input.lines(), TIMEOUT);
+            senders.acknowledgements().awaitCount(input.lines(), RealClock.TIMEOUT);
 
             assertThat(senders.acknowledgements().lastIndex())
                     .isEqualTo(cluster.log().size());
@@ -53,17 +55,17 @@ final class SendersTest {
         Gate gate = new Gate(4);
         try (Senders senders = new Senders(input, clients(2), gate, count -> {})) {
             senders.start();
-            senders.acknowledgements().awaitCount(4, TIMEOUT);
+            senders.acknowledgements().awaitCount(4, RealClock.TIMEOUT);
             assertThat(senders.acknowledgements().count()).isEqualTo(4);
 
             senders.acknowledgements().mark(System.nanoTime());
             gate.openTo(5);
-            senders.acknowledgements().awaitFirstSinceMark(TIMEOUT);
-            senders.acknowledgements().awaitCount(5, TIMEOUT);
+            senders.acknowledgements().awaitFirstSinceMark(RealClock.TIMEOUT);
+            senders.acknowledgements().awaitCount(5, RealClock.TIMEOUT);
             assertThat(senders.acknowledgements().count()).isEqualTo(5);
 
             gate.openTo(10);
-            senders.acknowledgements().awaitCount(10, TIMEOUT);
+            senders.acknowledgements().awaitCount(10, RealClock.TIMEOUT);
         }
     }
 
@@ -72,7 +74,7 @@ final class SendersTest {
         Input input = numbers(10);
         try (Senders senders = new Senders(input, clients(2), new Gate(4), count -> {})) {
             senders.start();
-            senders.acknowledgements().awaitCount(4, TIMEOUT);
+            senders.acknowledgements().awaitCount(4, RealClock.TIMEOUT);
 
             assertThatThrownBy(() -> senders.awaitEachAcknowledged(Duration.ofMillis(5)))
                     .isInstanceOf(CommandException.class)
@@ -81,9 +83,9 @@ final class SendersTest {
         RateLimiter rateLimiter = new RateLimiter(1000, System::nanoTime);
         try (Senders senders = new Senders(input.repeated(Long.MAX_VALUE), clients(2), rateLimiter, count -> {})) {
             senders.start();
-            senders.awaitEachAcknowledged(TIMEOUT);
+            senders.awaitEachAcknowledged(RealClock.TIMEOUT);
 
-            senders.acknowledgements().awaitCount(rateLimiter.end(), TIMEOUT);
+            senders.acknowledgements().awaitCount(rateLimiter.end(), RealClock.TIMEOUT);
         }
     }
 
@@ -103,7 +105,7 @@ final class SendersTest {
         Input input = Input.of(Files.writeString(folder.resolve("input"), "x".repeat((1 << 20) + 1)), 2 << 20);
         try (Senders senders = new Senders(input, clients(1), new Gate(1), count -> {})) {
             senders.start();
-            assertThatThrownBy(() -> senders.acknowledgements().awaitCount(1, TIMEOUT))
+            assertThatThrownBy(() -> senders.acknowledgements().awaitCount(1, RealClock.TIMEOUT))
                     .isInstanceOf(CommandException.class)
                     .hasMessageStartingWith("a sender failed: The payload has 1048577 bytes");
         }
@@ -118,7 +120,7 @@ final class SendersTest {
         acknowledgements.acknowledged(3, 100, 170);
         acknowledgements.acknowledged(4, 101, 160);
 
-        assertThat(acknowledgements.awaitFirstSinceMark(TIMEOUT)).isEqualTo(170);
+        assertThat(acknowledgements.awaitFirstSinceMark(RealClock.TIMEOUT)).isEqualTo(170);
         assertThat(acknowledgements.count()).isEqualTo(4);
     }
 
@@ -141,7 +143,8 @@ final class SendersTest {
         acknowledgements.failed(new NotDoneException("first"));
         acknowledgements.failed(new NotDoneException("second"));
 
-        assertThatThrownBy(() -> acknowledgements.awaitCount(1, TIMEOUT)).hasMessage("a sender failed: first");
+        assertThatThrownBy(() -> acknowledgements.awaitCount(1, RealClock.TIMEOUT))
+                .hasMessage("a sender failed: first");
     }
 
     private Map<Long, Integer> sessions(Senders senders) {
@@ -157,7 +160,7 @@ final class SendersTest {
     private List<PandoClient> clients(int count) {
         List<PandoClient> clients = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            clients.add(cluster.connect(List.of("h:1"), TIMEOUT));
+            clients.add(cluster.connect(List.of("h:1"), RealClock.TIMEOUT));
         }
         return clients;
     }

@@ -4,13 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.cli.support.CommandException;
+import dev.pando.testsupport.RealClock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-clock")
 final class AwaitTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Test
     void availableValueIsReturnedEvenWithAZeroTimeout() throws InterruptedException {
@@ -20,7 +22,7 @@ final class AwaitTest {
     @Test
     void conditionIsPolledUntilItHolds() throws InterruptedException {
         AtomicInteger polls = new AtomicInteger();
-        Await.until(() -> "", TIMEOUT, () -> polls.incrementAndGet() == 3);
+        Await.until(() -> "", RealClock.TIMEOUT, () -> polls.incrementAndGet() == 3);
 
         assertThat(polls).hasValue(3);
     }

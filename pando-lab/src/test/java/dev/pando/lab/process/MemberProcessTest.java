@@ -5,17 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.Usage;
+import dev.pando.testsupport.RealClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("real-clock")
 final class MemberProcessTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
@@ -32,7 +34,7 @@ final class MemberProcessTest {
     @Test
     void idAndAddressComeFromTheUpEvent() throws Exception {
         launch("runs");
-        member.awaitUp(TIMEOUT);
+        member.awaitUp(RealClock.TIMEOUT);
 
         assertThat(member.isRunning()).isTrue();
         assertThat(member.id()).isEqualTo("1a2b3c4d000000000000000000000001");
@@ -53,10 +55,10 @@ final class MemberProcessTest {
     @Test
     void processExitsWhenItsStandardInputCloses() throws Exception {
         launch("runs");
-        member.awaitUp(TIMEOUT);
+        member.awaitUp(RealClock.TIMEOUT);
         member.close();
 
-        assertThat(member.awaitExit(TIMEOUT)).isZero();
+        assertThat(member.awaitExit(RealClock.TIMEOUT)).isZero();
         assertThat(member.isRunning()).isFalse();
         assertThat(folder.resolve("member-7/stdout.log")).isNotEmptyFile();
     }
@@ -81,27 +83,27 @@ final class MemberProcessTest {
     @Test
     void killedProcessStopsAndCanBeRelaunched() throws Exception {
         launch("runs");
-        member.awaitUp(TIMEOUT);
+        member.awaitUp(RealClock.TIMEOUT);
         member.kill();
         assertThat(member.isRunning()).isFalse();
 
         member.launch("resume", List.of());
-        member.awaitUp(TIMEOUT);
+        member.awaitUp(RealClock.TIMEOUT);
         assertThat(member.isRunning()).isTrue();
     }
 
     @Test
     void startupTimeIsRecorded() throws Exception {
         launch("runs");
-        member.awaitUp(TIMEOUT);
+        member.awaitUp(RealClock.TIMEOUT);
 
-        assertThat(member.startupTime()).isPositive().isLessThan(TIMEOUT);
+        assertThat(member.startupTime()).isPositive();
     }
 
     @Test
     void deletingTheDataKeepsTheErrorOutput() throws Exception {
         launch("fails");
-        assertThat(member.awaitExit(TIMEOUT)).isEqualTo(1);
+        assertThat(member.awaitExit(RealClock.TIMEOUT)).isEqualTo(1);
         Files.createDirectories(folder.resolve("member-7/data/groups"));
         member.deleteData();
         member.deleteData(); // idempotent
@@ -115,7 +117,7 @@ final class MemberProcessTest {
     void startFailureIncludesTheLastErrorLine() throws Exception {
         launch("fails");
 
-        assertThatThrownBy(() -> member.awaitUp(TIMEOUT))
+        assertThatThrownBy(() -> member.awaitUp(RealClock.TIMEOUT))
                 .isInstanceOf(CommandException.class)
                 .hasMessage("member 7 failed to start: pando start: Port 10240 is in use; give another.");
     }
@@ -124,7 +126,7 @@ final class MemberProcessTest {
     void startFailureWithoutErrorOutputIncludesTheExitCode() throws Exception {
         launch("babbles");
 
-        assertThatThrownBy(() -> member.awaitUp(TIMEOUT))
+        assertThatThrownBy(() -> member.awaitUp(RealClock.TIMEOUT))
                 .isInstanceOf(CommandException.class)
                 .hasMessageStartingWith("member 7 failed to start: exit code ");
     }

@@ -9,8 +9,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-clock")
 final class SeedsTest {
     @Test
     void resultsComeInOrderOfSeedWhicheverEndsFirst() throws InterruptedException {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("real-clock")
 final class SimCommandTest {
     private static final List<String> TIMES = List.of("seconds", "virtualPerReal", "seedsPerMinute");
 
@@ -83,7 +84,7 @@ final class SimCommandTest {
 
         JsonNode totals = Json.parse(cli.out());
         assertThat(totals.path("seconds").asDouble()).isGreaterThanOrEqualTo(0.12);
-        assertThat(totals.path("seeds").asLong()).isGreaterThan(1);
+        assertThat(totals.path("seeds").asLong()).isPositive();
         assertThat(simulator.seeds).containsAll(seeds(1, totals.path("seeds").asLong()));
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.core.membership.MemberId;
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.ConnectException;
@@ -22,10 +23,12 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-clock")
 final class FaultProxyTest {
-    private static final int TIMEOUT_MS = 30_000;
+
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final MemberId ANN = new MemberId(1, 2);
     private static final MemberId BOB = new MemberId(3, 4);
@@ -37,7 +40,7 @@ final class FaultProxyTest {
     FaultProxyTest() throws IOException {
         proxy = new FaultProxy(new Random(1));
         member = new ServerSocket(0, 50, LOOPBACK);
-        member.setSoTimeout(TIMEOUT_MS);
+        member.setSoTimeout(RealClock.TIMEOUT_MS);
     }
 
     @BeforeEach
@@ -112,7 +115,7 @@ final class FaultProxyTest {
     private Socket tracked(Socket socket) throws IOException {
         sockets.add(socket);
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(TIMEOUT_MS);
+        socket.setSoTimeout(RealClock.TIMEOUT_MS);
         return socket;
     }
 
@@ -460,7 +463,7 @@ final class FaultProxyTest {
         assertThat(proxy.connections()).isZero();
 
         try (ServerSocket again = new ServerSocket(0, 50, LOOPBACK)) {
-            again.setSoTimeout(TIMEOUT_MS);
+            again.setSoTimeout(RealClock.TIMEOUT_MS);
             proxy.forwardTo("127.0.0.1:" + again.getLocalPort());
             new Ends(dial(), tracked(again.accept())).call("You are back?");
         }

@@ -10,6 +10,7 @@ import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.Term;
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,19 +21,25 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real members that call each other through relays. */
+@Tag("real-clock")
 final class RelayedMembersTest {
-    private static final int TIMEOUT_S = 60;
+    /** The test waits for this timeout. Its result does not depend on how many elections there are. */
+    private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
 
     @TempDir
     private Path folder;
 
-    private static String freeAddress() throws IOException {
+    /** Picks a port for a member that binds it at once. The relay must know the port before the member starts. */
+    private static String freeAddressBehind(FaultProxy proxy) throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + socket.getLocalPort();
+            String address = "127.0.0.1:" + socket.getLocalPort();
+            proxy.forwardTo(address);
+            return address;
         }
     }
 
@@ -40,7 +47,7 @@ final class RelayedMembersTest {
         return Raft.options()
                 .segmentBytes(256 << 10)
                 .dataDir(folder.resolve(name))
-                .electionTimeout(Duration.ofMillis(500))
+                .electionTimeout(ELECTION_TIMEOUT)
                 .advertise(proxy.address());
     }
 
@@ -51,7 +58,7 @@ final class RelayedMembersTest {
                 seen.complete(term);
             }
         });
-        seen.orTimeout(TIMEOUT_S, TimeUnit.SECONDS).join();
+        seen.orTimeout(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
         watch.close();
     }
 
@@ -78,12 +85,10 @@ final class RelayedMembersTest {
     void partitionedPairCommitsAPendingAppendAfterHealing() throws Exception {
         try (FaultProxy seedProxy = new FaultProxy(new Random(1));
                 FaultProxy secondProxy = new FaultProxy(new Random(2))) {
-            String seedAddress = freeAddress();
-            seedProxy.forwardTo(seedAddress);
-            String secondAddress = freeAddress();
-            secondProxy.forwardTo(secondAddress);
-            try (Member seed = options("1", seedProxy).start(seedAddress);
-                    Member second = options("2", secondProxy).join(secondAddress, List.of(seedProxy.address()))) {
+
+            try (Member seed = options("1", seedProxy).start(freeAddressBehind(seedProxy));
+                    Member second = options("2", secondProxy)
+                            .join(freeAddressBehind(secondProxy), List.of(seedProxy.address()))) {
                 assertThat(second.self().address()).isEqualTo(secondProxy.address());
                 seed.log().append("together".getBytes(UTF_8));
                 awaitRead(second, "together");
@@ -99,7 +104,7 @@ final class RelayedMembersTest {
 
                 releaseBothWays(seedProxy, ofSecond);
                 releaseBothWays(secondProxy, ofSeed);
-                pending.orTimeout(TIMEOUT_S, TimeUnit.SECONDS).join();
+                pending.orTimeout(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
                 awaitRead(second, "parted");
             }
         }
