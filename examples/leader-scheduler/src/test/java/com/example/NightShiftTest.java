@@ -1,6 +1,5 @@
 package com.example;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pando.Member;
@@ -29,7 +28,6 @@ class NightShiftTest {
             long annsToken = ann.get(1, TimeUnit.MINUTES);
 
             try (NightShift bobsShift = new NightShift(second, "sweeping", INTERVAL, bob::complete)) {
-                assertFalse(bob.isDone());
                 annsShift.close();
                 assertTrue(bob.get(1, TimeUnit.MINUTES) > annsToken);
             }

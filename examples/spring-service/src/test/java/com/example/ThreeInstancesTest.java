@@ -28,6 +28,7 @@ class ThreeInstancesTest {
                 "--server.address=127.0.0.1",
                 "--server.port=0",
                 "--pando.listen=:0",
+                "--pando.election-timeout=5s", // a busy host must not cause an election
                 "--pando.data-dir=" + dir.resolve(name),
                 clusterOption);
     }

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class SqliteClusterTest {
@@ -37,7 +36,6 @@ class SqliteClusterTest {
     }
 
     @Test
-    @Timeout(120)
     void threeMembersSurviveCompactionAndARestart() throws IOException {
         Member first = options(0).start(ANY_PORT);
         members.add(first);

@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The loop of docs/guide/log.md, on a real member that stops and resumes. */
+@Tag("real-clock")
 final class LatestValuesTest {
     private static final int COMPACT_EVERY = 500;
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("real-clock")
 final class MigrationToRocksTest {
     private static final QueryType<String, String> HOLDER = new QueryType<>(Codec.strings(), Codec.strings());
 

@@ -11,9 +11,11 @@ import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("real-clock")
 final class SeatsTest {
     @TempDir
     Path dir;

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a store that has one mutable file, and therefore copies it for a checkpoint. */
 @Tag("slow")
+@Tag("real-clock")
 final class SqliteStateMachineTest {
     private static final MachineType<String, Long> TYPE = new MachineType<>("visits", Codec.strings(), Codec.longs());
 

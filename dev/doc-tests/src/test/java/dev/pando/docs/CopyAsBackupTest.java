@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks the documented backup procedure for protocol level 1: a new cluster can be recovered from a copy of a stopped
  * read replica.
  */
+@Tag("real-clock")
 final class CopyAsBackupTest {
     private static final int SEGMENT_BYTES = 64 << 10;
     private static final String MAP = "settings";

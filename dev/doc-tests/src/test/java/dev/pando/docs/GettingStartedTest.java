@@ -2,6 +2,7 @@ package dev.pando.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.RealClock;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the application from the getting-started guide as two processes, twice, and checks that they replicate. */
 @Tag("slow")
+@Tag("real-clock")
 final class GettingStartedTest {
     private static final int LINES_AT_MOST = 10;
 
@@ -98,7 +100,10 @@ final class GettingStartedTest {
 
         @Override
         public void close() {
-            process.destroyForcibly().onExit().orTimeout(10, TimeUnit.SECONDS).join();
+            process.destroyForcibly()
+                    .onExit()
+                    .orTimeout(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                    .join();
         }
     }
 }

@@ -10,6 +10,7 @@ import dev.pando.cli.Main;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.lab.process.Await;
+import dev.pando.testsupport.RealClock;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +18,6 @@ import java.io.PrintStream;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * election timeout differ. A line must exit with 0, and its comment may state another result or something to wait for.
  */
 @Tag("slow")
+@Tag("real-clock")
 final class GroupsPageTest {
     private static final Pattern ASSIGNMENT = Pattern.compile("(?:export )?(\\w+)=(\\S+)");
     private static final Pattern START = Pattern.compile("(pando host .*) & (\\w+)=\\$!");
@@ -45,7 +46,9 @@ final class GroupsPageTest {
     @TempDir
     private Path folder;
 
+    /** The election timeout is short, because a fleet waits for ten of them each time that it replaces a voter. */
     private final Map<String, String> variables = new HashMap<>(Map.of("PANDO_ELECTION_TIMEOUT", "500ms"));
+
     private final Map<String, String> ports = new HashMap<>();
     private final Map<String, RunningHost> hosts = new HashMap<>();
     private final StringBuilder transcript = new StringBuilder();
@@ -96,7 +99,7 @@ final class GroupsPageTest {
         Matcher start = START.matcher(command);
         Matcher stop = STOP.matcher(command);
         if (comment.startsWith("repeat until") || comment.equals("the loss")) {
-            Await.until(() -> "the fleet has settled: " + list(), Duration.ofSeconds(60), () -> isSettled(list()));
+            Await.until(() -> "the fleet has settled: " + list(), RealClock.TIMEOUT, () -> isSettled(list()));
         }
         if (assignment.matches()) {
             variables.put(assignment.group(1), assignment.group(2));

@@ -30,6 +30,10 @@ record JavaSnippet(Snippet snippet, String packageName, String className, boolea
     /** Matches a list of peers. The snippet's member becomes the only one, so that it does not wait for others. */
     private static final Pattern PEERS = Pattern.compile("\\.peers\\(\"[^)]*\\)");
 
+    /** Matches the default options, and the {@code Raft} of a shortcut that starts a member with them. */
+    private static final Pattern DEFAULT_OPTIONS =
+            Pattern.compile("\\bRaft(?:\\.options\\(\\)|(?=\\.(?:start|join|resume)\\())");
+
     private static final Pattern PORT = Pattern.compile("(?<!here\\()\":\\d+\"");
 
     private static final Pattern REMOTE_ADDRESS = Pattern.compile("(?<!here\\()\"[\\w.-]+:\\d+\"");
@@ -51,7 +55,7 @@ record JavaSnippet(Snippet snippet, String packageName, String className, boolea
 
     /** Returns the source. The preamble shares the snippet's first line, so compiler line numbers match. */
     String source() {
-        String text = withLocalAddressesAndPaths(snippet.text());
+        String text = withSceneOptions(withLocalAddressesAndPaths(snippet.text()));
         String head = "package " + packageName + "; " + IMPORTS;
         if (isType) {
             return head + text;
@@ -70,6 +74,10 @@ record JavaSnippet(Snippet snippet, String packageName, String className, boolea
                 .results()
                 .map(result -> result.group())
                 .toList();
+    }
+
+    private static String withSceneOptions(String text) {
+        return DEFAULT_OPTIONS.matcher(text).replaceAll("dev.pando.docs.Scene.options()");
     }
 
     private static String withLocalAddressesAndPaths(String text) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compiles every Java snippet in the documentation and runs it against a local cluster. */
+@Tag("real-clock")
 final class JavaSnippetsTest {
     private static final List<JavaSnippet> SNIPPETS = Documentation.PAGES.stream()
             .flatMap(page -> page.snippets().stream())

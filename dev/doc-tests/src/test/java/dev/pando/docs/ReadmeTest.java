@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the README's example as a program, changing only its ports. */
 @Tag("slow")
+@Tag("real-clock")
 final class ReadmeTest {
     private static final String PROGRAM = """
         import static java.nio.charset.StandardCharsets.UTF_8;

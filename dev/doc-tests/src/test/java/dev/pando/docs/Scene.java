@@ -12,6 +12,7 @@ import dev.pando.Peer;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
 import dev.pando.Sync;
+import dev.pando.testsupport.RealClock;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -183,6 +184,11 @@ public abstract class Scene implements AutoCloseable {
         opened.add(client::close);
     }
 
+    /** Replaces the default options in a snippet, so that a stall causes no election. */
+    public static RaftOptions options() {
+        return Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT);
+    }
+
     /** Maps a listen address in a snippet to a free loopback port. Equal port numbers map to the same port. */
     public static String here(String address) {
         Scene scene = scene();
@@ -227,7 +233,7 @@ public abstract class Scene implements AutoCloseable {
         Member there = members.get(host);
         if (there == null) {
             RaftOptions options =
-                    machines(Raft.options()).segmentBytes(SEGMENT_BYTES).dataDir(folder().resolve(host));
+                    machines(options()).segmentBytes(SEGMENT_BYTES).dataDir(folder().resolve(host));
             there = members.isEmpty()
                     ? options.start("127.0.0.1:0")
                     : options.join("127.0.0.1:0", List.of(member().self().address()));

@@ -16,8 +16,10 @@ import java.net.URI;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 
 /** Fuzzes a member's HTTP server, which must respond or disconnect, never return status 500, and stay alive. */
+@Tag("real-clock")
 final class HttpFuzzTest {
     /** The member is replaced after this many requests, because its log stays in memory. */
     private static final int MAX_REQUESTS = 20_000;

@@ -10,8 +10,10 @@ import java.io.IOException;
 import java.net.ConnectException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 
 /** Fuzzes a member's TCP port. The member must keep running, responding and accepting local appends. */
+@Tag("real-clock")
 final class LiveMemberFuzzTest {
     /** The member is replaced after this many connections, because its log stays in memory. */
     private static final int MAX_CONNECTIONS = 20_000;

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The archive, as a user who has no checkout gets it. */
+@Tag("real-clock")
 final class ArchiveTest {
     @TempDir
     Path dir;

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The hosts' StatefulSet and its documented commands, run as local processes. */
 @Tag("slow")
 @Timeout(600)
+@Tag("real-clock")
 final class HostPodsTest {
     private static final String CONTAINER = "spec/template/spec/containers/0/";
     private static final String EXEC = "kubectl exec pando-host-0 -- ";

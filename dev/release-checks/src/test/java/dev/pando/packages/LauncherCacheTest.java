@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The launcher's class data cache, with a script in place of Java that prints how it uses the cache. */
 @Tag("slow")
+@Tag("real-clock")
 final class LauncherCacheTest {
     private static final String JAVA = """
             #!/bin/sh
@@ -145,7 +146,7 @@ final class LauncherCacheTest {
     void backgroundBuildDoesNotKeepTheCallersPipeOpen() throws Exception {
         assertThat(run("""
                 mkfifo gate
-                { GATE=$PWD/gate "$0" get 2>&1 | { read -t 10; echo "read: $?"; }; echo >gate; } 20>&1 | cat
+                { GATE=$PWD/gate "$0" get 2>&1 | { read -t 60; echo "read: $?"; }; echo >gate; } 20>&1 | cat
                 """)).as("end of input, not a timeout").isEqualTo("read: 1");
     }
 

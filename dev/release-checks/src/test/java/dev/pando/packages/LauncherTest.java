@@ -9,10 +9,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The archive's launcher, with a script in place of Java that prints its arguments. */
+@Tag("real-clock")
 final class LauncherTest {
     private static final String MEMBER = "-XX:+ExitOnOutOfMemoryError -XX:InitialRAMPercentage=0.2";
     private static final String QUICK = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1";

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The StatefulSet's command, environment and preStop hook, run as local processes. */
 @Tag("slow")
 @Timeout(600)
+@Tag("real-clock")
 final class PodsTest {
     private static final String CONTAINER = "spec/template/spec/containers/0/";
 

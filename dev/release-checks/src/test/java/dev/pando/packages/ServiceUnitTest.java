@@ -1,6 +1,7 @@
 package dev.pando.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -8,11 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("real-clock")
 final class ServiceUnitTest {
     private static final Path DEPLOY = Project.root().folder().resolve("deploy");
+    private static final Path UNIT = DEPLOY.resolve("systemd/pando.service");
     private static final Path ANALYZE = Path.of("/usr/bin/systemd-analyze");
 
     @TempDir
@@ -20,8 +24,8 @@ final class ServiceUnitTest {
 
     /** `run` would take an unmounted disk for a lost one. StateDirectory must not create the required directory. */
     @Test
-    void unitRequiresItsDataDiskAndPassesSystemdVerification() throws IOException, InterruptedException {
-        String unit = Files.readString(DEPLOY.resolve("systemd/pando.service"));
+    void unitRequiresItsDataDisk() throws IOException {
+        String unit = Files.readString(UNIT);
         assertThat(unit.lines().filter(line -> line.startsWith("Exec")))
                 .singleElement()
                 .asString()
@@ -32,12 +36,13 @@ final class ServiceUnitTest {
                         "RequiresMountsFor=/var/lib/pando/member",
                         "AssertPathIsDirectory=/var/lib/pando/member",
                         "StateDirectory=pando");
-        if (Files.isExecutable(ANALYZE)) {
-            verify(unit.replace("/usr/bin/pando", DEPLOY.resolve("bin/pando").toString())); // it is not installed here
-        }
     }
 
-    private void verify(String unit) throws IOException, InterruptedException {
+    @Test
+    void unitPassesSystemdVerification() throws IOException, InterruptedException {
+        assumeTrue(Files.isExecutable(ANALYZE), ANALYZE + " is not installed.");
+        String launcher = DEPLOY.resolve("bin/pando").toString(); // Pando is not installed here
+        String unit = Files.readString(UNIT).replace("/usr/bin/pando", launcher);
         Path copy = Files.writeString(dir.resolve("pando.service"), unit);
         Process process = new ProcessBuilder(List.of(ANALYZE.toString(), "verify", "--man=no", copy.toString()))
                 .redirectErrorStream(true)

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The executable jar leaves out most of Bouncy Castle, but keeps what {@code pando certs} needs. */
 @Tag("slow")
+@Tag("real-clock")
 final class ShadedCertsTest {
     private static final Path JAR = Project.root().folder().resolve("pando-lab/target/pando.jar");
 

@@ -3,6 +3,7 @@ package dev.pando.examples.tutorial;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.testsupport.RealClock;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -19,9 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the tutorial as a reader does: copies its code, makes its edits, and compares each step's output. */
 @Tag("slow")
+@Tag("real-clock")
 final class TutorialTest {
     private static final Path PAGE = Path.of("../docs/guide/tutorial.md");
     private static final String SNAPSHOT_METHOD = "    @Override\n    public void snapshot(";
+
+    private static final String OPTIONS_WITH_LONG_TIMEOUT =
+            "Raft.options().electionTimeout(" + RealClock.class.getName() + ".ELECTION_TIMEOUT)";
 
     @TempDir
     Path project;
@@ -68,7 +73,9 @@ final class TutorialTest {
     private String run(String name, String seats) throws Exception {
         Path classes = Files.createTempDirectory(project, "classes");
         Path stateMachine = Files.writeString(classes.resolve("Seats.java"), seats);
-        Path main = Files.writeString(classes.resolve(name + ".java"), block("class " + name));
+        // One step prints which member leads, which a stall must not change.
+        String program = block("class " + name).replace("Raft.options()", OPTIONS_WITH_LONG_TIMEOUT);
+        Path main = Files.writeString(classes.resolve(name + ".java"), program);
         int exitCode = ToolProvider.getSystemJavaCompiler()
                 .run(null, null, null, "-proc:none", stateMachine.toString(), main.toString());
         assertThat(exitCode).as("exit code of compiling %s", name).isZero();

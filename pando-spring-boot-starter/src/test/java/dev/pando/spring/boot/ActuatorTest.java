@@ -25,6 +25,7 @@ import org.springframework.test.util.ReflectionTestUtils;
  * the Actuator types, whose packages differ.
  */
 @Tag("slow")
+@Tag("real-clock")
 final class ActuatorTest {
     @TempDir
     Path dir;

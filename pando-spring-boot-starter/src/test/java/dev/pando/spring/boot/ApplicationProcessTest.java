@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Signals, AOT processing and training runs, each of which needs an application in its own JVM. */
 @Tag("slow")
+@Tag("real-clock")
 final class ApplicationProcessTest {
     private static final String MAIN = RecipesApplication.class.getName();
     private static final String CLASS_PATH = System.getProperty("java.class.path");
@@ -31,6 +34,9 @@ final class ApplicationProcessTest {
     Path dir;
 
     private final List<Process> processes = new CopyOnWriteArrayList<>();
+
+    /** Reserves the port that the application advertises. No peer connects to it. */
+    private final Socket advertised = new Socket();
 
     @BeforeEach
     void configure() throws IOException {
@@ -55,8 +61,9 @@ final class ApplicationProcessTest {
     }
 
     @AfterEach
-    void stop() {
+    void stop() throws IOException {
         processes.forEach(process -> process.destroyForcibly().onExit().join());
+        advertised.close();
     }
 
     private Process java(String... arguments) throws IOException {
@@ -90,13 +97,12 @@ final class ApplicationProcessTest {
 
     /** Starts an application whose only peer never responds. */
     private Process startWith(ServerSocket peer, String... arguments) throws IOException {
-        String own;
-        try (ServerSocket free = listen()) {
-            own = "127.0.0.1:" + free.getLocalPort();
-        }
+        advertised.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        String own = "127.0.0.1:" + advertised.getLocalPort();
         Files.writeString(
                 dir.resolve("application.properties"),
-                "pando.advertise=" + own + "\npando.peers=" + own + ",127.0.0.1:" + peer.getLocalPort(),
+                "pando.listen=127.0.0.1:0\npando.advertise=" + own + "\npando.peers=" + own + ",127.0.0.1:"
+                        + peer.getLocalPort(),
                 StandardOpenOption.APPEND);
         return java(arguments);
     }

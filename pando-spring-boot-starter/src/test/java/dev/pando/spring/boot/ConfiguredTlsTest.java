@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Member;
 import dev.pando.PandoClient;
+import dev.pando.testsupport.RealClock;
 import dev.pando.transport.KeyStoreFile;
 import dev.pando.transport.TlsOptions;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,6 +21,7 @@ import org.springframework.context.ApplicationContext;
 
 /** Starts members with key stores, SSL bundles and SPIFFE certificates, and connects to them. */
 @Tag("slow")
+@Tag("real-clock")
 final class ConfiguredTlsTest {
     private static final Path CERTIFICATES = Path.of(System.getProperty("pando.root", ".."))
             .resolve("pando-transport/src/test/resources/dev/pando/transport/testing/certificates")
@@ -46,7 +47,7 @@ final class ConfiguredTlsTest {
 
     private static void assertConnects(ApplicationContext context, TlsOptions tls) {
         List<String> via = List.of(context.getBean(Member.class).self().address());
-        try (PandoClient client = PandoClient.connect(via, Duration.ofSeconds(30), tls)) {
+        try (PandoClient client = PandoClient.connect(via, RealClock.TIMEOUT, tls)) {
             assertThat(client.members().roster().voters()).hasSize(1);
         }
     }

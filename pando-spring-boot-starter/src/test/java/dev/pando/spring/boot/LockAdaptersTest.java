@@ -41,6 +41,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** The lock adapters in applications that share one member, which outlives them. */
 @Tag("slow")
+@Tag("real-clock")
 final class LockAdaptersTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
@@ -75,7 +76,8 @@ final class LockAdaptersTest {
 
     @Test
     void leaderInitiatorNoticesALossAndCampaignsAgain() {
-        ApplicationContextRunner candidate = application.withPropertyValues("pando.lock.lease=3s");
+        // The next renewal, after a third of the lease, reveals the loss. The rest of the lease must outlast a stall.
+        ApplicationContextRunner candidate = application.withPropertyValues("pando.lock.lease=9s");
         candidate.run(
                 first -> candidate.withPropertyValues("pando.lock.owner=b").run(second -> {
                     LockRegistryLeaderInitiator a = campaign(first, "a");

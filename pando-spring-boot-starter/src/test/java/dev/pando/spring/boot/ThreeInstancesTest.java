@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pando.Member;
 import dev.pando.Peer;
 import dev.pando.recipes.ReplicatedMap;
+import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,6 +31,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Runs several instances of an application, each with a member of the same cluster. */
 @Tag("slow")
+@Tag("real-clock")
 final class ThreeInstancesTest {
     @TempDir
     Path dir;
@@ -44,6 +46,7 @@ final class ThreeInstancesTest {
         List<String> all = new ArrayList<>(Arrays.asList(arguments));
         all.add("--pando.data-dir=" + dir.resolve(name));
         all.add("--pando.maps=settings");
+        all.add("--pando.election-timeout=" + RealClock.ELECTION_TIMEOUT);
         all.add("--logging.level.root=off");
         ConfigurableApplicationContext instance = new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
@@ -128,7 +131,8 @@ final class ThreeInstancesTest {
         Changes changes = new Changes();
         removed.addApplicationListener(changes);
         member(first).remove(member(removed).self().id());
-        assertThat(changes.next.get(1, TimeUnit.MINUTES)).isEqualTo(LivenessState.BROKEN);
+        assertThat(changes.next.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS))
+                .isEqualTo(LivenessState.BROKEN);
     }
 
     @Test
