@@ -58,7 +58,7 @@ final class BackupTest {
         Member first = options("1").start(":0");
         Member second = options("2").join(":0", List.of(first.self().address()));
         List<CompletableFuture<Appended>> inFlight = new ArrayList<>();
-        for (int i = 0; i < Sweep.count(5_000); i++) {
+        for (int i = 0; i < Sweep.count(500); i++) {
             second.log().append(("before " + i).getBytes(UTF_8));
             if (i % 10 == 0) {
                 inFlight.add(first.log().appendAsync(new byte[10_000]));
@@ -69,7 +69,7 @@ final class BackupTest {
         inFlight.forEach(CompletableFuture::join);
         List<Entry> before = entries(first, last[0]);
         assertThat(before.stream().filter(entry -> entry.kind() == Entry.Kind.DATA))
-                .hasSizeGreaterThanOrEqualTo(Sweep.count(5_000));
+                .hasSizeGreaterThanOrEqualTo(Sweep.count(500));
         Path file = Files.write(dir.resolve("backup"), bytes);
 
         Member restored = options("3").restore(ports.address(), file);

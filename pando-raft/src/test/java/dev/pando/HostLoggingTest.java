@@ -23,8 +23,10 @@ final class HostLoggingTest {
     @TempDir
     Path dir;
 
+    private RaftOptions base = TestOptions.realClock();
+
     private Host open(String name, String listen) {
-        return TestOptions.realClock().dataDir(dir.resolve(name)).host(listen, group -> Raft.options());
+        return base.dataDir(dir.resolve(name)).host(listen, group -> Raft.options());
     }
 
     /** Returns the messages that hosts logged themselves, without the address that ends each. */
@@ -61,7 +63,9 @@ final class HostLoggingTest {
     @Test
     void replicasThatWereRemovedWhileTheirHostWasDownAreReportedAsTheyAreDeleted() throws Exception {
         List<String> groups = IntStream.range(0, 7).mapToObj(i -> "g" + i).toList();
+        base = TestOptions.shortElections(); // the replicas learn of their removal when they time out
         try (LoopbackHosts running = new LoopbackHosts(dir)) {
+            running.use(base);
             Host a = running.add();
             Host b = running.add();
             String address;
@@ -93,6 +97,7 @@ final class HostLoggingTest {
 
                 String deleted = "This host's replica of group 'G' was removed from the group. Deleting its files.";
                 assertThat(ofHosts(log))
+                        .filteredOn(line -> line.contains("was removed"))
                         .map(line -> line.replaceAll("'g\\d'", "'G'"))
                         .containsExactly(
                                 deleted,

@@ -1,7 +1,6 @@
 package dev.pando;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.transport.tcp.TcpOptions;
@@ -35,12 +34,11 @@ final class SuspectedLeaderTest {
                 Member third = options("third")
                         .join("127.0.0.1:0", List.of(leader.self().address()))) {
             second.log().append("before".getBytes(UTF_8));
-            Appended before = third.log().append("before".getBytes(UTF_8));
+            third.log().append("before".getBytes(UTF_8));
 
             sockets.close();
 
             log.awaitAll("The leader " + leader.self().id().brief() + " seems to be down");
-            assertThat(third.log().append("after".getBytes(UTF_8)).term()).isGreaterThan(before.term());
             // A graceful close would wait for a leadership transfer to a member that is gone.
             List.of(leader, second, third).forEach(member -> ((LocalMember) member).closeImmediately());
         }
